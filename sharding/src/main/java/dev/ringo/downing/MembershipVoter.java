@@ -158,7 +158,8 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   private Behavior<Object> onRemoved(MemberRemoved event) {
     if (event.previousStatus().equals(MemberStatus.exiting())) {
-      StoreMembers.voterOf(event.member()).ifPresent(members::forget);
+      StoreMembers.voterOf(event.member())
+          .ifPresent(voter -> members.left(voter, event.member().uniqueAddress()));
       memory.forget(event.member().address());
     }
     return lookAfter(SOON);

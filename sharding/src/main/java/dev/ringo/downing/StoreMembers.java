@@ -57,6 +57,9 @@ final class StoreMembers {
 
   private final Map<Voter, Long> awaySince = new HashMap<>();
 
+  /** The processes that left in good order, until their stores have new ones. */
+  private final Map<Voter, UniqueAddress> left = new HashMap<>();
+
   /** Processes that an operator gave up. They count as dead until they are reached again. */
   private final Set<UniqueAddress> givenUp = new HashSet<>();
 
@@ -100,10 +103,15 @@ final class StoreMembers {
 
   void see(Voter voter, Member member) {
     lastSeen.put(voter, member);
+    if (!member.uniqueAddress().equals(left.get(voter))) {
+      left.remove(voter);
+    }
   }
 
-  void forget(Voter voter) {
+  /** Records that a store left in good order, which is as sure as a proof of its death. */
+  void left(Voter voter, UniqueAddress process) {
     lastSeen.remove(voter);
+    left.put(voter, process);
   }
 
   Optional<Member> lastOf(Voter voter) {
@@ -152,7 +160,8 @@ final class StoreMembers {
     Set<Voter> present = stores();
     awaySince.keySet().retainAll(roster.voters());
     awaySince.keySet().removeAll(present);
-    Set<Voter> lost = new HashSet<>();
+    left.keySet().retainAll(roster.voters());
+    Set<Voter> lost = new HashSet<>(left.keySet());
     for (Voter voter : roster.voters()) {
       long since = present.contains(voter) ? now : awaySince.computeIfAbsent(voter, away -> now);
       boolean isDead =
