@@ -10,12 +10,16 @@ import com.typesafe.config.Config;
  * counts for older detectors, as the next process may have the same address.
  *
  * <p>It has more patience with a new member, and with one whose heartbeats came late before it was
- * suspected. Nodes that start on a busy machine answer late, and would remove each other.
+ * suspected. Nodes that start on a busy machine answer late, and would remove each other. However
+ * late the heartbeats came, a member is suspected at most 20 s after the acceptable pause.
  */
 public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
 
-  /** Additional silence that a new member may keep, in milliseconds. */
-  private static final double AT_FIRST = 10_000;
+  /** Additional silence that a new or slow member may keep, in milliseconds. */
+  private static final double MOST_PATIENCE = 10_000;
+
+  /** Limit for this patience and Akka's own, which grows with late heartbeats, in milliseconds. */
+  private static final long BEYOND_THE_PAUSE = 20_000;
 
   /** Share of the patience that is left after each heartbeat. */
   private static final double LEFT = 0.8;
@@ -24,12 +28,12 @@ public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
   private static final long IN_TIME = 1_500;
 
   /** Additional silence for each millisecond by which a heartbeat was late. */
-  private static final int FOR_LATE = 3;
+  private static final double FOR_LATE = 3;
 
   private final Proofs proofs;
   private final long createdNanos = System.nanoTime();
 
-  private double patience = AT_FIRST;
+  private double patience = MOST_PATIENCE;
   private long lastSilence;
   private boolean isSuspected;
 
@@ -53,10 +57,13 @@ public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
   public synchronized double phi(long silence, double mean, double deviation) {
     if (silence < lastSilence) {
       long late = isSuspected ? 0 : lastSilence - IN_TIME;
-      patience = Math.max(patience * LEFT, FOR_LATE * late);
+      patience = Math.min(MOST_PATIENCE, Math.max(patience * LEFT, FOR_LATE * late));
     }
     lastSilence = silence;
-    double phi = super.phi(Math.max(0, silence - (long) patience), mean, deviation);
+    double phi =
+        silence > acceptableHeartbeatPause().toMillis() + BEYOND_THE_PAUSE
+            ? Double.POSITIVE_INFINITY
+            : super.phi(Math.max(0, silence - (long) patience), mean, deviation);
     isSuspected = phi >= threshold();
     return phi;
   }

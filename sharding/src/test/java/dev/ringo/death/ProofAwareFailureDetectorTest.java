@@ -100,6 +100,22 @@ final class ProofAwareFailureDetectorTest {
   }
 
   @Test
+  void everLaterHeartbeatsEarnNoMoreThanThePatienceWithANewMember() {
+    ProofAwareFailureDetector detector = detector(ADDRESS);
+    heartbeats(detector, 1, 14_000);
+    heartbeats(detector, 1, 15_000);
+    assertThat(isSuspected(detector, 17_000)).isTrue();
+  }
+
+  @Test
+  void aMemberWithIrregularHeartbeatsIsSuspectedTwentySecondsAfterThePause() {
+    ProofAwareFailureDetector detector = detector(ADDRESS);
+    long limit = detector.acceptableHeartbeatPause().toMillis() + 20_000;
+    assertThat(detector.phi(limit, 9_000, 5_000)).isLessThan(detector.threshold());
+    assertThat(detector.phi(limit + 1, 9_000, 5_000)).isGreaterThan(detector.threshold());
+  }
+
+  @Test
   void aMemberThatWasLostMayNotBeSilentForLongerAfterwards() {
     ProofAwareFailureDetector detector = detector(ADDRESS);
     heartbeats(detector, 20, 1_000);
