@@ -372,8 +372,8 @@
               <!-- Maven makes nothing of a value that is only this expression. -->
               <ringo.test.fork>0${surefire.forkNumber}</ringo.test.fork>
               <logback.configurationFile>ringo-logback.xml</logback.configurationFile>
-              <!-- Nodes as processes start in half the time with it; see ClassArchive. -->
-              <ringo.harness.archive>${project.build.directory}/class-archive</ringo.harness.archive>
+              <!-- Nodes as processes start as they do for users, with the launcher's archive of classes. -->
+              <ringo.test.launcher>${maven.multiModuleProjectDirectory}/ringo</ringo.test.launcher>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

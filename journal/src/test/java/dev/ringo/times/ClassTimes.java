@@ -28,7 +28,7 @@ public final class ClassTimes implements TestExecutionListener {
   /** Methods that return when a node, a cluster or an actor system has started. */
   private static final Pattern START =
       Pattern.compile(
-          "dev\\.ringo\\..*(Cluster|Harness|RealNode|Gateway|ClassArchive)\\.(start|join|restart|make)"
+          "dev\\.ringo\\..*(Cluster|Harness|RealNode|Gateway)\\.(start|join|restart)"
               + "|akka\\.actor\\.testkit\\..*ActorTestKit\\$?\\.(create|apply)");
 
   private static final long SAMPLE_MILLIS = 200;

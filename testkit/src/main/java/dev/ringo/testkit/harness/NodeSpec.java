@@ -1,11 +1,13 @@
 package dev.ringo.testkit.harness;
 
+import dev.ringo.node.Main;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.NodeDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +17,8 @@ import java.util.Optional;
  * @param id empty for a random id. With the id of an ended node, the new one gets its addresses.
  * @param data parent of the directories of nodes on disk; empty for nodes in memory
  * @param first whether the node may begin a cluster if it reaches no other node
- * @param classPath of another release of Ringo; empty for this build
+ * @param launcher the script {@code ringo} that starts the node, with its archive of classes; empty
+ *     for the classes of this JVM. By default, the system property {@code ringo.test.launcher}
  */
 public record NodeSpec(
     Optional<NodeId> id,
@@ -23,11 +26,16 @@ public record NodeSpec(
     List<String> settings,
     Optional<Path> data,
     boolean first,
-    Optional<String> classPath) {
+    Optional<Path> launcher) {
 
   public static final NodeSpec DEFAULT =
       new NodeSpec(
-          Optional.empty(), List.of(), List.of(), Optional.empty(), false, Optional.empty());
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          false,
+          Optional.ofNullable(System.getProperty("ringo.test.launcher")).map(Path::of));
 
   public static final NodeSpec SMALL = small("256m");
 
@@ -51,30 +59,52 @@ public record NodeSpec(
   }
 
   public NodeSpec withId(NodeId newId) {
-    return new NodeSpec(Optional.of(newId), jvmOptions, settings, data, first, classPath);
+    return new NodeSpec(Optional.of(newId), jvmOptions, settings, data, first, launcher);
   }
 
   public NodeSpec withJvmOptions(String... newOptions) {
-    return new NodeSpec(id, List.of(newOptions), settings, data, first, classPath);
+    return new NodeSpec(id, List.of(newOptions), settings, data, first, launcher);
   }
 
   public NodeSpec withSettings(String... newSettings) {
-    return new NodeSpec(id, jvmOptions, List.of(newSettings), data, first, classPath);
+    return new NodeSpec(id, jvmOptions, List.of(newSettings), data, first, launcher);
   }
 
   /** Returns the options for a node on disk, in a subdirectory of the given one. */
   public NodeSpec withData(Path parent) {
-    return new NodeSpec(id, jvmOptions, settings, Optional.of(parent), first, classPath);
+    return new NodeSpec(id, jvmOptions, settings, Optional.of(parent), first, launcher);
   }
 
   /** Returns the options for a node that may begin a cluster if it reaches no other node. */
   public NodeSpec asFirst() {
-    return new NodeSpec(id, jvmOptions, settings, data, true, classPath);
+    return new NodeSpec(id, jvmOptions, settings, data, true, launcher);
   }
 
-  /** Returns the options for another release, or for this build if the class path is empty. */
-  public NodeSpec withClassPath(Optional<String> newClassPath) {
-    return new NodeSpec(id, jvmOptions, settings, data, first, newClassPath);
+  /** Returns the options for a node of the release that a script {@code ringo} belongs to. */
+  public NodeSpec withLauncher(Path script) {
+    return new NodeSpec(id, jvmOptions, settings, data, first, Optional.of(script));
+  }
+
+  /** Returns a process that runs a command of the program {@code ringo} with these options. */
+  public ProcessBuilder program(List<String> arguments) {
+    ProcessBuilder program = new ProcessBuilder(new ArrayList<>());
+    List<String> command = program.command();
+    String java = System.getProperty("java.home");
+    if (launcher.isPresent()) {
+      command.add(launcher.get().toString());
+      program.environment().put("JAVA_HOME", java);
+      program.environment().put("RINGO_BUILD", "off");
+      program.environment().put("RINGO_JAVA_OPTS", String.join(" ", jvmOptions));
+    } else {
+      command.add(Path.of(java, "bin", "java").toString());
+      command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
+      command.add("-XX:+ExitOnOutOfMemoryError");
+      command.add("-XX:-UsePerfData");
+      command.addAll(jvmOptions);
+      command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    }
+    command.addAll(arguments);
+    return program;
   }
 
   /** Returns the directory of a node. Creates it if it is missing. */

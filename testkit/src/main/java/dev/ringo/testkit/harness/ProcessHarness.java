@@ -125,15 +125,7 @@ public final class ProcessHarness implements AutoCloseable {
             .orElse(network.isPresent() ? List.of("--insecure") : List.of()));
     spec.settings().forEach(setting -> arguments.addAll(List.of("--set", setting)));
     ProcessNode node =
-        ProcessNode.start(
-            logs,
-            "node-" + started++,
-            id,
-            place,
-            access(),
-            spec.jvmOptions(),
-            spec.classPath().map(path -> List.of("-cp", path)).orElseGet(ClassArchive::classPath),
-            arguments);
+        ProcessNode.start(logs, "node-" + started++, id, place, access(), spec, arguments);
     nodes.add(node);
     return node;
   }

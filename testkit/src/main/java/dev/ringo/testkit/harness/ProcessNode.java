@@ -2,7 +2,6 @@ package dev.ringo.testkit.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.node.Main;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,30 +61,19 @@ public final class ProcessNode {
       NodeId id,
       Place place,
       Optional<Access> access,
-      List<String> jvmOptions,
-      List<String> classPath,
+      NodeSpec spec,
       List<String> arguments) {
-    List<String> command = new ArrayList<>(place.prefix());
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
-    command.add("-XX:+ExitOnOutOfMemoryError");
-    command.add("-XX:-UsePerfData");
-    command.addAll(jvmOptions);
-    command.addAll(classPath);
-    command.add(Main.class.getName());
-    command.addAll(List.of("start", "--until-stdin-ends"));
+    List<String> command = new ArrayList<>(List.of("start", "--until-stdin-ends"));
     command.addAll(List.of("--host", place.host(), "--port", Integer.toString(place.port())));
     command.addAll(List.of("--http-port", Integer.toString(place.httpPort())));
     command.addAll(arguments);
+    ProcessBuilder program = spec.program(command);
+    program.command().addAll(0, place.prefix());
     try {
       Files.createDirectories(directory);
       Path output = directory.resolve(name + ".out");
       Path log = directory.resolve(name + ".log");
-      Process process =
-          new ProcessBuilder(command)
-              .redirectOutput(output.toFile())
-              .redirectError(log.toFile())
-              .start();
+      Process process = program.redirectOutput(output.toFile()).redirectError(log.toFile()).start();
       return new ProcessNode(id, place, access, process, output, log);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -3,6 +3,7 @@ package dev.ringo.testkit.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.Main;
+import dev.ringo.testkit.harness.NodeSpec;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ final class PeersBenchIT {
                 // Five JVMs that only have to start.
                 "--jvm-option=-XX:TieredStopAtLevel=1",
                 "--jvm-option=-XX:+UseSerialGC",
+                "--jvm-option=-Dringo.test.launcher=" + NodeSpec.SMALL.launcher().orElseThrow(),
                 "--logs=" + Path.of("target", "peers-it", kind.name()));
     assertThat(exitCode).isZero();
   }

@@ -3,7 +3,6 @@ package dev.ringo.testkit.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.log.ChunkFile;
-import dev.ringo.node.Main;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.GatewayClient;
@@ -138,18 +137,8 @@ final class DirectoriesIT {
   }
 
   private static Process start(Path output, List<String> arguments) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-    command.addAll(arguments);
-    return new ProcessBuilder(command)
+    return NodeSpec.SMALL
+        .program(arguments)
         .redirectErrorStream(true)
         .redirectOutput(output.toFile())
         .start();

@@ -22,8 +22,8 @@ final class LastRelease {
 
   private LastRelease() {}
 
-  /** Returns the release's class path. Builds it once, or skips the test without a git history. */
-  static String classPath() throws Exception {
+  /** Returns the release's launcher. Builds it once, or skips the test without a git history. */
+  static Path launcher() throws Exception {
     String commit = Files.readString(NAMED).strip();
     assumeTrue(
         run(Path.of("."), "git", "cat-file", "-e", commit + "^{commit}") == 0,
@@ -34,10 +34,7 @@ final class LastRelease {
       assertThat(build(commit, unfinished)).as("the build of %s", commit).isZero();
       Files.move(unfinished, build);
     }
-    Path target = build.resolve(Path.of("node", "target"));
-    try (var jars = Files.newDirectoryStream(target, "ringo-node-*.jar")) {
-      return jars.iterator().next() + ":" + target.resolve("lib").resolve("*");
-    }
+    return build.resolve("ringo");
   }
 
   private static int build(String commit, Path directory) throws Exception {

@@ -19,7 +19,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,20 +54,20 @@ final class UpgradeIT {
 
   @Test
   void nodesAreReplacedOneByOneAndBackAgainWithoutAFailedRequest() throws Exception {
-    Optional<String> last = Optional.of(LastRelease.classPath());
-    NodeSpec spec = NodeSpec.SMALL.withData(directory);
+    NodeSpec current = NodeSpec.SMALL.withData(directory);
+    NodeSpec last = current.withLauncher(LastRelease.launcher());
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "upgrade"))) {
-      cluster.start(3, spec.withClassPath(last));
+      cluster.start(3, last);
       GatewayClient reader = client(cluster);
       reader.create();
       send(cluster.nodes().get(0), "POST", "/mon/table/settings?create&timeout=60000", "");
       List<Thread> writers = IntStream.range(0, WRITERS).mapToObj(i -> writer(cluster, i)).toList();
       writers.forEach(Thread::start);
-      for (Optional<String> release : List.of(Optional.<String>empty(), last)) {
+      for (NodeSpec release : List.of(current, last)) {
         for (ProcessNode node : List.copyOf(cluster.nodes())) {
           awaitOrder(cluster);
           assertThat(node.terminate()).isZero();
-          cluster.start(spec.withClassPath(release).withId(node.id()));
+          cluster.start(release.withId(node.id()));
           useTable(cluster);
         }
       }
