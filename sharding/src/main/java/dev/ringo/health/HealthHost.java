@@ -34,7 +34,7 @@ public final class HealthHost {
   public static final String NAME = "ringo-health";
 
   /** A question to a node about its copies. */
-  public sealed interface Question extends ControlMessage {
+  public sealed interface HealthRequest extends ControlMessage {
     void answer(HealthHost host);
   }
 
@@ -43,7 +43,7 @@ public final class HealthHost {
    *
    * @param anew whether a report of some seconds ago would not do
    */
-  public record AskForHealth(boolean anew, ActorRef<NodeHealth> replyTo) implements Question {
+  public record AskForHealth(boolean anew, ActorRef<NodeHealth> replyTo) implements HealthRequest {
     @Override
     public void answer(HealthHost host) {
       replyTo.tell(host.health.get(anew));
@@ -58,7 +58,7 @@ public final class HealthHost {
    */
   public record AskForSizes(
       Optional<DomainName> after, DomainName last, ActorRef<DomainSizes> replyTo)
-      implements Question {
+      implements HealthRequest {
 
     private boolean covers(DomainName domain) {
       String name = domain.given().latin1();
@@ -76,7 +76,7 @@ public final class HealthHost {
 
   /** Asks for the size of a domain's chunks from {@code first} on, as {@link AskForSizes} does. */
   public record AskForSize(DomainName kept, long first, ActorRef<DomainSizes> replyTo)
-      implements Question {
+      implements HealthRequest {
     @Override
     public void answer(HealthHost host) {
       replyTo.tell(
@@ -108,7 +108,7 @@ public final class HealthHost {
     self = view.self().orElseThrow().id();
   }
 
-  public static Behavior<Question> create() {
+  public static Behavior<HealthRequest> create() {
     return Behaviors.setup(
         context -> {
           HealthHost host = new HealthHost(context.getSystem());

@@ -199,7 +199,7 @@ final class Expiry {
     for (NodeId node : view.membership().reachable()) {
       sum =
           sum.thenCombine(
-              view.<HealthHost.Question, HealthHost.DomainSizes>ask(
+              view.<HealthHost.HealthRequest, HealthHost.DomainSizes>ask(
                   node,
                   HealthHost.NAME,
                   replyTo -> new HealthHost.AskForSize(domain, first, replyTo),

@@ -9,8 +9,8 @@ import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.KnownBackups;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Request;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -82,7 +82,7 @@ public final class BackupCommand implements Callable<Integer> {
       known.add(new KnownBackups(target.place(), before.begin(), time, time, 1));
       KnownBackups.set(id, known, gateway);
       Collector collector =
-          new Collector(gateway, archive, compresses, pace, before, Patience.LIMIT);
+          new Collector(gateway, archive, compresses, pace, before, Retries.LIMIT);
       Map<String, String> incomplete = new TreeMap<>();
       List<Part> parts = parts(collector, incomplete);
       ErasedIds erased = ErasedIds.in(archive, gateway);
@@ -108,7 +108,7 @@ public final class BackupCommand implements Callable<Integer> {
    * the time of its own clock.
    */
   private Instant now() throws IOException {
-    return new Patience()
+    return new Retries()
         .repeat(
             () -> {
               Request request = gateway.get("/mon/erasures");
@@ -125,7 +125,7 @@ public final class BackupCommand implements Callable<Integer> {
     // Reading tokens takes all rights, without which the list of domains may have gaps.
     List<Part> parts = new ArrayList<>(collector.tokens().stream().toList());
     for (Map<?, ?> options :
-        new Patience().repeat(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
+        new Retries().repeat(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
       try {
         Part part = collector.known(options);
         complete(collector, part).ifPresent(why -> incomplete.put(part.path(), why));
@@ -150,7 +150,7 @@ public final class BackupCommand implements Callable<Integer> {
         throw e;
       }
       // Fails if no gateway answers, and then the others could not be read either.
-      new Patience().repeat(() -> gateway.get("/alive").text());
+      new Retries().repeat(() -> gateway.get("/alive").text());
       return Optional.of(e.of(part.path()).getMessage());
     }
   }

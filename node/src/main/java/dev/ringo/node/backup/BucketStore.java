@@ -3,7 +3,7 @@ package dev.ringo.node.backup;
 import dev.ringo.entry.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Patience;
+import dev.ringo.node.request.Retries;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -162,9 +162,9 @@ final class BucketStore implements Store {
       Map<String, String> query,
       String digest,
       Optional<Path> body,
-      Patience.Attempt<T, IOException> output)
+      Retries.Attempt<T, IOException> output)
       throws IOException {
-    return new Patience()
+    return new Retries()
         .repeat(
             () -> {
               try (T to = output.get()) {

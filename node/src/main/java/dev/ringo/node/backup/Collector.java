@@ -15,8 +15,8 @@ import dev.ringo.node.cli.Progress;
 import dev.ringo.node.request.Connections;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -69,7 +69,7 @@ final class Collector {
   private final boolean compresses;
   private final Pace pace;
   private final Reusable before;
-  private final Duration patience;
+  private final Duration retryLimit;
   private final Progress progress = new Progress(Progress.Unit.BYTES);
   private long bytes;
   private final AtomicLong entries = new AtomicLong();
@@ -78,7 +78,7 @@ final class Collector {
   /**
    * Creates a collector.
    *
-   * @param patience time without progress after which a domain or table fails
+   * @param retryLimit time without progress after which a domain or table fails
    */
   Collector(
       GatewayClient gateway,
@@ -86,13 +86,13 @@ final class Collector {
       boolean compresses,
       Pace pace,
       Reusable before,
-      Duration patience) {
+      Duration retryLimit) {
     this.gateway = gateway;
     this.archive = archive;
     this.compresses = compresses;
     this.pace = pace;
     this.before = before;
-    this.patience = patience;
+    this.retryLimit = retryLimit;
   }
 
   /** Returns the number of entries read. */
@@ -168,7 +168,7 @@ final class Collector {
     }
     String path = Paths.RULES + listed.get("path");
     Map<Object, Object> rules =
-        new LinkedHashMap<>(new Patience().repeat(() -> gateway.get(path).map()));
+        new LinkedHashMap<>(new Retries().repeat(() -> gateway.get(path).map()));
     rules.keySet().removeAll(NO_RULES);
     Map<Object, Object> options = new LinkedHashMap<>(listed);
     options.put(Backup.RULES, rules);
@@ -216,7 +216,7 @@ final class Collector {
       collect(
           part,
           begin,
-          from -> new DomainEntries(gateway, path, from, false, limited, patience()),
+          from -> new DomainEntries(gateway, path, from, false, limited, retries()),
           pieces);
       return new Read(pieces, Optional.empty());
     } catch (CommandFailure e) {
@@ -224,16 +224,16 @@ final class Collector {
     }
   }
 
-  private Patience patience() {
-    Duration limit = unavailable < MOST_AWAITED ? patience : Duration.ZERO;
-    return new Patience(limit, limit);
+  private Retries retries() {
+    Duration limit = unavailable < MOST_AWAITED ? retryLimit : Duration.ZERO;
+    return new Retries(limit, limit);
   }
 
   /** Reads entries and adds their pieces to a list. Restarts a table after an interruption. */
   private void collect(
       Part part, Place begin, Function<Place, EntrySource> opening, List<Piece> pieces)
       throws IOException {
-    Patience left = patience();
+    Retries left = retries();
     while (true) {
       Place place = begin;
       try (EntrySource from = opening.apply(place)) {

@@ -12,8 +12,8 @@ import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -37,7 +37,7 @@ final class DomainRestore {
   private final ErasedIds erased;
   private final Part part;
   private final String path;
-  private final Patience patience = new Patience();
+  private final Retries retries = new Retries();
   private final Progress progress = new Progress(Progress.Unit.ENTRIES);
 
   /** The position in the backup up to which the domain is restored. */
@@ -61,11 +61,11 @@ final class DomainRestore {
 
   /** Restores the domain, and returns the number of entries that it lacked. */
   long run() throws IOException {
-    long begin = patience.repeat(this::create) ? 0 : stored();
+    long begin = retries.repeat(this::create) ? 0 : stored();
     // A domain under another name gets no rules: it can be deleted, and keeps expired entries.
     if (begin == 0 && path.equals(Paths.DOMAINS + "/" + part.path())) {
       for (String query : part.ruling()) {
-        patience.repeat(() -> gateway.post(Paths.RULES + part.path() + query).text());
+        retries.repeat(() -> gateway.post(Paths.RULES + part.path() + query).text());
       }
     }
     done = begin;
@@ -77,7 +77,7 @@ final class DomainRestore {
           send();
           return restored;
         } catch (CommandFailure e) {
-          patience.pauseAfter(e);
+          retries.pauseAfter(e);
           done = stored();
         }
       }
@@ -106,7 +106,7 @@ final class DomainRestore {
           some(entries);
         }
         done = next.isPresent() ? entries.place() - 1 : entries.place();
-        patience.worked();
+        retries.worked();
         progress.at(done);
       }
     }
@@ -167,7 +167,7 @@ final class DomainRestore {
   private long stored() throws IOException {
     String name = path.substring(path.lastIndexOf('/') + 1);
     List<Map<?, ?>> copies =
-        patience.repeat(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
+        retries.repeat(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
     Map<Long, Long> last = Reply.mostOfChunks(copies, "last").descendingMap();
     for (Map.Entry<Long, Long> chunk : last.entrySet()) {
       Optional<EntryId> end = lastEntry(chunk.getKey(), chunk.getValue());

@@ -3,8 +3,8 @@ package dev.ringo.node.backup;
 import dev.ringo.log.Erasure;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
@@ -24,7 +24,7 @@ record ErasedIds(Map<String, Long> seconds) {
     Map<String, Long> all =
         new TreeMap<>(archive.last().map(last -> last.erased().seconds()).orElse(Map.of()));
     for (Map<?, ?> erasure :
-        new Patience().repeat(() -> gateway.get("/mon/erasures").list("erasures"))) {
+        new Retries().repeat(() -> gateway.get("/mon/erasures").list("erasures"))) {
       // An older gateway says only the time of the erasure.
       Object upTo = erasure.get(erasure.containsKey("up_to") ? "up_to" : "time");
       long time = Instant.parse(String.valueOf(upTo)).getEpochSecond();

@@ -2,7 +2,7 @@ package dev.ringo.node.backup;
 
 import dev.ringo.entry.Digests;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Patience;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ final class Lease implements AutoCloseable {
         throw CommandFailure.failed(
             "other backups to the same place begin again and again: run one after the other");
       }
-      Patience.pause(ThreadLocalRandom.current().nextLong(interval.toNanos()));
+      Retries.pause(ThreadLocalRandom.current().nextLong(interval.toNanos()));
       awaitEnd(store.list(FOLDER));
       renew();
     }
@@ -81,7 +81,7 @@ final class Lease implements AutoCloseable {
     }
     System.err.println("ringo backup: waits, as another backup is under way or was killed");
     for (int i = 0; i < 2 * MISSED; i++) {
-      Patience.pause(interval.toNanos());
+      Retries.pause(interval.toNanos());
       List<String> now = store.list(FOLDER);
       if (now.isEmpty()) {
         return;

@@ -1,7 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Patience;
+import dev.ringo.node.request.Retries;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +38,6 @@ final class Pace {
       freeNanos = Math.max(freeNanos, now) + (long) (1e9 * bytes / bytesInASecond);
       end = freeNanos;
     }
-    Patience.pause(end - now);
+    Retries.pause(end - now);
   }
 }

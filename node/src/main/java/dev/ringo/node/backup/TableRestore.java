@@ -10,8 +10,8 @@ import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.request.Connections;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Request;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -27,7 +27,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
 
   /** Restores the table, and returns the number of entries that it lacked. */
   long run() throws IOException {
-    boolean isNew = isOfTokens() || new Patience().repeat(this::create);
+    boolean isNew = isOfTokens() || new Retries().repeat(this::create);
     LongHashSet there = isNew ? new LongHashSet() : present();
     long[] missing = new long[1];
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0);
@@ -37,7 +37,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
         byte[] value = next.get().value().readAllBytes();
         if (!there.contains(hash(next.get().key(), value))) {
           String key = PercentEncoding.encode(next.get().key());
-          connections.send(() -> new Patience().repeat(() -> put(key, value)));
+          connections.send(() -> new Retries().repeat(() -> put(key, value)));
         }
       }
       connections.awaitAll();

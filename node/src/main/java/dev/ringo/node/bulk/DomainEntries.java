@@ -2,8 +2,8 @@ package dev.ringo.node.bulk;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Request;
+import dev.ringo.node.request.Retries;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class DomainEntries implements EntrySource {
   private final String path;
   private final String query;
   private final boolean follow;
-  private final Patience patience;
+  private final Retries retries;
   private Place place;
   private Optional<EntryStream> stream = Optional.empty();
 
@@ -31,18 +31,18 @@ public final class DomainEntries implements EntrySource {
    */
   public DomainEntries(
       GatewayClient gateway, String path, Place from, boolean follow, String query) {
-    this(gateway, path, from, follow, query, new Patience());
+    this(gateway, path, from, follow, query, new Retries());
   }
 
-  /** Prepares to read a domain with another patience than that of a minute. */
+  /** Prepares to read a domain with retries of its own, in place of those for a minute. */
   public DomainEntries(
       GatewayClient gateway,
       String path,
       Place from,
       boolean follow,
       String query,
-      Patience patience) {
-    this.patience = patience;
+      Retries retries) {
+    this.retries = retries;
     this.gateway = gateway;
     this.path = path;
     this.query = query;
@@ -58,14 +58,14 @@ public final class DomainEntries implements EntrySource {
           stream = Optional.of(open());
         }
         Optional<Entry> found = stream.get().next();
-        patience.worked();
+        retries.worked();
         return found;
       } catch (CommandFailure e) {
         if (stream.isPresent() && remember(stream.get())) {
-          patience.worked();
+          retries.worked();
         }
         close();
-        patience.pauseAfter(e);
+        retries.pauseAfter(e);
       }
     }
   }

@@ -6,9 +6,9 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
 import dev.ringo.node.request.Request;
+import dev.ringo.node.request.Retries;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class DomainPuts implements Puts {
   private final String domain;
   private final String importId;
   private final Stored stored;
-  private final Patience patience = new Patience(Patience.LIMIT, FOR_BUSY);
+  private final Retries retries = new Retries(Retries.LIMIT, FOR_BUSY);
 
   DomainPuts(GatewayClient gateway, String domain, String importId, Stored stored) {
     this.gateway = gateway;
@@ -54,10 +54,10 @@ final class DomainPuts implements Puts {
       int before = left.size();
       CommandFailure failure = send(left);
       if (left.size() < before) {
-        patience.worked();
+        retries.worked();
       }
       if (!left.isEmpty()) {
-        patience.pauseAfter(failure);
+        retries.pauseAfter(failure);
       }
     }
   }
@@ -73,11 +73,11 @@ final class DomainPuts implements Puts {
               .with("Idempotency-Key", item.digest(domain, importId));
       try {
         Reply.ok(item.file().map(request::send).orElseGet(() -> request.send(item.value())).text());
-        patience.worked();
+        retries.worked();
         stored.item(item);
         return;
       } catch (CommandFailure e) {
-        patience.pauseAfter(e.of(item.name()));
+        retries.pauseAfter(e.of(item.name()));
       }
     }
   }

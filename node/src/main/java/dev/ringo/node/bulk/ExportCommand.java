@@ -11,8 +11,8 @@ import dev.ringo.node.parquet.ParquetFile;
 import dev.ringo.node.request.DomainCommands;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -109,7 +109,7 @@ public final class ExportCommand implements Callable<Integer> {
     if (inTable.isPresent() && from != null) {
       throw CommandFailure.usage("--from is for domains: the entries of a table have no order");
     }
-    Patience patience = new Patience();
+    Retries retries = new Retries();
     try {
       while (true) {
         try {
@@ -126,7 +126,7 @@ public final class ExportCommand implements Callable<Integer> {
             throw e;
           }
           // A table is read from the beginning again.
-          patience.pauseAfter(e);
+          retries.pauseAfter(e);
         }
       }
     } catch (IOException e) {

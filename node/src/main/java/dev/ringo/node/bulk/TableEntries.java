@@ -6,8 +6,8 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class TableEntries implements EntrySource {
 
   /** Returns the number of entries of a table, or empty if there is no table of this name. */
   static OptionalLong number(String name, GatewayClient gateway) {
-    return new Patience()
+    return new Retries()
         .repeat(
             () -> {
               try {

@@ -6,8 +6,8 @@ import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.request.Connections;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Request;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -35,7 +35,7 @@ public final class TablePuts implements Puts {
    * the right to write but not to read.
    */
   static boolean isTable(String name, GatewayClient gateway) {
-    return new Patience()
+    return new Retries()
         .repeat(
             () -> {
               try {
@@ -74,7 +74,7 @@ public final class TablePuts implements Puts {
 
   private Item put(Item item) {
     try {
-      return new Patience()
+      return new Retries()
           .repeat(
               () -> {
                 String key = PercentEncoding.encode(item.key());

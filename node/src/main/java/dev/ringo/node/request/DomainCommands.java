@@ -122,7 +122,7 @@ public final class DomainCommands {
    * not read it.
    */
   public static String creationOf(String name, GatewayClient gateway) {
-    return new Patience()
+    return new Retries()
         .repeat(() -> find(Paths.encode("name", name), "", gateway))
         // The creation of a table is made of its options, and its id changes with each deletion.
         .map(found -> String.valueOf(found.get(found.containsKey("table") ? "id" : "creation")))

@@ -43,7 +43,7 @@ public record KnownBackups(String target, Instant begin, String first, String la
                         "number", some.number))
             .toList();
     byte[] value = Json.text(lines).getBytes(StandardCharsets.UTF_8);
-    new Patience()
+    new Retries()
         .repeat(
             () -> {
               try {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 /** The orderly end of a process: leaves the cluster, and sets the exit code. */
 final class OrderlyStop {
 
-  static final class Told implements Reason {}
+  static final class StopRequested implements Reason {}
 
   private final Duration limit;
   private final Thread withoutSystem = new Thread(this::end, "ringo-stop");
@@ -83,7 +83,7 @@ final class OrderlyStop {
   private boolean stop(ActorSystem<?> system) {
     try {
       CoordinatedShutdown.get(system)
-          .runAll(new Told())
+          .runAll(new StopRequested())
           .toCompletableFuture()
           .get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return true;

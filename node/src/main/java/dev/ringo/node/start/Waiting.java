@@ -124,7 +124,7 @@ final class Waiting {
                   + " with this one; its log says which")
               .formatted(joined()));
     }
-    if (!(reason instanceof OrderlyStop.Told)
+    if (!(reason instanceof OrderlyStop.StopRequested)
         && !reason.equals(CoordinatedShutdown.clusterLeavingReason())) {
       throw CommandFailure.failed("the node ended by itself: " + reason);
     }

@@ -7,8 +7,8 @@ import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Patience;
 import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +47,7 @@ final class TableWatchCommand implements Callable<Integer> {
 
   @Mixin private GatewayClient gateway;
 
-  private final Patience patience = new Patience();
+  private final Retries retries = new Retries();
 
   /** The position to resume at, or null to begin now. */
   private String from;
@@ -61,7 +61,7 @@ final class TableWatchCommand implements Callable<Integer> {
         try {
           watch(from == null ? path : path + "&from=" + from, out);
         } catch (CommandFailure e) {
-          patience.pauseAfter(e);
+          retries.pauseAfter(e);
         }
       }
     }
@@ -78,7 +78,7 @@ final class TableWatchCommand implements Callable<Integer> {
         } else if (line.isEmpty() && event.containsKey("data")) {
           print(event, out);
           out.flush();
-          patience.worked();
+          retries.worked();
           event.clear();
         }
       }

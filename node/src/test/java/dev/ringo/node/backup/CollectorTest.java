@@ -50,10 +50,10 @@ final class CollectorTest {
     collector = collector(Duration.ofSeconds(3));
   }
 
-  private Collector collector(Duration patience) {
+  private Collector collector(Duration retryLimit) {
     GatewayClient client = CommandLine.populateCommand(new GatewayClient(), "--url", gateway.url());
     Reusable before = Reusable.nothing(Instant.now());
-    return new Collector(client, archive, false, Pace.UNLIMITED, before, patience);
+    return new Collector(client, archive, false, Pace.UNLIMITED, before, retryLimit);
   }
 
   private Backup.Part collected(Map<String, Object> listed) throws IOException {

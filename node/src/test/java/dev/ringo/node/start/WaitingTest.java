@@ -62,7 +62,7 @@ final class WaitingTest {
 
   @Test
   void aNodeThatIsToldToStopWhileItStartsHasNotFailed() {
-    assertThatThrownBy(() -> failWhileItEnds(new OrderlyStop.Told()))
+    assertThatThrownBy(() -> failWhileItEnds(new OrderlyStop.StopRequested()))
         .isInstanceOf(Waiting.Stopped.class);
   }
 

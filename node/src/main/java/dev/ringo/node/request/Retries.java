@@ -1,28 +1,39 @@
 package dev.ringo.node.request;
 
 import dev.ringo.node.cli.CommandFailure;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Retries after temporary failures, until a minute has passed without progress. */
-public final class Patience {
+/** The retries after temporary failures, until a minute has passed without progress. */
+public final class Retries {
 
   public static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** Time after which the user learns why the command waits. */
   private static final Duration SILENCE = Duration.ofSeconds(10);
 
   private final Duration limit;
   private final Duration forBusy;
+  private final Duration silence;
+  private final PrintStream notices;
   private Optional<Long> failingSince = Optional.empty();
   private boolean hasSaid;
 
-  public Patience() {
+  public Retries() {
     this(LIMIT, LIMIT);
   }
 
   /** Sets other time limits, the second for the failures of a busy cluster. */
-  public Patience(Duration limit, Duration forBusy) {
+  public Retries(Duration limit, Duration forBusy) {
+    this(limit, forBusy, SILENCE, System.err);
+  }
+
+  Retries(Duration limit, Duration forBusy, Duration silence, PrintStream notices) {
+    this.silence = silence;
+    this.notices = notices;
     this.limit = limit;
     this.forBusy = forBusy;
   }
@@ -59,11 +70,10 @@ public final class Patience {
     if (!failure.isTemporary() || waited.compareTo(most) > 0) {
       throw failure;
     }
-    if (most.compareTo(LIMIT) > 0 && waited.compareTo(SILENCE) > 0 && !hasSaid) {
+    if (waited.compareTo(silence) >= 0 && !hasSaid) {
       hasSaid = true;
-      System.err.println(
-          "ringo: waits up to %d minutes, for the cluster is busy: %s"
-              .formatted(most.toMinutes(), failure.getMessage()));
+      notices.printf(
+          "ringo: tries again for up to %d s: %s%n", most.toSeconds(), failure.getMessage());
     }
     failingSince = Optional.of(since);
     pause(PAUSE.toNanos());
