@@ -110,6 +110,10 @@
     <it.groups/>
     <it.excludedGroups>system</it.excludedGroups>
 
+    <!-- The system tests start nodes as users do. For the few nodes of the others, the launcher's archive of classes would cost
+         more time than it saves. -->
+    <test.launcher/>
+
     <!-- Has the listeners that note how long each test class takes, for scripts/test-times, and set how often tests check a
          condition. -->
     <test.times>${maven.multiModuleProjectDirectory}/journal/target/test-times</test.times>
@@ -372,8 +376,7 @@
               <!-- Maven makes nothing of a value that is only this expression. -->
               <ringo.test.fork>0${surefire.forkNumber}</ringo.test.fork>
               <logback.configurationFile>ringo-logback.xml</logback.configurationFile>
-              <!-- Nodes as processes start as they do for users, with the launcher's archive of classes. -->
-              <ringo.test.launcher>${maven.multiModuleProjectDirectory}/ringo</ringo.test.launcher>
+              <ringo.test.launcher>${test.launcher}</ringo.test.launcher>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -471,6 +474,7 @@
       <properties>
         <test.groups>system</test.groups>
         <test.excludedGroups/>
+        <test.launcher>${maven.multiModuleProjectDirectory}/ringo</test.launcher>
         <it.groups>system</it.groups>
         <it.excludedGroups/>
       </properties>
@@ -504,6 +508,7 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
         <test>None</test>
+        <test.launcher>${maven.multiModuleProjectDirectory}/ringo</test.launcher>
       </properties>
     </profile>
     <profile>

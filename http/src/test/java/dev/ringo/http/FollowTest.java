@@ -13,9 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Reads that follow a domain: entries are sent as they come, until the reader ends. */
+@Order(2)
 final class FollowTest {
 
   private static final String TARGET = "/mon/data/D?follow";

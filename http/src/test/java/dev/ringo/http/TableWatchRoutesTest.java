@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The changes of tables as server-sent events. */
+@Order(5)
 final class TableWatchRoutesTest {
 
   @AutoClose private static RealNode node;

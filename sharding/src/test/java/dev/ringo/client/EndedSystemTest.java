@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Requests of an actor system that ends, as it does when its member is removed. */
+@Order(2)
 final class EndedSystemTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -25,9 +25,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Order(1)
 final class ErasedValuesTest {
 
   private static final DomainName NAME = DomainName.of("letters");

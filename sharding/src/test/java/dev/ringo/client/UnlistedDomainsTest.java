@@ -24,10 +24,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Domains that exist, and that the nodes have not listed since they were started. */
+@Order(4)
 final class UnlistedDomainsTest {
 
   private static final Duration BRIEF = Duration.ofSeconds(2);

@@ -35,9 +35,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The state of a node on disk after a restart. */
+@Order(3)
 final class ReplicaOnDiskTest extends ReplicaOnDisk {
 
   @Override

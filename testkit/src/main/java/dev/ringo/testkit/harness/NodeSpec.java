@@ -35,7 +35,9 @@ public record NodeSpec(
           List.of(),
           Optional.empty(),
           false,
-          Optional.ofNullable(System.getProperty("ringo.test.launcher")).map(Path::of));
+          Optional.of(System.getProperty("ringo.test.launcher", ""))
+              .filter(path -> !path.isEmpty())
+              .map(Path::of));
 
   public static final NodeSpec SMALL = small("256m");
 
