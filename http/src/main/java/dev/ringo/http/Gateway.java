@@ -114,12 +114,18 @@ public final class Gateway {
         new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections));
   }
 
+  /**
+   * Ends the gateway with the actor system. A node that the cluster has removed waits for no reply:
+   * its requests reach no copies any more, and it can join again only after its end.
+   */
   private void endWith(ActorSystem<?> system, Duration deadline) {
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseServiceRequestsDone(),
-            "end-gateway-" + address().getPort(),
-            () -> end(deadline));
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    Optional<CoordinatedShutdown.Reason> removed =
+        Optional.of(CoordinatedShutdown.clusterDowningReason());
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceRequestsDone(),
+        "end-gateway-" + address().getPort(),
+        () -> end(shutdown.getShutdownReason().equals(removed) ? Duration.ZERO : deadline));
   }
 
   public InetSocketAddress address() {

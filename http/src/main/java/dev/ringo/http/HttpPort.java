@@ -14,7 +14,7 @@ import akka.stream.TLSProtocol.SendBytes;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.ByteBudget;
-import dev.ringo.http.exchange.OneChunk;
+import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -71,7 +71,7 @@ final class HttpPort {
     this.http =
         Flow.fromGraph(new FramingStage(heads))
             .via(handler.join(Http.get(system).serverLayer(server)))
-            .map(output -> OneChunk.corrected(((SendBytes) output).bytes()));
+            .map(output -> SingleChunkReplies.corrected(((SendBytes) output).bytes()));
     this.materializer = SystemMaterializer.get(system).materializer();
     this.threads = EventLoops.of(system);
   }

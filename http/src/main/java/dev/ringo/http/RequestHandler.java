@@ -14,11 +14,11 @@ import dev.ringo.http.data.TableRequests;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.GatewayContext;
-import dev.ringo.http.exchange.OneChunk;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.RequestId;
 import dev.ringo.http.exchange.Route;
+import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.monitoring.Metrics;
 import dev.ringo.http.monitoring.Monitoring;
@@ -89,7 +89,7 @@ final class RequestHandler {
                 HttpResponse named = reply.addHeader(id.header());
                 return request.method() == HttpMethods.HEAD
                     ? ValueLength.addedTo(named)
-                    : OneChunk.framed(request, named);
+                    : SingleChunkReplies.framed(request, named);
               });
     } catch (RuntimeException bug) {
       return CompletableFuture.completedFuture(internalError(id, bug).addHeader(id.header()));

@@ -243,6 +243,26 @@ final class ConnectionsTest {
     }
   }
 
+  @Test
+  void aRemovedNodeDoesNotWaitForRequestsUnderWay() {
+    try (RunningGateway gateway =
+        RunningGateway.with(
+            """
+            akka.coordinated-shutdown.phases.service-requests-done.timeout = 11 m
+            ringo.http.timeout { get = 10 m, longest = 10 m }
+            ringo.http.server.idle-timeout = 11 m
+            """)) {
+      gateway.post("/mon/data/D?create", "");
+      gateway.ringo.getAnswer = Optional.of(new CompletableFuture<>());
+      Wire busy = open(gateway);
+      busy.head("GET", "/mon/data/D/K");
+      gateway.eventually(() -> assertThat(gateway.ringo.gets).hasValue(1));
+      assertThat(gateway.endAsRemoved().toCompletableFuture())
+          .succeedsWithin(Duration.ofMinutes(1));
+      assertThatThrownBy(() -> busy.readExactly(1)).isInstanceOf(SocketException.class);
+    }
+  }
+
   private static PutResult stored() {
     return new PutResult.Stored(FakeRingo.NODE, ChunkId.of(0, DomainName.of("D")), FakeRingo.ENTRY);
   }

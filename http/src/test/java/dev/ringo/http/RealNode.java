@@ -44,6 +44,8 @@ final class RealNode implements AutoCloseable {
       ringo.table.partitions = 3
       # On a busy machine a node that has only just started is slow.
       ringo.http.timeout { create = 60 s, put = 60 s, get = 60 s }
+      # A write "if absent" that was sent again has an unknown outcome instead of a conflict.
+      ringo.client.attempt-timeout = 5 s
       """;
 
   private final ActorSystem<Void> system;

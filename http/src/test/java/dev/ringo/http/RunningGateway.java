@@ -3,6 +3,7 @@ package dev.ringo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -120,6 +121,12 @@ final class RunningGateway implements AutoCloseable {
 
   CompletionStage<Done> end(Duration deadline) {
     return gateway.end(deadline);
+  }
+
+  /** Ends the actor system as Akka does when the cluster has removed the node. */
+  CompletionStage<Done> endAsRemoved() {
+    return CoordinatedShutdown.get(testKit.system())
+        .runAll(CoordinatedShutdown.clusterDowningReason());
   }
 
   @Override

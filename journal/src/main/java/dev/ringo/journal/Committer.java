@@ -61,7 +61,7 @@ final class Committer implements AutoCloseable {
 
   private final Optional<CommitLog> log;
   private final int openFiles;
-  private final Troubles troubles;
+  private final WriteFailures troubles;
   private final BlockingQueue<Request> queue = new LinkedBlockingQueue<>();
   private final Thread thread = new Thread(this::run, "ringo-journal");
 
@@ -71,7 +71,7 @@ final class Committer implements AutoCloseable {
   private boolean stopped;
 
   /** Starts the thread; without a log, writes are acknowledged before they are synced. */
-  Committer(Optional<CommitLog> log, int openFiles, Troubles troubles) {
+  Committer(Optional<CommitLog> log, int openFiles, WriteFailures troubles) {
     this.log = log;
     this.openFiles = openFiles;
     this.troubles = troubles;

@@ -112,7 +112,7 @@ final class DataFile {
       return;
     }
     if (EventReader.isIn(directory)) {
-      Info.read(directory);
+      InfoFile.read(directory);
       Redo.complete(directory);
       // Left by a process that ended while it compacted the file.
       Files.deleteIfExists(directory.resolve(NAME + Disk.UNFINISHED));
@@ -220,7 +220,7 @@ final class DataFile {
       return;
     }
     Files.createDirectories(directory);
-    Info.write(directory, Map.of("persistenceId", persistenceId));
+    InfoFile.write(directory, Map.of("persistenceId", persistenceId));
     long fresh = freshId();
     Disk.replace(path(), firstFrame(fresh));
     Disk.forceDirectory(directory.toAbsolutePath().getParent());

@@ -63,7 +63,7 @@ public final class EventReader implements AutoCloseable {
 
   /** Opens the file in a directory; fails if its format is newer than this version. */
   public static EventReader open(Path directory) throws IOException {
-    Info.read(directory);
+    InfoFile.read(directory);
     FileChannel file = FileChannel.open(directory.resolve(DataFile.NAME), StandardOpenOption.READ);
     return new EventReader(file, DataFile.FIRST, file.size());
   }

@@ -39,8 +39,8 @@ public final class FileJournal extends AsyncWriteJournal {
   public static final String ASIDE = "damaged.";
 
   private final JournalFiles files = JournalFiles.get(context().system());
-  private final Tasks tasks = new Tasks(context().dispatcher());
-  private final Events events = new Events(context().system());
+  private final FileExecutor tasks = new FileExecutor(context().dispatcher());
+  private final EventConverter events = new EventConverter(context().system());
 
   /** Opens a system's journal, if it is not open yet. */
   public static void open(ClassicActorSystemProvider system) {
@@ -160,7 +160,7 @@ public final class FileJournal extends AsyncWriteJournal {
         .committer()
         .run(
             () -> {
-              files.of(persistenceId).leave(() -> Aside.move(directory, aside, derived));
+              files.of(persistenceId).leave(() -> DataFileRemoval.move(directory, aside, derived));
               Redo.forget(directory);
             });
   }
@@ -180,7 +180,7 @@ public final class FileJournal extends AsyncWriteJournal {
             () -> {
               file.recover();
               if (file.exists() && !file.mayHaveEvents()) {
-                file.leave(() -> Aside.delete(directory));
+                file.leave(() -> DataFileRemoval.delete(directory));
               }
               if (!file.exists()) {
                 files.troubles().succeeded(file.path().toString());

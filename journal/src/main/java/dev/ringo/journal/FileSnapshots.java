@@ -59,8 +59,8 @@ public final class FileSnapshots extends SnapshotStore {
   }
 
   private final JournalFiles files = JournalFiles.get(context().system());
-  private final Events serialization = new Events(context().system());
-  private final Tasks tasks = new Tasks(context().dispatcher());
+  private final EventConverter serialization = new EventConverter(context().system());
+  private final FileExecutor tasks = new FileExecutor(context().dispatcher());
 
   /** The files that are being written. */
   private final Set<Path> underWay = ConcurrentHashMap.newKeySet();
@@ -122,7 +122,7 @@ public final class FileSnapshots extends SnapshotStore {
   public static CompletionStage<Void> deleteBefore(
       ClassicActorSystemProvider system, String persistenceId, long sequenceNumber) {
     Path directory = JournalFiles.get(system).directoryOf(persistenceId);
-    return new Tasks(system.classicSystem().dispatchers().lookup("ringo.journal.dispatcher"))
+    return new FileExecutor(system.classicSystem().dispatchers().lookup("ringo.journal.dispatcher"))
         .start(() -> delete(directory, stored -> stored.sequenceNumber() < sequenceNumber));
   }
 
@@ -131,7 +131,7 @@ public final class FileSnapshots extends SnapshotStore {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    Info.read(directory);
+    InfoFile.read(directory);
     try (Stream<Path> found = Files.list(directory)) {
       return found
           .map(Stored::of)
@@ -183,7 +183,7 @@ public final class FileSnapshots extends SnapshotStore {
     Path directory = files.directoryOf(metadata.persistenceId());
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
-      Info.write(directory, Map.of("persistenceId", metadata.persistenceId()));
+      InfoFile.write(directory, Map.of("persistenceId", metadata.persistenceId()));
       Disk.forceDirectory(files.root());
     }
     DataFile events = files.of(metadata.persistenceId());

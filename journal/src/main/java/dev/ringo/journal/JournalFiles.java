@@ -55,7 +55,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   private final Committer committer;
   private final Optional<ScheduledFuture<?>> forcing;
   private final OpenFiles openToRead;
-  private final Troubles troubles = new Troubles();
+  private final WriteFailures troubles = new WriteFailures();
   private final Map<String, DataFile> files = new ConcurrentHashMap<>();
 
   JournalFiles(JournalSettings settings) {
@@ -63,7 +63,7 @@ final class JournalFiles implements Extension, AutoCloseable {
     lock = lock(root);
     try {
       String before =
-          Info.read(root)
+          InfoFile.read(root)
               .filter(info -> info.hasPath("fsync"))
               .map(info -> info.getString("fsync"))
               .orElse("");
@@ -75,7 +75,7 @@ final class JournalFiles implements Extension, AutoCloseable {
           of(persistenceId).recover();
         }
       }
-      Info.write(root, Map.of("fsync", nameOf(settings.fsync())));
+      InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));
     } catch (IOException e) {
       lock.close();
       throw new JournalException(e.getMessage(), e);
@@ -146,7 +146,7 @@ final class JournalFiles implements Extension, AutoCloseable {
     return openToRead;
   }
 
-  Troubles troubles() {
+  WriteFailures troubles() {
     return troubles;
   }
 
@@ -163,7 +163,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   private static Optional<String> idOf(Path directory) {
     String name = directory.getFileName().toString();
     Optional<String> id =
-        Stream.of(Info.persistenceId(directory), DirectoryName.persistenceId(name))
+        Stream.of(InfoFile.persistenceId(directory), DirectoryName.persistenceId(name))
             .flatMap(Optional::stream)
             .filter(found -> DirectoryName.of(found).equals(name))
             .findFirst();

@@ -34,7 +34,7 @@ final class SnapshotFile {
   private SnapshotFile() {}
 
   /** Writes and syncs a file. */
-  static void write(Path file, Events events, Contents contents) throws IOException {
+  static void write(Path file, EventConverter events, Contents contents) throws IOException {
     Optional<Iterator<byte[]>> parts = events.parts(contents.snapshot());
     Optional<Serialized> metadata =
         contents.metadata().isPresent()
@@ -72,7 +72,7 @@ final class SnapshotFile {
   }
 
   /** Reads a file; fails with a {@link LostEventsException} if it is damaged. */
-  static Contents read(Path file, Events events) throws IOException {
+  static Contents read(Path file, EventConverter events) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       FrameReader frames = new FrameReader(channel, 0, channel.size());
       FieldReader in = new FieldReader(next(file, frames));

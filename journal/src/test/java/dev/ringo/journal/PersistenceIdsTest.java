@@ -42,13 +42,13 @@ final class PersistenceIdsTest {
 
   @Test
   void aWrongIdInTheInfoOfADirectoryDoesNotHideItsEvents() throws IOException {
-    Info.write(copy, Map.of("persistenceId", "same one"));
+    InfoFile.write(copy, Map.of("persistenceId", "same one"));
     assertIsFound();
   }
 
   @Test
   void whateverByteOfAnInfoChangesTheEventsAreFound() throws IOException {
-    Path info = copy.resolve(Info.NAME);
+    Path info = copy.resolve(InfoFile.NAME);
     byte[] whole = Files.readAllBytes(info);
     try (JournalFiles files = open()) {
       for (int place = 0; place < whole.length; place++) {
@@ -64,7 +64,7 @@ final class PersistenceIdsTest {
 
   @Test
   void aJournalOpensThoughItsOwnInfoIsNoText() throws IOException {
-    Files.write(directory.resolve(Info.NAME), new byte[] {'{', (byte) 0xff, '}'});
+    Files.write(directory.resolve(InfoFile.NAME), new byte[] {'{', (byte) 0xff, '}'});
     assertIsFound();
   }
 
@@ -72,7 +72,7 @@ final class PersistenceIdsTest {
   void aDirectoryThatSomebodyCopiedBesideTheOtherIsNoSecondActor() throws IOException {
     for (String name : List.of(copy.getFileName() + ".old", "100%")) {
       Path other = Files.createDirectory(directory.resolve(name));
-      for (String file : List.of(Info.NAME, DataFile.NAME)) {
+      for (String file : List.of(InfoFile.NAME, DataFile.NAME)) {
         Files.copy(copy.resolve(file), other.resolve(file));
       }
     }

@@ -3,10 +3,13 @@ package dev.ringo.node;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.fleet.ChildNode;
+import dev.ringo.node.start.Endpoint;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +19,8 @@ import java.util.stream.Stream;
 public final class Rehearsal {
 
   private static final int REQUESTS = 50;
+  private static final Duration GATEWAY_LIMIT = Duration.ofMinutes(1);
+  private static final Duration POLL = Duration.ofMillis(50);
 
   private Rehearsal() {}
 
@@ -31,7 +36,9 @@ public final class Rehearsal {
       if (other.awaitReady().isEmpty()) {
         throw CommandFailure.failed("the other node did not start");
       }
-      request("http://127.0.0.1:" + ports.get(1));
+      Endpoint gateway = new Endpoint("127.0.0.1", ports.get(1));
+      awaitGateway(gateway);
+      request("http://" + gateway);
       exitCode = ExitCode.OK;
     } catch (RuntimeException e) {
       System.err.println("the rehearsal failed: " + e);
@@ -61,12 +68,29 @@ public final class Rehearsal {
     return words;
   }
 
+  /** Waits for the gateway of this JVM's node, which may open after that of the second node. */
+  private static void awaitGateway(Endpoint gateway) {
+    long begin = System.nanoTime();
+    while (!gateway.isListening()) {
+      if (System.nanoTime() - begin > GATEWAY_LIMIT.toNanos()) {
+        throw CommandFailure.failed("the gateway at " + gateway + " did not open");
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
   private static void request(String gateway) {
     execute(List.of("create", "rehearsal", "--url", gateway));
     for (int i = 0; i < REQUESTS; i++) {
       execute(List.of("put", "rehearsal", "key-" + i, "value", "--url", gateway));
       execute(List.of("get", "rehearsal", "key-" + i, "--url", gateway));
     }
+    execute(List.of("table", "create", "table", "--url", gateway));
+    execute(List.of("table", "put", "table", "key", "value", "--url", gateway));
+    execute(List.of("table", "get", "table", "key", "--url", gateway));
+    // Its exit code does not matter: two nodes cannot keep three copies.
+    String[] status = {"status", "--url", gateway};
+    Main.ringo(status).execute(status);
     Stream.of("domains", "ls").forEach(command -> execute(List.of(command, "--url", gateway)));
   }
 

@@ -18,6 +18,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -241,14 +242,19 @@ public final class Catalog extends CatalogView implements Extension {
   CompletionStage<Decision> deleteHere(DomainName given, boolean isTable) {
     return lookUp(given, isTable)
         .thenCompose(
-            found -> {
-              DomainName kept = current(given);
-              Decision allowed =
-                  found == Decision.DONE
-                      ? rules(kept).removal(Optional.empty(), clock.reached())
-                      : found;
-              return allowed == Decision.DONE ? markDeleted(kept) : done(allowed);
-            });
+            found -> found == Decision.DONE ? deleteIfAllowed(current(given)) : done(found));
+  }
+
+  private CompletionStage<Decision> deleteIfAllowed(DomainName kept) {
+    return timeFor(kept, DECIDE_TIMEOUT)
+        .thenApply(now -> rules(kept).removal(Optional.empty(), now))
+        .thenCompose(allowed -> allowed == Decision.DONE ? markDeleted(kept) : done(allowed));
+  }
+
+  /** Returns the time that most clocks have reached. Waits for it only if the domain has a lock. */
+  public CompletionStage<Optional<Instant>> timeFor(DomainName kept, Duration timeout) {
+    return clock.awaitReached(
+        rules(kept).lockEnd().equals(Instant.EPOCH) ? Duration.ZERO : timeout);
   }
 
   private CompletionStage<Decision> markDeleted(DomainName kept) {

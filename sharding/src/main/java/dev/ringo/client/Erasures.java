@@ -4,6 +4,7 @@ import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Decision;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
+import dev.ringo.cluster.ClusterClock;
 import dev.ringo.erase.ErasedKey;
 import dev.ringo.erase.Eraser;
 import dev.ringo.log.Erasure;
@@ -38,7 +39,7 @@ record Erasures(StatusClient client, TableClient tables) {
   /** The number of a key's values, and the newest second in their ids. */
   private record Existing(long values, long newestSecond) {}
 
-  /** Erases a key, and waits until all nodes that answer are done, or until the timeout. */
+  /** Erases a key, and waits until all reachable nodes are done, or until the timeout. */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     GetOptions half = GetOptions.within(timeout.dividedBy(2));
@@ -128,7 +129,7 @@ record Erasures(StatusClient client, TableClient tables) {
 
   private CompletionStage<TableItem<String, ErasedKey>> decide(
       ChunkInfo chunk, byte[] key, Existing values, long deadline) {
-    long now = client.clock.now().getEpochSecond();
+    long now = ClusterClock.get(client.system).now().getEpochSecond();
     String domain = chunk.domain().latin1();
     ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
     String hash = Erasure.hash(chunk.creation(), key);
@@ -155,10 +156,20 @@ record Erasures(StatusClient client, TableClient tables) {
         .thenCompose(
             reports -> {
               ErasureReport report = report(erasure, reports);
-              return report.working().isEmpty() || deadline - System.nanoTime() <= 0
+              // A question that a node misses must not end after the deadline.
+              boolean mayWait = left(deadline).compareTo(ANSWER.plus(ASK_AGAIN)) > 0;
+              boolean awaitsSlow = mayWait && reports.stream().anyMatch(this::isSlow);
+              return (report.working().isEmpty() && !awaitsSlow)
+                      || deadline - System.nanoTime() <= 0
                   ? CompletableFuture.completedFuture(report)
                   : client.view.after(ASK_AGAIN, () -> await(erasure, deadline));
             });
+  }
+
+  /** Whether a node gave no report, although its heartbeats arrive. */
+  private boolean isSlow(NodeReport<Eraser.Progress> node) {
+    return node.report().isEmpty()
+        && client.view.membership().reachable().contains(node.node().id());
   }
 
   private ErasureReport report(

@@ -2,8 +2,8 @@ package dev.ringo.client;
 
 import dev.ringo.read.CopyReader.ReadReply;
 import dev.ringo.read.CopyReader.ReadStatus;
-import dev.ringo.read.OwnedAnswer;
-import dev.ringo.read.ReadOwned.OwnedEntries;
+import dev.ringo.read.OwnedReadReply;
+import dev.ringo.read.OwnedReadRequest.OwnedEntries;
 import dev.ringo.request.ConfirmedLane;
 import dev.ringo.request.Failure;
 import dev.ringo.request.KeyRead;
@@ -37,7 +37,7 @@ final class GetLane extends ConfirmedLane<ReadReply> {
   }
 
   @Override
-  protected void confirmed(OwnedAnswer answer) {
+  protected void confirmed(OwnedReadReply answer) {
     List<ReadReply> found = ((OwnedEntries) answer).found();
     List<KeyRead<ReadReply>> reads = takeBatch();
     for (int i = 0; i < found.size(); i++) {

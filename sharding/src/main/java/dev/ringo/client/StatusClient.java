@@ -11,7 +11,6 @@ import dev.ringo.catalog.Decision;
 import dev.ringo.catalog.RuleChange;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
-import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MissingNode;
@@ -63,13 +62,11 @@ abstract class StatusClient extends RingoClient {
   final ActorSystem<?> system;
   final ClusterView view;
   final Catalog catalog;
-  final ClusterClock clock;
 
   StatusClient(ActorSystem<?> system) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.catalog = Catalog.get(system);
-    this.clock = ClusterClock.get(system);
   }
 
   /** Asks the actor of this name on every node, or on every reachable one. */
@@ -184,19 +181,24 @@ abstract class StatusClient extends RingoClient {
   @Override
   public final CompletionStage<RulesResult> changeRules(
       DomainName domain, List<RuleChange> changes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     return surely(
         domain,
-        System.nanoTime() + timeout.toNanos(),
+        deadline,
         left ->
             catalog
                 .changeRules(domain, changes, left)
-                .thenApply(
-                    outcome ->
-                        outcome == Decision.DONE
-                            ? new RulesResult.Found(
-                                catalog.rules(catalog.current(domain)), clock.reached())
-                            : new RulesResult.NotFound(Refusals.of(outcome))),
+                .thenCompose(outcome -> rulesAfter(outcome, catalog.current(domain), deadline)),
         RulesResult.NotFound::new);
+  }
+
+  private CompletionStage<RulesResult> rulesAfter(Decision outcome, DomainName kept, long due) {
+    if (outcome != Decision.DONE) {
+      return CompletableFuture.completedFuture(new RulesResult.NotFound(Refusals.of(outcome)));
+    }
+    return catalog
+        .timeFor(kept, Erasures.left(due))
+        .thenApply(now -> new RulesResult.Found(catalog.rules(kept), now));
   }
 
   /**

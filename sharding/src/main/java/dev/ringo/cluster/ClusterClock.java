@@ -14,6 +14,7 @@ import dev.ringo.wire.ControlMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -124,6 +125,21 @@ public final class ClusterClock implements Extension {
     return reading()
         .filter(reading -> reading.isOf(nodes()))
         .map(reading -> reading.span().plus(age()).earliest());
+  }
+
+  /**
+   * Waits for {@link #reached()}, for the limit at most, and no longer than a new reading takes.
+   * Never fails.
+   */
+  public CompletionStage<Optional<Instant>> awaitReached(Duration limit) {
+    return reachedBefore(age().plus(Collections.min(List.of(limit, PAUSE.plus(ANSWER)))));
+  }
+
+  private CompletionStage<Optional<Instant>> reachedBefore(Duration lastAge) {
+    Optional<Instant> reached = reached();
+    return reached.isPresent() || age().plus(SHORT_PAUSE).compareTo(lastAge) > 0
+        ? CompletableFuture.completedFuture(reached)
+        : view.after(SHORT_PAUSE, () -> reachedBefore(lastAge));
   }
 
   /** Returns the last reading, unless this machine slept or its clock was set since then. */

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -98,8 +99,9 @@ final class PortWatch implements AutoCloseable {
         long begun = System.nanoTime();
         port.reached();
         listener.reached(member);
-        awaitEnd(connection);
-        return port.ended(Duration.ofNanos(System.nanoTime() - begun));
+        return endsWithin(port.waitLimit(), connection)
+            ? port.ended(Duration.ofNanos(System.nanoTime() - begun))
+            : port.lasted();
       } catch (ConnectException e) {
         return port.refused();
       } catch (IOException e) {
@@ -107,11 +109,14 @@ final class PortWatch implements AutoCloseable {
       }
     }
 
-    private static void awaitEnd(Socket connection) {
+    private static boolean endsWithin(Duration limit, Socket connection) {
       try {
+        connection.setSoTimeout((int) limit.toMillis());
         connection.getInputStream().transferTo(OutputStream.nullOutputStream());
+        return true;
       } catch (IOException e) {
-        // A failure ends the connection, too.
+        // Any other failure ends the connection, too.
+        return !(e instanceof SocketTimeoutException);
       }
     }
 

@@ -27,11 +27,11 @@ final class ProcessWatch implements PortWatch.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessWatch.class);
 
   private final Cluster cluster;
-  private final Proofs proofs;
+  private final DeathProofs proofs;
   private final DeathSettings settings;
   private final PortWatch ports;
 
-  private ProcessWatch(Cluster cluster, Proofs proofs, DeathSettings settings) {
+  private ProcessWatch(Cluster cluster, DeathProofs proofs, DeathSettings settings) {
     this.cluster = cluster;
     this.proofs = proofs;
     this.settings = settings;
@@ -39,7 +39,7 @@ final class ProcessWatch implements PortWatch.Listener {
   }
 
   /** Creates the actor, which checks the members when they change, and every second. */
-  static Behavior<Object> create(Proofs proofs, DeathSettings settings) {
+  static Behavior<Object> create(DeathProofs proofs, DeathSettings settings) {
     return Behaviors.setup(
         context -> {
           ProcessWatch watch = new ProcessWatch(Cluster.get(context.getSystem()), proofs, settings);

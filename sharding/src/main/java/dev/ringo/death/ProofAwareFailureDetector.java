@@ -30,7 +30,7 @@ public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
   /** Additional silence for each millisecond by which a heartbeat was late. */
   private static final double FOR_LATE = 3;
 
-  private final Proofs proofs;
+  private final DeathProofs proofs;
   private final long createdNanos = System.nanoTime();
 
   private double patience = MOST_PATIENCE;
@@ -39,7 +39,7 @@ public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
 
   public ProofAwareFailureDetector(Config config, EventStream events) {
     super(config, events);
-    this.proofs = Proofs.of(events);
+    this.proofs = DeathProofs.of(events);
   }
 
   @Override

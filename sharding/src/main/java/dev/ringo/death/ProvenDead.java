@@ -18,10 +18,10 @@ public final class ProvenDead implements Extension {
 
   private static final ExtensionId<ProvenDead> ID = new OnePerSystem<>(ProvenDead::new);
 
-  private final Proofs proofs;
+  private final DeathProofs proofs;
 
   private ProvenDead(ActorSystem<?> system) {
-    this.proofs = Proofs.of(Adapter.toClassic(system).eventStream());
+    this.proofs = DeathProofs.of(Adapter.toClassic(system).eventStream());
     DeathSettings settings = DeathSettings.from(system.settings().config());
     if (settings.isOn()) {
       system.systemActorOf(

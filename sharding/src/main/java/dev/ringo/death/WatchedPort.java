@@ -8,20 +8,28 @@ import java.time.Duration;
  *
  * <p>The process is dead when its port was reached and then refused some connects in a row. A port
  * that was never reached proves nothing by a refusal, as it may be out of this node's reach.
+ *
+ * <p>A dying process closes its sockets one by one. A connect that meets the closing of the port
+ * can be reset, or get no answer, or succeed without anybody at the other end. So the connection
+ * after one that ended is only a trial, and an attempt that proves nothing is soon repeated.
  */
 final class WatchedPort {
 
-  /** Pause after an attempt that proves nothing. */
+  /** The longest pause between two attempts. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** The time after which a trial connection is replaced. */
+  private static final Duration TRIAL = Duration.ofMillis(100);
 
   private static final int MOST_DOUBLINGS = 10;
 
   private final DeathSettings settings;
   private boolean wasReached;
+  private boolean isTrial;
   private int refusals;
 
-  /** Consecutive short connections, after which the pauses grow. */
-  private int shortLived;
+  /** Consecutive short connections and failed attempts, after which the pauses grow. */
+  private int failures;
 
   WatchedPort(DeathSettings settings) {
     this.settings = settings;
@@ -36,11 +44,24 @@ final class WatchedPort {
     refusals = 0;
   }
 
+  /** Returns how long to wait for the end of the next connection; zero for as long as it lasts. */
+  Duration waitLimit() {
+    return isTrial ? TRIAL : Duration.ZERO;
+  }
+
+  /** Handles a connection that was still open after {@link #waitLimit}. */
+  Duration lasted() {
+    isTrial = false;
+    return Duration.ZERO;
+  }
+
   Duration ended(Duration connected) {
-    boolean isShort = connected.compareTo(PAUSE) < 0;
-    shortLived = isShort ? Math.min(shortLived + 1, MOST_DOUBLINGS) : 0;
-    Duration pause = settings.interval().multipliedBy((1L << shortLived) - 1);
-    return pause.compareTo(PAUSE) < 0 ? pause : PAUSE;
+    isTrial = true;
+    if (connected.compareTo(PAUSE) < 0) {
+      return longerPause();
+    }
+    failures = 0;
+    return Duration.ZERO;
   }
 
   Duration refused() {
@@ -51,6 +72,12 @@ final class WatchedPort {
   /** Handles everything else, such as an attempt without an answer. */
   Duration provedNothing() {
     refusals = 0;
-    return PAUSE;
+    return wasReached ? longerPause() : PAUSE;
+  }
+
+  private Duration longerPause() {
+    failures = Math.min(failures + 1, MOST_DOUBLINGS);
+    Duration pause = settings.interval().multipliedBy((1L << failures) - 1);
+    return pause.compareTo(PAUSE) < 0 ? pause : PAUSE;
   }
 }

@@ -96,7 +96,7 @@ public final class HealthHost {
   private final StoreHealth store;
   private final NodeId self;
   private final LateCopies late = new LateCopies();
-  private final BadSince badSince = new BadSince();
+  private final BadStateTimes badSince = new BadStateTimes();
   private final Reused<NodeHealth> health = new Reused<>(this::sum);
   private final Reused<List<DomainSize>> sizes = new Reused<>(this::sumSizes);
 

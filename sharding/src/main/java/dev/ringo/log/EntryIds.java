@@ -71,7 +71,7 @@ public record EntryIds(
   }
 
   private int slotAfter(long index) {
-    return Search.firstNotBelow(index, 0, known.size(), slot -> known.get(slot).index() - 1);
+    return BinarySearch.firstNotBelow(index, 0, known.size(), slot -> known.get(slot).index() - 1);
   }
 
   List<Identity> between(long index, long upTo, int limit) {

@@ -30,7 +30,7 @@ record FeedOrder(TableEntry[] sorted, List<Batch> lists, long completeFrom, long
     last = Math.min(last, list.map(next -> next.first() - 1).orElse(last));
     List<CompactedSpan.Left> entries = new ArrayList<>();
     long bytes = 0;
-    int first = Search.firstNotBelow(from, 0, sorted.length, slot -> sorted[slot].version());
+    int first = BinarySearch.firstNotBelow(from, 0, sorted.length, slot -> sorted[slot].version());
     for (int slot = first; slot < sorted.length && sorted[slot].version() <= last; slot++) {
       TableEntry entry = sorted[slot];
       bytes += CompactedSpan.bytesOf(entry.frames());

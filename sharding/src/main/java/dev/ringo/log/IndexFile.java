@@ -147,7 +147,7 @@ public final class IndexFile implements LogIndex {
 
   private boolean isKeyed(ByteBuffer body, int slot, int hash) {
     Bucket bucket = bucket(body, hash);
-    int at = Search.firstNotBelow(slot, bucket.from(), bucket.to(), i -> slotIn(body, i));
+    int at = BinarySearch.firstNotBelow(slot, bucket.from(), bucket.to(), i -> slotIn(body, i));
     return at < bucket.to() && slotIn(body, at) == slot && hashIn(body, at) == hash;
   }
 
@@ -205,16 +205,16 @@ public final class IndexFile implements LogIndex {
 
   @Override
   public long newestSecond(int slot) {
-    int block = Math.min(slot, head.entries() - 1) / Seconds.BLOCK;
+    int block = Math.min(slot, head.entries() - 1) / TimeIndex.BLOCK;
     return body().getLong(head.secondsAt() + Long.BYTES * block);
   }
 
   /** Returns the first slot of the first block whose second is not below {@code second}. */
   private int firstNotBelow(long second, int secondsAt) {
     ByteBuffer body = body();
-    int blocks = Seconds.blocksOf(head.entries());
-    return Seconds.BLOCK
-        * Search.firstNotBelow(
+    int blocks = TimeIndex.blocksOf(head.entries());
+    return TimeIndex.BLOCK
+        * BinarySearch.firstNotBelow(
             second, 0, blocks, block -> body.getLong(secondsAt + Long.BYTES * block));
   }
 
@@ -233,7 +233,7 @@ public final class IndexFile implements LogIndex {
   public long nextNoted(long from, long otherwise) {
     ByteBuffer body = body();
     int at =
-        Search.firstNotBelow(
+        BinarySearch.firstNotBelow(
             from, 0, head.noted(), i -> body.getLong(head.notedAt() + Long.BYTES * i));
     return at < head.noted()
         ? Math.min(otherwise, body.getLong(head.notedAt() + Long.BYTES * at))

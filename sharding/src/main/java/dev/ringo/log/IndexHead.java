@@ -25,7 +25,7 @@ public record IndexHead(int bodyCrc, long dataId, int entries, int keyed, int no
   }
 
   int notedAt() {
-    return secondsAt() + Long.BYTES * Seconds.blocksOf(entries);
+    return secondsAt() + Long.BYTES * TimeIndex.blocksOf(entries);
   }
 
   int bucketsAt() {
@@ -41,7 +41,7 @@ public record IndexHead(int bodyCrc, long dataId, int entries, int keyed, int no
   }
 
   int length() {
-    return Math.addExact(oldestAt(), Long.BYTES * Seconds.blocksOf(entries));
+    return Math.addExact(oldestAt(), Long.BYTES * TimeIndex.blocksOf(entries));
   }
 
   /**

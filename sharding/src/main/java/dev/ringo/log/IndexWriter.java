@@ -27,8 +27,8 @@ final class IndexWriter {
     for (int slot = 0; slot < entries; slot++) {
       out.putLong(IndexHead.BYTES + Long.BYTES * slot, index.place(slot));
     }
-    for (int block = 0; block < Seconds.blocksOf(entries); block++) {
-      int last = Math.min(entries, (block + 1) * Seconds.BLOCK) - 1;
+    for (int block = 0; block < TimeIndex.blocksOf(entries); block++) {
+      int last = Math.min(entries, (block + 1) * TimeIndex.BLOCK) - 1;
       out.putLong(head.secondsAt() + Long.BYTES * block, index.newestSecond(last));
     }
     for (int i = 0; i < noted.length; i++) {
@@ -36,7 +36,7 @@ final class IndexWriter {
     }
     putBuckets(out, head, index);
     long oldest = Long.MAX_VALUE;
-    for (int block = Seconds.blocksOf(entries) - 1; block >= 0; block--) {
+    for (int block = TimeIndex.blocksOf(entries) - 1; block >= 0; block--) {
       oldest = Math.min(oldest, index.oldestSecondIn(block));
       out.putLong(head.oldestAt() + Long.BYTES * block, oldest);
     }

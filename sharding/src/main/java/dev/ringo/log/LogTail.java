@@ -55,7 +55,7 @@ record LogTail(GrowingList<Batch> batches, long bytes) {
 
   /** Returns the slot of the first batch that ends at or after an index, or else the size. */
   private int slotOf(long index) {
-    return Search.firstNotBelow(index, 0, batches.size(), slot -> batches.get(slot).last());
+    return BinarySearch.firstNotBelow(index, 0, batches.size(), slot -> batches.get(slot).last());
   }
 
   /** Returns the entries between two indexes: as many as fit, at least one. */

@@ -77,7 +77,7 @@ public final class OpenIndex implements LogIndex {
   private int size;
 
   private final BitSet keyed = new BitSet();
-  private final Seconds seconds;
+  private final TimeIndex seconds;
 
   /** The indexes of the entries that were put with an idempotency key, and how many there are. */
   private volatile long[] noted;
@@ -85,10 +85,10 @@ public final class OpenIndex implements LogIndex {
   private volatile int notedCount;
 
   OpenIndex() {
-    this(new Seconds(), new long[16], 0);
+    this(new TimeIndex(), new long[16], 0);
   }
 
-  private OpenIndex(Seconds seconds, long[] noted, int notedCount) {
+  private OpenIndex(TimeIndex seconds, long[] noted, int notedCount) {
     this.seconds = seconds;
     this.noted = noted;
     this.notedCount = notedCount;
@@ -218,13 +218,14 @@ public final class OpenIndex implements LogIndex {
   public long nextNoted(long from, long otherwise) {
     int count = notedCount;
     long[] seen = noted;
-    int next = Search.firstNotBelow(from, 0, count, i -> seen[i]);
+    int next = BinarySearch.firstNotBelow(from, 0, count, i -> seen[i]);
     return next < count ? Math.min(seen[next], otherwise) : otherwise;
   }
 
   /** Returns the indexes, up to {@code lastIndex}, of the entries with an idempotency key. */
   long[] notedUpTo(long lastIndex) {
-    return Arrays.copyOf(noted, Search.firstNotBelow(lastIndex + 1, 0, notedCount, i -> noted[i]));
+    return Arrays.copyOf(
+        noted, BinarySearch.firstNotBelow(lastIndex + 1, 0, notedCount, i -> noted[i]));
   }
 
   @Override

@@ -124,7 +124,7 @@ final class SortedKeys {
   Iterator<byte[]> from(byte[] least) {
     // The first block whose first key is greater. The block before it may have {@code least}.
     int block =
-        Search.firstNotBelow(
+        BinarySearch.firstNotBelow(
             1, 0, head.blocks(), i -> Arrays.compareUnsigned(keyIn(block(i), new byte[0]), least));
     return new Walk(Math.max(0, block - 1), least);
   }

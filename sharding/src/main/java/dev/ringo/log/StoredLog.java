@@ -52,7 +52,7 @@ public final class StoredLog implements CopyLog {
   private volatile long entryBytes;
   private final KeyOrder keys;
   private final Damage damage;
-  private final Arrivals arrivals;
+  private final ArrivalTimes arrivals;
 
   public StoredLog(EntryStore store, boolean isIndexed) {
     this(
@@ -64,7 +64,7 @@ public final class StoredLog implements CopyLog {
         0,
         KeyOrder.create(),
         new Damage(),
-        new Arrivals());
+        new ArrivalTimes());
   }
 
   private StoredLog(
@@ -76,7 +76,7 @@ public final class StoredLog implements CopyLog {
       long entryBytes,
       KeyOrder keys,
       Damage damage,
-      Arrivals arrivals) {
+      ArrivalTimes arrivals) {
     this.store = store;
     this.isIndexed = isIndexed;
     this.index = index;

@@ -111,7 +111,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final Catalog catalog;
   private final Takeover takeover;
-  private final WaitingDemand demand;
+  private final WaitingRequests demand;
   private final NodeLimits limits;
   private final TimerScheduler<OwnerMessage> timers;
 
@@ -135,7 +135,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     this.shard = shard;
     this.catalog = Catalog.get(context.getSystem());
     this.takeover = new Takeover(new SurveyedNodes(context, chunk), HEARD_WITHIN.toNanos());
-    this.demand = new WaitingDemand(chunk, ClusterView.get(context.getSystem()), catalog, settings);
+    this.demand =
+        new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
     restAfter(settings.idleAfter());
   }
 

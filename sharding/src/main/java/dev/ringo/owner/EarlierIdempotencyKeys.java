@@ -6,8 +6,8 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.entry.IdempotencyKey;
 import dev.ringo.log.StoredLog.Identity;
 import dev.ringo.read.CopyReader;
-import dev.ringo.read.Identify;
-import dev.ringo.read.Identify.Identified;
+import dev.ringo.read.IdentitiesRequest;
+import dev.ringo.read.IdentitiesRequest.Identified;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.KnownKeys;
 import dev.ringo.ring.NodeId;
@@ -163,7 +163,7 @@ final class EarlierIdempotencyKeys {
               nodes.get(failed % nodes.size()),
               CopyReader.NAME,
               replyTo ->
-                  new Identify(
+                  new IdentitiesRequest(
                       Optional.empty(),
                       earlier.id(),
                       from,

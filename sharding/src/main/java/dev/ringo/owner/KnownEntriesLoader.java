@@ -6,7 +6,7 @@ import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.log.StoredLog.Identity;
 import dev.ringo.read.CopyReader;
-import dev.ringo.read.Identify;
+import dev.ringo.read.IdentitiesRequest;
 import dev.ringo.read.OwnerMessage;
 import dev.ringo.replication.KnownEntries;
 import dev.ringo.replication.ReplicaId;
@@ -40,7 +40,7 @@ final class KnownEntriesLoader {
   private final ClusterClock clock;
   private final ChunkId chunk;
   private final KnownEntries.Limits limits;
-  private final ActorRef<Identify.Identified> onPage;
+  private final ActorRef<IdentitiesRequest.Identified> onPage;
 
   /** A random number, so that answers to an earlier ownership of this entity are ignored. */
   private final long request = ThreadLocalRandom.current().nextLong();
@@ -77,7 +77,8 @@ final class KnownEntriesLoader {
     this.limits = limits;
     this.onPage =
         context.messageAdapter(
-            Identify.Identified.class, page -> new ChunkOwner.Answered(() -> received(page)));
+            IdentitiesRequest.Identified.class,
+            page -> new ChunkOwner.Answered(() -> received(page)));
   }
 
   /**
@@ -162,7 +163,7 @@ final class KnownEntriesLoader {
     view.tell(
         source.node(),
         CopyReader.NAME,
-        new Identify(
+        new IdentitiesRequest(
             Optional.of(source),
             chunk,
             next,
@@ -174,7 +175,7 @@ final class KnownEntriesLoader {
             onPage));
   }
 
-  void received(Identify.Identified page) {
+  void received(IdentitiesRequest.Identified page) {
     boolean isNext = page.request() == request && last > 0 && !isLoaded() && page.first() == next;
     if (!isNext) {
       return;

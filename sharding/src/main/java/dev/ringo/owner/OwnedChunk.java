@@ -195,7 +195,8 @@ final class OwnedChunk implements Ownership.Effects {
   /** Closes the links. Waiting clients get no answer, as the fate of their entries is unknown. */
   void close() {
     if (isWaiting() && chunk.local().copyOf(id).isPresent()) {
-      // An excused copy may lag without knowing it, so the caretaker has to wake the next owner.
+      // An excused copy may lag without knowing it, so the periodic check has to wake the next
+      // owner.
       chunk.local().doubted().add(id);
     }
     chunk.local().owned().hide(id);

@@ -6,9 +6,9 @@ import dev.ringo.read.CopyReader.Read;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.OwnerMessage.Request;
 import dev.ringo.read.PublishedCopy;
-import dev.ringo.read.ReadTable;
+import dev.ringo.read.TableReadRequest;
 import dev.ringo.read.TableRequest;
-import dev.ringo.read.WatchTable;
+import dev.ringo.read.TableWatchRequest;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import java.util.Optional;
@@ -48,7 +48,7 @@ final class OwnedTable implements ChunkService {
   public boolean serve(Request request) {
     if (request instanceof TableWrite write) {
       appender.write(write);
-    } else if (request instanceof WatchTable watch && watch.waits()) {
+    } else if (request instanceof TableWatchRequest watch && watch.waits()) {
       watch(watch);
     } else if (request instanceof TableRequest read) {
       reads.addRead(read, () -> answer(read));
@@ -61,7 +61,7 @@ final class OwnedTable implements ChunkService {
   }
 
   /** Waits for news. Without room, the request is dropped; the watcher will ask again. */
-  private void watch(WatchTable watch) {
+  private void watch(TableWatchRequest watch) {
     watchers.forgetOld();
     if (watchers.size() < chunk.settings().maxPending()) {
       Goal news = new Goal(watch.from().nextNews(), false, 0);
@@ -97,7 +97,7 @@ final class OwnedTable implements ChunkService {
   private void answer(TableRequest request) {
     long upTo = ownership.committed();
     Optional<PublishedCopy> here = chunk.tableHere(upTo);
-    if (request instanceof ReadTable read && here.isPresent()) {
+    if (request instanceof TableReadRequest read && here.isPresent()) {
       PublishedCopy copy = here.get();
       chunk.transport().tell(read.replyTo(), read.by(copy.replica(), upTo).answer(copy));
     } else {

@@ -34,7 +34,7 @@ public final class Owners implements Extension {
 
   private static final ExtensionId<Owners> ID = new OnePerSystem<>(Owners::new);
 
-  /** The period of the checks; the {@link Caretaker}'s limit is for one second, too. */
+  /** The period of the checks; the {@link PeriodicCopyCheck}'s limit is for one second, too. */
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   static final String REGION = "sharding/" + ChunkOwner.TYPE_KEY.name();
@@ -66,8 +66,9 @@ public final class Owners implements Extension {
     region = ClusterSharding.get(system).init(entity);
     transport = DataTransport.get(system);
     if (view.self().isPresent()) {
-      Caretaker caretaker = new Caretaker(system, settings.lookAfterPerSecond(), region::tell);
-      BackgroundTask.repeat(system, "ringo-caretaker", LOOK, caretaker::look);
+      PeriodicCopyCheck check =
+          new PeriodicCopyCheck(system, settings.lookAfterPerSecond(), region::tell);
+      BackgroundTask.repeat(system, "ringo-copy-check", LOOK, check::look);
       BackgroundTask.repeat(system, "ringo-start-check", LOOK, new StartCheck(system)::look);
       if (settings.coordinatorAtOnce()) {
         startCoordinatorsAtOnce(system);

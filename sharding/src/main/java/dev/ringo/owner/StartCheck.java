@@ -17,8 +17,8 @@ import java.util.Set;
  * The comparison of this node's copies with those of the other nodes, after a start. The node's
  * directory may come from a backup or a snapshot of its machine: then its copies lack entries that
  * they acknowledged, which no owner would notice. Or the others went on without this node, and its
- * copies may hold entries that no other copy has. In both cases, the {@link Caretaker} wakes the
- * owners.
+ * copies may hold entries that no other copy has. In both cases, the {@link PeriodicCopyCheck}
+ * wakes the owners.
  *
  * <p>One thread at a time, which is blocked until the other nodes have answered.
  */

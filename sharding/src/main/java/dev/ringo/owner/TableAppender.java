@@ -8,7 +8,7 @@ import dev.ringo.log.TableKey;
 import dev.ringo.owner.WaitingAnswers.Goal;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.PublishedCopy;
-import dev.ringo.read.ReadTable;
+import dev.ringo.read.TableReadRequest;
 import dev.ringo.read.TableValues;
 import dev.ringo.replication.KnownEntries;
 import dev.ringo.replication.Ownership;
@@ -131,7 +131,7 @@ final class TableAppender {
             copy ->
                 chunk.ask(
                     copy,
-                    new ReadTable(
+                    new TableReadRequest(
                         Optional.of(copy),
                         chunk.info().id(),
                         keys,

@@ -37,7 +37,7 @@ public final class CopyReader {
   public static final String NAME = "ringo-reader";
 
   public sealed interface Command extends DataMessage
-      permits ConfirmEpoch, Read, Fetch, Identify, TableRequest {}
+      permits ConfirmEpoch, Read, Fetch, IdentitiesRequest, TableRequest {}
 
   public record ConfirmEpoch(
       ReplicaId replica, ChunkId chunk, Protocol.Confirm confirm, ActorRef<EpochConfirmed> replyTo)
@@ -186,7 +186,7 @@ public final class CopyReader {
   private final ActorRef<TableScans.Message> scans;
 
   /** Answers watchers whose changes come from a table's map, which has to be sorted first. */
-  private final ActorRef<WatchTable> listings;
+  private final ActorRef<TableWatchRequest> listings;
 
   private CopyReader(Map<ChunkId, PublishedCopy> published, ActorContext<Command> context) {
     this.published = published;
@@ -216,9 +216,9 @@ public final class CopyReader {
               Behaviors.receive(Command.class)
                   .onMessage(ConfirmEpoch.class, reader::onConfirm)
                   // The values of tables are in memory.
-                  .onMessage(ReadTable.class, reader::onReadTable)
-                  .onMessage(ScanTable.class, reader::onScanTable)
-                  .onMessage(WatchTable.class, reader::onWatchTable);
+                  .onMessage(TableReadRequest.class, reader::onReadTable)
+                  .onMessage(TableScanRequest.class, reader::onScanTable)
+                  .onMessage(TableWatchRequest.class, reader::onWatchTable);
           if (workers == 0) {
             own = own.onMessage(Read.class, read -> !read.isOfKeys(), reader::onRead);
           }
@@ -236,7 +236,7 @@ public final class CopyReader {
     return Behaviors.receive(Command.class)
         .onMessage(Read.class, this::onRead)
         .onMessage(Fetch.class, this::onFetch)
-        .onMessage(Identify.class, this::onIdentify)
+        .onMessage(IdentitiesRequest.class, this::onIdentify)
         .build();
   }
 
@@ -323,7 +323,7 @@ public final class CopyReader {
     }
   }
 
-  private Behavior<Command> onReadTable(ReadTable read) {
+  private Behavior<Command> onReadTable(TableReadRequest read) {
     TableValues values =
         copyOf(read.chunk(), read.replica())
             .map(read::answer)
@@ -332,12 +332,12 @@ public final class CopyReader {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onScanTable(ScanTable ask) {
+  private Behavior<Command> onScanTable(TableScanRequest ask) {
     scans.tell(new TableScans.Ask(ask));
     return Behaviors.same();
   }
 
-  private Behavior<Command> onWatchTable(WatchTable ask) {
+  private Behavior<Command> onWatchTable(TableWatchRequest ask) {
     if (ask.isLong(published.get(ask.chunk()))) {
       listings.tell(ask);
     } else {
@@ -346,7 +346,7 @@ public final class CopyReader {
     return Behaviors.same();
   }
 
-  private Behavior<WatchTable> tellNews(WatchTable ask) {
+  private Behavior<TableWatchRequest> tellNews(TableWatchRequest ask) {
     ask.replyTo().tell(ask.answer(published.get(ask.chunk())));
     return Behaviors.same();
   }
@@ -379,7 +379,7 @@ public final class CopyReader {
     }
   }
 
-  private Behavior<Command> onIdentify(Identify identify) {
+  private Behavior<Command> onIdentify(IdentitiesRequest identify) {
     PublishedCopy copy = published.get(identify.chunk());
     if (copy != null) {
       identify.answer(copy, ClusterClock.get(system).now());

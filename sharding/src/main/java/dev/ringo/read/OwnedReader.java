@@ -42,9 +42,9 @@ public final class OwnedReader {
     }
   }
 
-  private static Behavior<ReadOwned> create(
+  private static Behavior<OwnedReadRequest> create(
       Map<ChunkId, PublishedCopy> published, OwnedLogs owned, Executor disk) {
-    Behavior<ReadOwned> behavior =
+    Behavior<OwnedReadRequest> behavior =
         Behaviors.receive(
             (context, read) -> {
               ActorSystem<?> system = context.getSystem();
@@ -55,7 +55,7 @@ public final class OwnedReader {
                     // The log has to be looked up first, or the copy may lack the newest entries.
                     Optional<OwnedLog> log = owned.read(read.chunk());
                     PublishedCopy newest = published.get(read.chunk());
-                    OwnedAnswer answer = read.answer(log, newest, ErasedKeys.get(system));
+                    OwnedReadReply answer = read.answer(log, newest, ErasedKeys.get(system));
                     DataTransport.get(system).tell(read.replyTo(), answer);
                   });
               return Behaviors.same();

@@ -7,7 +7,7 @@ import dev.ringo.replication.ReplicaId;
  * committed entries.
  */
 public sealed interface TableRequest extends CopyReader.Command, OwnerMessage.Request
-    permits ReadTable, ScanTable, WatchTable {
+    permits TableReadRequest, TableScanRequest, TableWatchRequest {
 
   /**
    * Returns the same request to one copy.

@@ -38,7 +38,7 @@ final class TableScans {
 
   sealed interface Message {}
 
-  record Ask(ScanTable ask) implements Message {}
+  record Ask(TableScanRequest ask) implements Message {}
 
   private enum Tick implements Message {
     INSTANCE
@@ -108,7 +108,7 @@ final class TableScans {
                   .onMessage(
                       Ask.class,
                       message -> {
-                        ScanTable ask = message.ask();
+                        TableScanRequest ask = message.ask();
                         ask.replyTo().tell(scans.page(ask, System.nanoTime()));
                         return Behaviors.same();
                       })
@@ -124,7 +124,7 @@ final class TableScans {
   }
 
   /** Returns the next page of a scan, or the first page of a new one. */
-  TablePage page(ScanTable ask, long nowNanos) {
+  TablePage page(TableScanRequest ask, long nowNanos) {
     PublishedCopy copy = published.get(ask.chunk());
     if (copy == null
         || !copy.info().isTable()
@@ -134,7 +134,7 @@ final class TableScans {
     return ask.scan() == 0 ? begin(copy, ask, nowNanos) : goOn(ask, nowNanos);
   }
 
-  private TablePage begin(PublishedCopy copy, ScanTable ask, long nowNanos) {
+  private TablePage begin(PublishedCopy copy, TableScanRequest ask, long nowNanos) {
     TableLog table = copy.table();
     if (!table.isComplete() || ask.upTo() > table.last()) {
       return TablePage.failed(ask.request(), ReadStatus.UNAVAILABLE);
@@ -166,7 +166,7 @@ final class TableScans {
     return scans.size() < MOST;
   }
 
-  private TablePage goOn(ScanTable ask, long nowNanos) {
+  private TablePage goOn(TableScanRequest ask, long nowNanos) {
     Scan scan = scans.get(ask.scan());
     if (scan == null) {
       return TablePage.failed(ask.request(), ReadStatus.NO_COPY);
@@ -180,7 +180,7 @@ final class TableScans {
         : TablePage.failed(ask.request(), ReadStatus.NO_COPY);
   }
 
-  private static TablePage read(Scan scan, long id, ScanTable ask) {
+  private static TablePage read(Scan scan, long id, TableScanRequest ask) {
     List<TableValue> values = new ArrayList<>();
     scan.pageFrom = scan.read;
     long bytes = 0;

@@ -28,7 +28,7 @@ public record TableValue(long version, byte[] frames) {
   /**
    * Returns the values of the first of some keys as of an index, as many as fit.
    *
-   * @param maxBytes see {@link ReadTable}
+   * @param maxBytes see {@link TableReadRequest}
    */
   static List<TableValue> of(TableLog table, List<byte[]> keys, long upTo, int maxBytes) {
     List<TableValue> values = new ArrayList<>();

@@ -2,9 +2,9 @@ package dev.ringo.request;
 
 import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.EpochConfirmed;
-import dev.ringo.read.OwnedAnswer;
-import dev.ringo.read.ReadOwned;
-import dev.ringo.read.ReadOwned.OwnedValues;
+import dev.ringo.read.OwnedReadReply;
+import dev.ringo.read.OwnedReadRequest;
+import dev.ringo.read.OwnedReadRequest.OwnedValues;
 import dev.ringo.replication.ConfirmedRead;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Confirm;
@@ -51,7 +51,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
   private List<byte[]> keys = List.of();
 
   /** The answer of the owner's node; null until it arrives. */
-  private OwnedAnswer answer;
+  private OwnedReadReply answer;
 
   private final Set<ReplicaId> asked = new LinkedHashSet<>();
 
@@ -75,7 +75,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
   }
 
   /** Completes the reads with a confirmed answer. */
-  protected abstract void confirmed(OwnedAnswer found);
+  protected abstract void confirmed(OwnedReadReply found);
 
   /** Asks the owner for the values of keys. */
   protected abstract void askOwner(long number, List<byte[]> wanted);
@@ -105,7 +105,8 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
       keys = wanted;
       asked.clear();
       messenger()
-          .toOwnersNode(new ReadOwned(chunk, keys, request, messenger().replyTo(), mostValues()));
+          .toOwnersNode(
+              new OwnedReadRequest(chunk, keys, request, messenger().replyTo(), mostValues()));
       confirmBy(others.subList(0, neededOf(others.size())));
     }
   }
@@ -166,7 +167,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
 
   @Override
   public final void received(Reply reply) {
-    if (reply instanceof OwnedAnswer values) {
+    if (reply instanceof OwnedReadReply values) {
       ownersNodeAnswered(values);
     } else if (reply instanceof EpochConfirmed word) {
       epochConfirmed(word);
@@ -175,7 +176,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
     }
   }
 
-  private void ownersNodeAnswered(OwnedAnswer reply) {
+  private void ownersNodeAnswered(OwnedReadReply reply) {
     if (reply.request() != confirming || read.standing().isPresent()) {
       return;
     }
@@ -210,7 +211,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
   private void settle() {
     switch (read.state()) {
       case CONFIRMED -> {
-        OwnedAnswer found = answer;
+        OwnedReadReply found = answer;
         patience = PATIENCE;
         end();
         confirmed(found);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * A client's requests to the same chunk or domain, sent in batches. One batch is under way while
  * the next one gathers; a batch without an answer is resent unchanged. Not thread-safe.
  */
-public abstract class Lane<T, P extends Pending<T>> {
+public abstract class Lane<T, P extends PendingRequest<T>> {
 
   private static final Duration LINGERS = Duration.ofSeconds(10);
 
@@ -48,7 +48,7 @@ public abstract class Lane<T, P extends Pending<T>> {
 
   /** Adds a request that was created for this lane, so that its type is right. */
   @SuppressWarnings("unchecked")
-  final void take(Pending<?> pending) {
+  final void take(PendingRequest<?> pending) {
     add((P) pending);
   }
 
@@ -182,7 +182,7 @@ public abstract class Lane<T, P extends Pending<T>> {
           }
           return p.isDone();
         });
-    if (!batch.isEmpty() && batch.stream().allMatch(Pending::isDone)) {
+    if (!batch.isEmpty() && batch.stream().allMatch(PendingRequest::isDone)) {
       batch = List.of();
     } else if (!batch.isEmpty() && now - sentNanos > patience(attempt).toNanos()) {
       sentWithoutAnswer(batch);

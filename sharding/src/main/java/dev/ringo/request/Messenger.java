@@ -3,8 +3,8 @@ package dev.ringo.request;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.Membership;
 import dev.ringo.read.CopyReader;
+import dev.ringo.read.OwnedReadRequest;
 import dev.ringo.read.OwnerMessage.Request;
-import dev.ringo.read.ReadOwned;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.wire.Reply;
@@ -19,7 +19,7 @@ public interface Messenger {
   void toCopies(NodeId node, CopyReader.Command command);
 
   /** Sends a read to the node where the ring places the owner; drops it if there is no node. */
-  void toOwnersNode(ReadOwned read);
+  void toOwnersNode(OwnedReadRequest read);
 
   /** Returns the actor that takes the replies to all requests. */
   <T extends Reply> ActorRef<T> replyTo();

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /** An entry that a client writes, and whether a chunk may have stored it already. */
-public final class PendingWrite<T> extends Pending<T> {
+public final class PendingWrite<T> extends PendingRequest<T> {
 
   private final Function<String, T> unknown;
   private final int flags;

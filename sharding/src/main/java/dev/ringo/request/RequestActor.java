@@ -16,9 +16,9 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.owner.Owners;
 import dev.ringo.read.CopyReader;
+import dev.ringo.read.OwnedReadRequest;
 import dev.ringo.read.OwnedReader;
 import dev.ringo.read.OwnerMessage.Request;
-import dev.ringo.read.ReadOwned;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -43,7 +43,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   sealed interface Command {}
 
-  record Add(Object lane, Function<Messenger, ? extends Lane<?, ?>> opener, Pending<?> pending)
+  record Add(
+      Object lane, Function<Messenger, ? extends Lane<?, ?>> opener, PendingRequest<?> pending)
       implements Command {}
 
   record Ask(SingleRequest<?> request) implements Command {}
@@ -143,10 +144,11 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   @Override
-  public void toOwnersNode(ReadOwned read) {
+  public void toOwnersNode(OwnedReadRequest read) {
     Ring ring = membership().ring();
     if (!ring.isEmpty()) {
-      view.<ReadOwned>actorOn(ring.ownerOf(read.chunk().shard()), OwnedReader.nameFor(read.chunk()))
+      view.<OwnedReadRequest>actorOn(
+              ring.ownerOf(read.chunk().shard()), OwnedReader.nameFor(read.chunk()))
           .ifPresent(reader -> transport.tell(reader, read));
     }
   }

@@ -61,7 +61,7 @@ public final class RequestSender implements Extension {
   private final AtomicLong queuedBytes = new AtomicLong();
 
   /** Requests without an outcome, which must be ended when the actor system terminates. */
-  private final Set<Pending<?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<PendingRequest<?>> open = ConcurrentHashMap.newKeySet();
 
   private volatile boolean hasEnded;
 
@@ -86,7 +86,7 @@ public final class RequestSender implements Extension {
             });
   }
 
-  private <T> CompletionStage<T> resultOf(Pending<T> request) {
+  private <T> CompletionStage<T> resultOf(PendingRequest<T> request) {
     open.add(request);
     if (hasEnded) {
       end(request);
@@ -94,7 +94,7 @@ public final class RequestSender implements Extension {
     return request.result().whenComplete((outcome, failure) -> open.remove(request));
   }
 
-  private static void end(Pending<?> request) {
+  private static void end(PendingRequest<?> request) {
     request.end(
         "this program's actor system has ended, perhaps because the cluster has removed it, as its"
             + " log says: start the program again");
@@ -114,7 +114,7 @@ public final class RequestSender implements Extension {
    * @param lane the key of the lane
    * @param opener creates the lane if it does not exist
    */
-  public <T, P extends Pending<T>> CompletionStage<T> add(
+  public <T, P extends PendingRequest<T>> CompletionStage<T> add(
       Object lane, Function<Messenger, Lane<T, P>> opener, P pending) {
     actorFor(lane).tell(new RequestActor.Add(lane, opener, pending));
     return resultOf(pending);

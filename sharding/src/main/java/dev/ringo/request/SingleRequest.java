@@ -8,7 +8,7 @@ import java.util.Optional;
  * A request that is sent alone, and resent until a reply settles it or its deadline passes. Not
  * thread-safe.
  */
-public abstract class SingleRequest<T> extends Pending<T> {
+public abstract class SingleRequest<T> extends PendingRequest<T> {
 
   public interface Message {
 

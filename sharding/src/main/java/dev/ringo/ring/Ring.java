@@ -32,7 +32,7 @@ public final class Ring {
 
   private final SortedMap<NodeId, String> hosts;
   private final List<NodeId> nodes;
-  private final Tokens tokens;
+  private final RingTokens tokens;
   private final int[] shardOwners;
 
   /** Computed on demand. Racing threads compute the same order, so either result may stay. */
@@ -41,7 +41,7 @@ public final class Ring {
   private Ring(SortedMap<NodeId, String> hosts, int tokensPerNode) {
     this.hosts = hosts;
     this.nodes = List.copyOf(hosts.keySet());
-    this.tokens = Tokens.of(nodes, tokensPerNode);
+    this.tokens = RingTokens.of(nodes, tokensPerNode);
     this.shardOwners = nodes.isEmpty() ? new int[0] : assignShards();
   }
 

@@ -18,14 +18,14 @@ import dev.ringo.owner.PutReply;
 import dev.ringo.owner.TableWrite;
 import dev.ringo.owner.TableWritten;
 import dev.ringo.read.CopyReader;
-import dev.ringo.read.Identify;
-import dev.ringo.read.ReadOwned;
-import dev.ringo.read.ReadTable;
-import dev.ringo.read.ScanTable;
-import dev.ringo.read.TableNews;
+import dev.ringo.read.IdentitiesRequest;
+import dev.ringo.read.OwnedReadRequest;
 import dev.ringo.read.TablePage;
+import dev.ringo.read.TableReadRequest;
+import dev.ringo.read.TableScanRequest;
 import dev.ringo.read.TableValues;
-import dev.ringo.read.WatchTable;
+import dev.ringo.read.TableWatchReply;
+import dev.ringo.read.TableWatchRequest;
 import dev.ringo.value.ValueHost;
 import dev.ringo.wire.DataMessage;
 import java.nio.ByteBuffer;
@@ -50,21 +50,21 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("R", CopyReader.ReadReply.class),
           Map.entry("f", CopyReader.Fetch.class),
           Map.entry("F", CopyReader.Fetched.class),
-          Map.entry("i", Identify.class),
-          Map.entry("I", Identify.Identified.class),
+          Map.entry("i", IdentitiesRequest.class),
+          Map.entry("I", IdentitiesRequest.Identified.class),
           Map.entry("p", PutBatch.class),
           Map.entry("P", PutReply.class),
           Map.entry("w", TableWrite.class),
           Map.entry("W", TableWritten.class),
-          Map.entry("n", ScanTable.class),
+          Map.entry("n", TableScanRequest.class),
           Map.entry("N", TablePage.class),
-          Map.entry("h", WatchTable.class),
-          Map.entry("H", TableNews.class),
-          Map.entry("x", ReadTable.class),
+          Map.entry("h", TableWatchRequest.class),
+          Map.entry("H", TableWatchReply.class),
+          Map.entry("x", TableReadRequest.class),
           Map.entry("X", TableValues.class),
-          Map.entry("o", ReadOwned.class),
-          Map.entry("O", ReadOwned.OwnedValues.class),
-          Map.entry("e", ReadOwned.OwnedEntries.class),
+          Map.entry("o", OwnedReadRequest.class),
+          Map.entry("O", OwnedReadRequest.OwnedValues.class),
+          Map.entry("e", OwnedReadRequest.OwnedEntries.class),
           Map.entry("b", ValueHost.ReadBlock.class),
           Map.entry("B", ValueHost.BlockRead.class),
           Map.entry("k", ValueHost.Check.class),

@@ -141,8 +141,8 @@ public final class LocalCopies implements Extension {
   }
 
   /**
-   * Returns the chunks whose copy here may be wrong, behind or lost, so that the {@code Caretaker}
-   * has to wake their owners.
+   * Returns the chunks whose copy here may be wrong, behind or lost, so that the periodic check has
+   * to wake their owners.
    */
   public Set<ChunkId> doubted() {
     return doubted;

@@ -53,19 +53,19 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   private final ActorRef<ReplicaHost.Command> host;
   private final ActorRef<Answered> onAnswer;
   private final boolean isTable;
-  private final Witnesses witnesses;
+  private final OtherCopies otherCopies;
   private long round;
 
   private Quarantine(
       ActorContext<Command> context,
       ChunkId chunk,
-      Witnesses witnesses,
+      OtherCopies otherCopies,
       boolean isTable,
       ActorRef<ReplicaHost.Command> host) {
     super(context);
     this.isTable = isTable;
     this.chunk = chunk;
-    this.witnesses = witnesses;
+    this.otherCopies = otherCopies;
     this.host = host;
     view = ClusterView.get(context.getSystem());
     Config config = context.getSystem().settings().config();
@@ -85,8 +85,8 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
             context.getLog().error(what, chunk);
             return Behaviors.stopped();
           }
-          Witnesses witnesses = new Witnesses(replica, copies.get());
-          return new Quarantine(context, chunk, witnesses, isTable, host);
+          OtherCopies otherCopies = new OtherCopies(replica, copies.get());
+          return new Quarantine(context, chunk, otherCopies, isTable, host);
         });
   }
 
@@ -116,11 +116,11 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
   /** Decides by the answers since the last round, or begins another round. */
   private Behavior<Command> onAsk() {
-    if (witnesses.haveAll(this::isLost)) {
+    if (otherCopies.haveAll(this::isLost)) {
       host.tell(new ReplicaHost.PutAside(chunk));
       return Behaviors.stopped();
     }
-    witnesses.forget();
+    otherCopies.forget();
     round++;
     getContext().scheduleOnce(AGAIN, getContext().getSelf(), Ask.INSTANCE);
     ReplicaHost.AskForCopy ask =
@@ -132,14 +132,14 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   private Set<NodeId> nodes() {
     return isTable
         ? view.membership().addresses().keySet()
-        : witnesses.others().stream().map(ReplicaId::node).collect(Collectors.toSet());
+        : otherCopies.others().stream().map(ReplicaId::node).collect(Collectors.toSet());
   }
 
   private Behavior<Command> onAnswer(Answer answer) {
     Answered answered = answer.answered();
     if (answered.survey() == round && answered.answer().found().isPresent()) {
       CopiesAt theirs = answered.answer().found().get().copies();
-      witnesses.answered(answered.answer().replica(), theirs, answered.damaged());
+      otherCopies.answered(answered.answer().replica(), theirs, answered.damaged());
     }
     return this;
   }

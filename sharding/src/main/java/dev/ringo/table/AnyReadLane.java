@@ -1,6 +1,6 @@
 package dev.ringo.table;
 
-import dev.ringo.read.ReadTable;
+import dev.ringo.read.TableReadRequest;
 import dev.ringo.request.Messenger;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -31,7 +31,8 @@ final class AnyReadLane extends ReadLane {
       askOwner(request, keys);
     } else {
       messenger()
-          .toCopies(nodes.get(next), ReadTable.now(request, chunk(), keys, messenger().replyTo()));
+          .toCopies(
+              nodes.get(next), TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
     }
   }
 

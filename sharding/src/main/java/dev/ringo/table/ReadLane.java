@@ -1,9 +1,9 @@
 package dev.ringo.table;
 
 import dev.ringo.read.CopyReader.ReadStatus;
-import dev.ringo.read.OwnedAnswer;
-import dev.ringo.read.ReadOwned.OwnedValues;
-import dev.ringo.read.ReadTable;
+import dev.ringo.read.OwnedReadReply;
+import dev.ringo.read.OwnedReadRequest.OwnedValues;
+import dev.ringo.read.TableReadRequest;
 import dev.ringo.read.TableValue;
 import dev.ringo.read.TableValues;
 import dev.ringo.request.ConfirmedLane;
@@ -33,7 +33,7 @@ class ReadLane extends ConfirmedLane<FetchResult<byte[]>> {
 
   @Override
   protected final void askOwner(long request, List<byte[]> keys) {
-    messenger().toOwner(ReadTable.now(request, chunk(), keys, messenger().replyTo()));
+    messenger().toOwner(TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
   }
 
   /** Reacts to a copy or owner that could not answer. */
@@ -47,7 +47,7 @@ class ReadLane extends ConfirmedLane<FetchResult<byte[]>> {
   }
 
   @Override
-  protected final void confirmed(OwnedAnswer found) {
+  protected final void confirmed(OwnedReadReply found) {
     answered(new TableValues(found.request(), ReadStatus.OK, ((OwnedValues) found).values()));
   }
 

@@ -289,21 +289,21 @@ public final class Table<K, V> {
    * or if the reader pauses for more than 30 s.
    */
   public Source<TableItem<K, V>, NotUsed> entries() {
-    return new TableStream(name, client, false, gets.timeout())
+    return new TableScanStream(name, client, false, gets.timeout())
         .items()
         .map(
             item ->
                 new TableItem<>(
-                    TableStream.decode(keys, item.key(), "key", item.version()),
+                    TableScanStream.decode(keys, item.key(), "key", item.version()),
                     item.version(),
-                    TableStream.decode(values, item.value(), "value", item.version())));
+                    TableScanStream.decode(values, item.value(), "value", item.version())));
   }
 
   /** Returns the keys of {@link #entries}, and fails in the same cases. */
   public Source<K, NotUsed> keys() {
-    return new TableStream(name, client, true, gets.timeout())
+    return new TableScanStream(name, client, true, gets.timeout())
         .items()
-        .map(item -> TableStream.decode(keys, item.key(), "key", item.version()));
+        .map(item -> TableScanStream.decode(keys, item.key(), "key", item.version()));
   }
 
   /**
@@ -311,8 +311,8 @@ public final class Table<K, V> {
    * acknowledged before {@link TableChange.CaughtUp}.
    */
   public Source<TableChange<K, V>, NotUsed> watch() {
-    return watching(TableWatching::fromNow)
-        .map(change -> TableWatching.decode(change, keys, values));
+    return watching(TableWatchStream::fromNow)
+        .map(change -> TableWatchStream.decode(change, keys, values));
   }
 
   /**
@@ -324,7 +324,7 @@ public final class Table<K, V> {
    */
   public Source<TableChange<K, V>, NotUsed> watch(TableCursor from) {
     return watching(watch -> watch.from(from))
-        .map(change -> TableWatching.decode(change, keys, values));
+        .map(change -> TableWatchStream.decode(change, keys, values));
   }
 
   /**
@@ -342,7 +342,7 @@ public final class Table<K, V> {
   }
 
   private Source<TableItem<K, Optional<V>>, NotUsed> watch(
-      K key, Function<TableWatching, TablePlace> from) {
+      K key, Function<TableWatchStream, TablePlace> from) {
     return watching(watch -> watch.ofKey(keys.encode(key), from.apply(watch)))
         .map(
             change ->
@@ -352,7 +352,7 @@ public final class Table<K, V> {
                     change.frame().has(Frame.TOMBSTONE)
                         ? Optional.empty()
                         : Optional.of(
-                            TableStream.decode(
+                            TableScanStream.decode(
                                 values, change.frame().value(), "value", change.version()))));
   }
 
@@ -370,14 +370,14 @@ public final class Table<K, V> {
             (int) Math.min(KEYS_OF_A_PAGE, most),
             (last, some) -> client.keys(name, Selection.keys(begin, last), some, gets.timeout()))
         .take(most)
-        .map(key -> TableStream.decode(keys, key, "key", 0));
+        .map(key -> TableScanStream.decode(keys, key, "key", 0));
   }
 
-  private <T> Source<T, NotUsed> watching(Function<TableWatching, Source<T, NotUsed>> watch) {
-    return TableWatching.of(name, client, gets.timeout(), watch);
+  private <T> Source<T, NotUsed> watching(Function<TableWatchStream, Source<T, NotUsed>> watch) {
+    return TableWatchStream.of(name, client, gets.timeout(), watch);
   }
 
   public CompletionStage<SizeResult> size() {
-    return new TableStream(name, client, true, gets.timeout()).size();
+    return new TableScanStream(name, client, true, gets.timeout()).size();
   }
 }

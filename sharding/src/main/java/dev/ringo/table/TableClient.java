@@ -14,11 +14,11 @@ import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.ReadReply;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.KeyPage;
-import dev.ringo.read.ReadTable;
-import dev.ringo.read.ScanTable;
-import dev.ringo.read.TableNews;
 import dev.ringo.read.TablePage;
-import dev.ringo.read.WatchTable;
+import dev.ringo.read.TableReadRequest;
+import dev.ringo.read.TableScanRequest;
+import dev.ringo.read.TableWatchReply;
+import dev.ringo.read.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.request.FailedResult;
@@ -28,7 +28,7 @@ import dev.ringo.request.GetOptions;
 import dev.ringo.request.KeyRead;
 import dev.ringo.request.Lane;
 import dev.ringo.request.Messenger;
-import dev.ringo.request.Pending;
+import dev.ringo.request.PendingRequest;
 import dev.ringo.request.PendingWrite;
 import dev.ringo.request.ReadException;
 import dev.ringo.request.RequestSender;
@@ -60,7 +60,7 @@ public final class TableClient {
   /** The key of a lane, which sends requests in batches. */
   private record LaneKey(ChunkId chunk, Class<? extends Lane<?, ?>> kind) {}
 
-  private interface Opener<T, P extends Pending<T>> {
+  private interface Opener<T, P extends PendingRequest<T>> {
     Lane<T, P> open(DomainName table, ChunkId chunk, Messenger messenger);
   }
 
@@ -152,8 +152,8 @@ public final class TableClient {
     SingleRequest.Message message =
         (number, messenger) -> {
           Optional<ReplicaId> copy = before.flatMap(TablePage::replica);
-          ScanTable scan =
-              new ScanTable(
+          TableScanRequest scan =
+              new TableScanRequest(
                   copy,
                   chunk,
                   before.map(TablePage::scan).orElse(0L),
@@ -244,7 +244,7 @@ public final class TableClient {
   }
 
   /** Returns the next changes of a partition; empty if it does not answer in time. */
-  CompletionStage<Optional<TableNews>> watch(
+  CompletionStage<Optional<TableWatchReply>> watch(
       Partitions table,
       int partition,
       TablePlace from,
@@ -255,7 +255,7 @@ public final class TableClient {
         deadline(timeout),
         (number, messenger) ->
             messenger.toOwner(
-                new WatchTable(
+                new TableWatchRequest(
                     Optional.empty(),
                     table.chunks().get(partition),
                     from,
@@ -335,7 +335,7 @@ public final class TableClient {
         .flatMap(local::ofTable)
         .map(
             copy ->
-                new ReadTable(
+                new TableReadRequest(
                         Optional.empty(), chunk.get(), List.of(key), Integer.MAX_VALUE, 0, 0, null)
                     .answer(copy))
         .filter(reply -> reply.status() == ReadStatus.OK)
@@ -343,7 +343,7 @@ public final class TableClient {
   }
 
   /** Sends a request to the partition of its key; resends it if the table was deleted meanwhile. */
-  private <T, P extends Pending<T>> CompletionStage<T> send(
+  private <T, P extends PendingRequest<T>> CompletionStage<T> send(
       DomainName table,
       Supplier<P> request,
       byte[] key,

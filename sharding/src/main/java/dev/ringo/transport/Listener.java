@@ -98,7 +98,7 @@ final class Listener {
     channel
         .pipeline()
         .addLast(new LengthFieldBasedFrameDecoder(longest, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
-        .addLast(new Incoming(frames, token));
+        .addLast(new IncomingConnection(frames, token));
   }
 
   /**

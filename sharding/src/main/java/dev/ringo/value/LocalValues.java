@@ -18,7 +18,8 @@ import java.nio.file.Path;
 public record LocalValues(ValueFiles files, ActorRef<ValueHost.Command> host) {
 
   /** Starts to serve and pull values in the journal's directory, which is open already. */
-  public static LocalValues start(ActorSystem<?> system, NodeId self, Leftovers.Names names) {
+  public static LocalValues start(
+      ActorSystem<?> system, NodeId self, UnusedValueCleaner.Names names) {
     Config ringo = system.settings().config().getConfig("ringo");
     ValueFiles files = new ValueFiles(Path.of(ringo.getString("journal.directory")));
     try {
@@ -34,7 +35,7 @@ public record LocalValues(ValueFiles files, ActorRef<ValueHost.Command> host) {
                 files,
                 ValueNodes.of(ClusterView.get(system)),
                 ringo.getInt("value.pulls-at-once"),
-                new Leftovers(names)),
+                new UnusedValueCleaner(names)),
             ValueHost.NAME,
             ValueHost.props());
     return new LocalValues(files, host);

@@ -183,7 +183,7 @@ public final class ValueFiles {
       if (found
           .lastModifiedTime()
           .toInstant()
-          .isBefore(Instant.now().minus(Leftovers.AGE.dividedBy(2)))) {
+          .isBefore(Instant.now().minus(UnusedValueCleaner.AGE.dividedBy(2)))) {
         Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
       }
       return true;
@@ -274,11 +274,11 @@ public final class ValueFiles {
   }
 
   /** Deletes the values of a closed chunk that none of its entries needs. */
-  public void keepNeeded(ChunkId chunk, Leftovers.Names names) throws IOException {
+  public void keepNeeded(ChunkId chunk, UnusedValueCleaner.Names names) throws IOException {
     List<Path> values = valuesIn(directoryOf(chunk));
     Set<String> needed = values.isEmpty() ? Set.of() : names.in(directoryOf(chunk));
     for (Path file : values) {
-      if (!needed.contains(Leftovers.nameIn(file))) {
+      if (!needed.contains(UnusedValueCleaner.nameIn(file))) {
         Files.deleteIfExists(file);
       }
     }

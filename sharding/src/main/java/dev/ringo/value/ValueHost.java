@@ -135,7 +135,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
   private final NodeId self;
   private final ValueFiles files;
   private final ValueNodes nodes;
-  private final Leftovers leftovers;
+  private final UnusedValueCleaner leftovers;
   private final ActorRef<ReadBlock> readers;
   private final ActorRef<Check> checker;
   private final PullQueue pulls;
@@ -150,7 +150,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
       ValueFiles files,
       ValueNodes nodes,
       int pullsAtOnce,
-      Leftovers leftovers) {
+      UnusedValueCleaner leftovers) {
     super(context);
     this.self = self;
     this.files = files;
@@ -179,7 +179,11 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
 
   /** Creates the host of a node's values, which has to be started with {@link #props}. */
   public static Behavior<Command> create(
-      NodeId self, ValueFiles files, ValueNodes nodes, int pullsAtOnce, Leftovers leftovers) {
+      NodeId self,
+      ValueFiles files,
+      ValueNodes nodes,
+      int pullsAtOnce,
+      UnusedValueCleaner leftovers) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context -> new ValueHost(context, self, files, nodes, pullsAtOnce, leftovers));

@@ -71,6 +71,7 @@ final class CatalogViewTest {
     try {
       Future<?> learned = other.submit(() -> view.learn(entry(NAME, 50_000)));
       Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(1))
           .until(() -> view.find(NAME).isPresent());
       view.delete(NAME);

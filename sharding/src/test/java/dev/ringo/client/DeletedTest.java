@@ -5,6 +5,7 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.RuleChange;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
@@ -26,6 +27,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +121,24 @@ final class DeletedTest {
         assertThat(await(last.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
       }
       awaitFilesWithOld(0);
+    }
+  }
+
+  /** The end of a lock depends on the clocks of most nodes, which are read anew after a join. */
+  @Test
+  void aLockIsGivenAsTheReasonAlsoRightAfterAJoin() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient member = cluster.client(0);
+      assertThat(await(member.create(NAME, CREATE))).isInstanceOf(Created.class);
+      RuleChange lock = RuleChange.lock(Instant.now().plus(Duration.ofDays(1)));
+      await(member.changeRules(NAME, List.of(lock), PATIENCE));
+
+      RingoClient second = cluster.client(cluster.join());
+      assertThat(await(second.changeRules(NAME, List.of(), PATIENCE)))
+          .isInstanceOfSatisfying(
+              RulesResult.Found.class, found -> assertThat(found.now()).isPresent());
+      cluster.join();
+      assertRefused(member.delete(NAME, PATIENCE), Reason.LOCKED);
     }
   }
 

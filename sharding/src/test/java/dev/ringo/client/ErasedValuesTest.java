@@ -5,6 +5,8 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorSelection;
+import akka.actor.InternalActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.PutResult.Stored;
@@ -24,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +64,31 @@ final class ErasedValuesTest {
   }
 
   @Test
+  @Tag("system")
+  void anErasureWaitsForANodeThatIsOnlySlow() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE)));
+      ActorSelection eraser =
+          cluster.system(1).classicSystem().actorSelection("/system/" + Eraser.NAME);
+      InternalActorRef slow = (InternalActorRef) await(eraser.resolveOne(PATIENCE));
+      slow.suspend();
+      CompletionStage<EraseResult> erasure = client.erase(NAME, bytes("k"), PATIENCE);
+      Awaitility.await("the slow node to miss a question")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  await(client.erasures(PATIENCE)).stream()
+                      .anyMatch(one -> one.done().size() == 1));
+      // Each list waits for the slow node as long as a question of the erasure does.
+      await(client.erasures(PATIENCE));
+      await(client.erasures(PATIENCE));
+      slow.resume(null);
+      assertThat(((Erased) await(erasure)).report().done()).hasSize(2);
+    }
+  }
+
+  @Test
   void aKeyIsErasedThoughTheFirstChunkOfItsDomainHasExpired() throws Exception {
     Map<String, Object> small = Map.of("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(1, 1, small)) {
@@ -71,7 +100,7 @@ final class ErasedValuesTest {
       }
       Catalog catalog = Catalog.get(cluster.system(0));
       catalog.expire(NAME, 0, false, catalog.rules(NAME));
-      Awaitility.await().until(() -> catalog.rules(NAME).first() == 1);
+      Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(NAME).first() == 1);
       for (int member : new int[] {1, 0}) {
         assertThat(await(cluster.client(member).erase(NAME, bytes("k"), PATIENCE)))
             .isInstanceOf(Erased.class);

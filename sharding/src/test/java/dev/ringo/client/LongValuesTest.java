@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +20,6 @@ import dev.ringo.store.NodeDirectory;
 import dev.ringo.value.IncomingValue;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member without a disk, and a node with one. */
 final class LongValuesTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int MOST_IN_MEMORY = 1_500_000;
 
   @TempDir private static Path root;

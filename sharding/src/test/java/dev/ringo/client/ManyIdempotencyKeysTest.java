@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,21 +9,27 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.ring.DomainName;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A node that gets more idempotency keys than it may keep. */
 final class ManyIdempotencyKeysTest {
 
-  private static final PutOptions PUT = PutOptions.within(Duration.ofSeconds(5));
+  private static final PutOptions PUT = PutOptions.within(PATIENCE);
 
   @Test
   void aRepeatedPutIsStoredOnceHoweverManyKeysAndChunksCameBetween() throws Exception {
+    // A put that was sent again would be repeated until its timeout, instead of being refused.
     Map<String, Object> settings =
-        Map.of("ringo.domain.chunk-size", 20_000, "ringo.domain.idempotency-keys", 12);
+        Map.of(
+            "ringo.domain.chunk-size",
+            20_000,
+            "ringo.domain.idempotency-keys",
+            12,
+            "ringo.client.attempt-timeout",
+            "5 s");
     try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
-      DomainName domain = cluster.create("d", CreateOptions.within(Duration.ofSeconds(30)));
+      DomainName domain = cluster.create("d", CreateOptions.within(PATIENCE));
       RingoClient client = cluster.client(0);
       byte[] value = new byte[5_000];
       Stored first =

@@ -57,7 +57,8 @@ final class MissingNodesTest {
       PutOptions put = PutOptions.within(PATIENCE);
       GetOptions get = GetOptions.within(PATIENCE);
       await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
-      assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), put)))
+      assertThat(
+              await(client.put(DOMAIN, bytes("all"), bytes("v"), put.withAck(PutOptions.Ack.ALL))))
           .isInstanceOf(Stored.class);
       cluster.crash(1);
       assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), put)))

@@ -81,6 +81,8 @@ final class MovingCopiesTest {
 
   private static boolean areOwnersInOrder(RingoClient client) throws Exception {
     for (int i = 0; i < DOMAINS; i++) {
+      // A get wakes an owner that stopped because its shard moved.
+      await(client.get(domain(i), bytes("k0"), GET));
       List<ChunkStatus> found = await(client.copiesOf(domain(i), Duration.ofSeconds(10)));
       if (found.stream().noneMatch(copy -> copy.owner() && copy.ownerWanted())
           || found.stream().anyMatch(copy -> copy.owner() && !copy.ownerWanted())) {
@@ -118,7 +120,6 @@ final class MovingCopiesTest {
       awaitOrder(cluster.client(0), 3);
       int late = cluster.join();
       awaitOrder(cluster.client(0), 3);
-      // A get wakes the owners that stopped because of the move.
       checkAll(cluster.client(late));
       Awaitility.await("owners where the ring wants them")
           .atMost(PATIENCE)

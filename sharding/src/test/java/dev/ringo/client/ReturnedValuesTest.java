@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReturnedValuesTest {
 
   private static final PutOptions PUT = PutOptions.within(PATIENCE);
-  private static final GetOptions GET = GetOptions.within(Duration.ofSeconds(5));
+  private static final GetOptions BRIEF_GET = GetOptions.within(Duration.ofSeconds(5));
   private static final DomainName DOMAIN = DomainName.of("long");
   private static final int SHORT = 200_000;
 
@@ -96,21 +96,22 @@ final class ReturnedValuesTest {
     put(left, "after", bytes("w"));
   }
 
-  private List<Value> got() throws Exception {
-    return got("long");
+  private List<Value> got(String key) throws Exception {
+    return got(key, GetOptions.within(PATIENCE));
   }
 
-  private List<Value> got(String key) throws Exception {
-    return await(cluster.client(left).get(DOMAIN, bytes(key), GET)) instanceof Found<Value> found
+  private List<Value> got(String key, GetOptions options) throws Exception {
+    return await(cluster.client(left).get(DOMAIN, bytes(key), options))
+            instanceof Found<Value> found
         ? found.values()
         : List.of();
   }
 
   private void awaitValue() throws Exception {
-    Awaitility.await("the value").atMost(PATIENCE).until(() -> !got().isEmpty());
+    Awaitility.await("the value").atMost(PATIENCE).until(() -> !got("long", BRIEF_GET).isEmpty());
     assertThat(got("before")).hasSize(1);
     assertThat(got("after")).hasSize(1);
-    Value found = got().get(0);
+    Value found = got("long").get(0);
     ByteString read =
         await(
             cluster.client(left).stream(found, 0, found.length())
@@ -118,7 +119,7 @@ final class ReturnedValuesTest {
                     Sink.fold(ByteString.emptyByteString(), ByteString::concat),
                     cluster.system(left)));
     assertThat(Arrays.equals(read.toArray(), value)).isTrue();
-    assertThat(got()).hasSize(1);
+    assertThat(got("long")).hasSize(1);
   }
 
   @Test
@@ -134,7 +135,8 @@ final class ReturnedValuesTest {
     }
     cluster.join(returning);
     awaitValue();
-    assertThat(got().get(0).elsewhere().orElseThrow().chunk()).isEqualTo(ChunkId.of(1, DOMAIN));
+    assertThat(got("long").get(0).elsewhere().orElseThrow().chunk())
+        .isEqualTo(ChunkId.of(1, DOMAIN));
     for (int i = 0; i < 6; i++) {
       assertThat(got("k" + i)).hasSize(1);
     }
@@ -159,7 +161,7 @@ final class ReturnedValuesTest {
     put(left, "more", bytes("x"));
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
     assertThat(got("more")).hasSize(1);
-    assertThat(got()).isEmpty();
+    assertThat(got("long", BRIEF_GET)).isEmpty();
   }
 
   private static boolean isValue(Path file) {

@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.awaitNotStored;
 import static dev.ringo.client.LocalCluster.bytes;
@@ -24,7 +25,6 @@ import dev.ringo.request.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 
 final class RingoClientTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
   private static final CreateOptions CREATE = CreateOptions.within(PATIENCE);
   private static final PutOptions PUT = PutOptions.within(PATIENCE);
   private static final GetOptions GET = GetOptions.within(PATIENCE);

@@ -54,7 +54,12 @@ final class SubscriptionTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = LocalCluster.start(3, 1, Map.of("ringo.domain.chunk-size", 100_000));
+    // The refusal of a put that was sent again is reported as an unknown outcome.
+    cluster =
+        LocalCluster.start(
+            3,
+            1,
+            Map.of("ringo.domain.chunk-size", 100_000, "ringo.client.attempt-timeout", "5 s"));
     numbers = domain("numbers");
     assertThat(await(numbers.create())).isInstanceOf(Created.class);
     List<PutResult> puts =

@@ -64,7 +64,10 @@ final class TablesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = LocalCluster.start(3, 1, Map.of("ringo.table.compact-after", "2 KiB"));
+    // The outcome of a write with the condition "absent" is unknown once it is sent again.
+    Map<String, Object> settings =
+        Map.of("ringo.table.compact-after", "2 KiB", "ringo.client.attempt-timeout", "5 s");
+    cluster = LocalCluster.start(3, 1, settings);
     table = create("map");
   }
 

@@ -5,6 +5,7 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
@@ -34,6 +35,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +47,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -222,9 +225,10 @@ final class TablesThroughFailuresTest {
       Random random = new Random(7);
       Map<String, String> expected = new HashMap<>();
       for (int round = 0; round < 3; round++) {
+        // Tables do not survive a second loss before the first copy is replaced.
+        awaitThreeEqualCopies(cluster);
         setAndDelete(cluster.table(0, NAME), random, expected);
-        int owner = cluster.ownerOf(idOf(cluster, round % 2));
-        cluster.crash(owner);
+        cluster.crash(ownerOf(cluster, round % 2));
         setAndDelete(cluster.table(0, NAME), random, expected);
         cluster.join();
       }
@@ -235,16 +239,33 @@ final class TablesThroughFailuresTest {
         String value = found instanceof Absent ? null : valueOf(found);
         assertThat(value).as("k" + key).isEqualTo(expected.get("k" + key));
       }
-      for (int partition = 0; partition < 2; partition++) {
-        ChunkId chunk = idOf(cluster, partition);
-        Awaitility.await().atMost(PATIENCE).until(() -> statesOf(cluster, chunk).size() == 1);
-      }
+      awaitThreeEqualCopies(cluster);
       Awaitility.await().atMost(PATIENCE).until(() -> cache.values().equals(expected));
       assertThat(watch.toCompletableFuture()).isNotDone();
     }
   }
 
   private static final int KEYS = 40;
+
+  private static void awaitThreeEqualCopies(LocalCluster cluster) {
+    for (ChunkId chunk : List.of(idOf(cluster, 0), idOf(cluster, 1))) {
+      Awaitility.await().atMost(PATIENCE).until(() -> statesOf(cluster, chunk).size() == 1);
+    }
+  }
+
+  /** Returns the member with a partition's owner. A read wakes an owner that is moving. */
+  private static int ownerOf(LocalCluster cluster, int partition) {
+    return Awaitility.await()
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .ignoreException(AssertionError.class)
+        .until(
+            () -> {
+              await(cluster.table(0, NAME).entries().runWith(Sink.ignore(), cluster.system(0)));
+              return cluster.ownerOf(idOf(cluster, partition));
+            },
+            member -> true);
+  }
 
   /** Changes each key once in each round, so that its last value is certain. */
   private static void setAndDelete(
@@ -301,7 +322,7 @@ final class TablesThroughFailuresTest {
       await(table.delete(bytes("k0")));
       // There were 300 rounds of 20 entries with more than 1,000 bytes.
       for (NodeDirectory directory : directories) {
-        Awaitility.await().atMost(PATIENCE).until(() -> bytesOfTables(directory) < 3_000_000);
+        whileFilesChange().until(() -> bytesOfTables(directory) < 3_000_000);
       }
       for (NodeDirectory directory : directories) {
         cluster.crash(cluster.indexOf(directory.node()));
@@ -327,7 +348,7 @@ final class TablesThroughFailuresTest {
       Table<byte[], byte[]> table = create(cluster, partitions(1));
       overwrite(table, 30, 20, LONG);
       NodeDirectory damaged = directories.get(1);
-      Awaitility.await().atMost(PATIENCE).until(() -> !snapshotsIn(damaged).isEmpty());
+      whileFilesChange().until(() -> !snapshotsIn(damaged).isEmpty());
       cluster.crash(cluster.indexOf(damaged.node()));
       for (Path snapshot : snapshotsIn(damaged)) {
         byte[] bytes = Files.readAllBytes(snapshot);
@@ -351,6 +372,10 @@ final class TablesThroughFailuresTest {
     }
   }
 
+  private static ConditionFactory whileFilesChange() {
+    return Awaitility.await().atMost(PATIENCE).ignoreException(UncheckedIOException.class);
+  }
+
   private static List<Path> snapshotsIn(NodeDirectory directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory.path())) {
       return files
@@ -360,15 +385,13 @@ final class TablesThroughFailuresTest {
     }
   }
 
-  private static long bytesOfTables(NodeDirectory directory) {
+  private static long bytesOfTables(NodeDirectory directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory.path())) {
       return files
           .filter(Files::isRegularFile)
           .filter(file -> file.getParent().getFileName().toString().startsWith("rtable-"))
           .mapToLong(file -> file.toFile().length())
           .sum();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -51,6 +51,18 @@ final class PortWatchTest {
     }
   }
 
+  /** Linux can forget a connection that arrives while the port closes, and not tell its sender. */
+  @Test
+  void aConnectionThatOutlivesThePortDoesNotHideTheDeath() throws Exception {
+    try (WatchedServer server = WatchedServer.open()) {
+      watch.watch(Set.of(server.process(1)));
+      server.accept().close();
+      server.accept();
+      server.closePortOnly();
+      awaitDeaths(server.process(1));
+    }
+  }
+
   @Test
   void aPortThatWasNeverReachedProvesNothing() throws Exception {
     WatchedServer gone = WatchedServer.open();

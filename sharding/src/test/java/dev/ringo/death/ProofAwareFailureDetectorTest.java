@@ -33,7 +33,7 @@ final class ProofAwareFailureDetectorTest {
   }
 
   private void prove(long process) {
-    Proofs.of(events).add(UniqueAddress.apply(ADDRESS, process), System.nanoTime());
+    DeathProofs.of(events).add(UniqueAddress.apply(ADDRESS, process), System.nanoTime());
   }
 
   @Test
@@ -64,8 +64,8 @@ final class ProofAwareFailureDetectorTest {
   @Test
   void aProofIsAboutOneProcess() {
     prove(1);
-    assertThat(Proofs.of(events).has(UniqueAddress.apply(ADDRESS, 1L))).isTrue();
-    assertThat(Proofs.of(events).has(UniqueAddress.apply(ADDRESS, 2L))).isFalse();
+    assertThat(DeathProofs.of(events).has(UniqueAddress.apply(ADDRESS, 1L))).isTrue();
+    assertThat(DeathProofs.of(events).has(UniqueAddress.apply(ADDRESS, 2L))).isFalse();
   }
 
   /** Whether a member is suspected after a silence, with heartbeats a second apart before. */

@@ -46,12 +46,30 @@ final class WatchedPortTest {
     connectAndEnd(SECOND);
     port.refused();
     port.refused();
-    assertThat(port.provedNothing()).isEqualTo(SECOND);
+    assertThat(port.provedNothing()).isEqualTo(INTERVAL);
     port.refused();
     port.refused();
     assertThat(port.isDead()).isFalse();
     port.refused();
     assertThat(port.isDead()).isTrue();
+  }
+
+  @Test
+  void aHostThatNeverAnswersAgainIsTriedOnceASecond() {
+    connectAndEnd(SECOND);
+    for (int i = 0; i < 5; i++) {
+      assertThat(port.provedNothing()).isLessThan(SECOND);
+    }
+    assertThat(port.provedNothing()).isEqualTo(SECOND);
+  }
+
+  @Test
+  void onlyTheConnectionAfterOneThatEndedIsReplaced() {
+    assertThat(port.waitLimit()).isZero();
+    connectAndEnd(SECOND);
+    assertThat(port.waitLimit()).isPositive();
+    port.lasted();
+    assertThat(port.waitLimit()).isZero();
   }
 
   @Test

@@ -54,6 +54,10 @@ final class WatchedServer implements AutoCloseable {
     return socket;
   }
 
+  void closePortOnly() throws IOException {
+    server.close();
+  }
+
   /** Closes the port and all connections, like the end of a killed process. */
   @Override
   public void close() throws IOException {

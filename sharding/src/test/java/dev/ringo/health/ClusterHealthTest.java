@@ -235,7 +235,7 @@ final class ClusterHealthTest {
 
   @Test
   void aStateThatEndedBeginsAnew() {
-    BadSince since = new BadSince();
+    BadStateTimes since = new BadStateTimes();
     Instant later = Instant.EPOCH.plusSeconds(1);
     since.note(Set.of(State.READS_ONLY), Instant.EPOCH);
     assertThat(since.note(Set.of(State.READS_ONLY, State.COPIES_MISSING), later))

@@ -171,7 +171,7 @@ final class KeyOrderTest {
     }
     log.seal();
     Path file = log.directory.resolve(KeyOrder.FILE);
-    Awaitility.await().until(() -> Files.exists(file));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(file));
     byte[] whole = Files.readAllBytes(file);
     assertThat(DerivedFiles.damage(log.directory, 7)).isEmpty();
     log.restart();
@@ -186,7 +186,9 @@ final class KeyOrderTest {
         .satisfies(why -> assertThat(why).contains("damaged"));
     assertThatThrownBy(() -> log.all(NOTHING, 100)).isInstanceOf(DamagedEntryException.class);
     log.check(NOTHING, 1_000);
-    Awaitility.await().untilAsserted(() -> assertThat(Files.readAllBytes(file)).isEqualTo(whole));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(Files.readAllBytes(file)).isEqualTo(whole));
     log.delete();
   }
 

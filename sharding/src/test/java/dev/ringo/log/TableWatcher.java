@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.read.CopyReader.ReadStatus;
-import dev.ringo.read.TableNews;
 import dev.ringo.read.TableValue;
+import dev.ringo.read.TableWatchReply;
 import dev.ringo.replication.EpochRuns;
 import java.util.HashMap;
 import java.util.List;
@@ -88,8 +88,8 @@ final class TableWatcher {
   }
 
   private static TablePlace placeAfter(TableChanges changes, TableEntry change) {
-    TableNews news =
-        new TableNews(
+    TableWatchReply news =
+        new TableWatchReply(
             1, ReadStatus.OK, changes.isAnew(), List.of(), changes.place(), changes.isWhole());
     return news.placeAfter(new TableValue(change.version(), change.frames()));
   }

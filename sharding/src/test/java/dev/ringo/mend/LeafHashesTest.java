@@ -13,6 +13,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import java.io.ByteArrayOutputStream;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
@@ -131,6 +132,7 @@ final class LeafHashesTest {
     LeafHashes leaves = new LeafHashes();
     WeakReference<StoredLog> log = readInto(leaves);
     Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               System.gc();

@@ -6,7 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.LocalCluster;
-import dev.ringo.read.Identify.Identified;
+import dev.ringo.read.IdentitiesRequest.Identified;
 import dev.ringo.read.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.KnownEntries;

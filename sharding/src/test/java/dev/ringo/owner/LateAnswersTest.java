@@ -26,10 +26,10 @@ import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.Fetch;
 import dev.ringo.read.CopyReader.Fetched;
 import dev.ringo.read.CopyReader.ReadStatus;
-import dev.ringo.read.Identify;
-import dev.ringo.read.Identify.Identified;
+import dev.ringo.read.IdentitiesRequest;
+import dev.ringo.read.IdentitiesRequest.Identified;
 import dev.ringo.read.OwnerMessage;
-import dev.ringo.read.ReadTable;
+import dev.ringo.read.TableReadRequest;
 import dev.ringo.read.TableValue;
 import dev.ringo.read.TableValues;
 import dev.ringo.replication.Appender.Origin;
@@ -89,8 +89,8 @@ final class LateAnswersTest {
   private static final ReplicaId B = new ReplicaId(NODE, 1, 3);
 
   private final BlockingQueue<Fetch> fetches = new LinkedBlockingQueue<>();
-  private final BlockingQueue<Identify> identifies = new LinkedBlockingQueue<>();
-  private final BlockingQueue<ReadTable> reads = new LinkedBlockingQueue<>();
+  private final BlockingQueue<IdentitiesRequest> identifies = new LinkedBlockingQueue<>();
+  private final BlockingQueue<TableReadRequest> reads = new LinkedBlockingQueue<>();
   private final BlockingQueue<Claim> claims = new LinkedBlockingQueue<>();
 
   /** The keys appended to the owner's log, and the copies that were dropped. */
@@ -210,11 +210,11 @@ final class LateAnswersTest {
         message -> {
           if (message instanceof Fetch fetch) {
             fetches.add(fetch);
-          } else if (message instanceof Identify identify && identifiesAtOnce) {
+          } else if (message instanceof IdentitiesRequest identify && identifiesAtOnce) {
             answer(identify, List.of());
-          } else if (message instanceof Identify identify) {
+          } else if (message instanceof IdentitiesRequest identify) {
             identifies.add(identify);
-          } else if (message instanceof ReadTable read) {
+          } else if (message instanceof TableReadRequest read) {
             reads.add(read);
           } else if (message instanceof CopyReader.ConfirmEpoch ask) {
             Confirmed confirmed = new Confirmed(ask.confirm().epoch(), ask.confirm().round());
@@ -224,7 +224,7 @@ final class LateAnswersTest {
         });
   }
 
-  private static void answer(Identify ask, List<Identity> identities) {
+  private static void answer(IdentitiesRequest ask, List<Identity> identities) {
     ask.replyTo()
         .tell(new Identified(ask.request(), identities, ask.from(), 0, 0, ask.upTo(), 0, true));
   }
@@ -313,11 +313,11 @@ final class LateAnswersTest {
     PutBatch put = new PutBatch(1, INFO.id(), false, Origin.WRITER, entry, replies.ref());
     identifiesAtOnce = false;
     owner.tell(put);
-    Identify before = identifies.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    IdentitiesRequest before = identifies.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     loseOwnership();
     owner.tell(put);
     Awaitility.await().atMost(PATIENCE).until(() -> !claims.isEmpty());
-    Identify now =
+    IdentitiesRequest now =
         Awaitility.await()
             .atMost(PATIENCE)
             .until(identifies::poll, ask -> ask != null && ask.upTo() > before.upTo());
@@ -330,7 +330,9 @@ final class LateAnswersTest {
         .atMost(PATIENCE)
         .until(
             () -> {
-              for (Identify ask = identifies.poll(); ask != null; ask = identifies.poll()) {
+              for (IdentitiesRequest ask = identifies.poll();
+                  ask != null;
+                  ask = identifies.poll()) {
                 answer(ask, List.of());
               }
               return done.contains("k0");
@@ -341,7 +343,7 @@ final class LateAnswersTest {
     assertThat(done).containsExactly("k0");
   }
 
-  private static void answer(ReadTable ask, long version) {
+  private static void answer(TableReadRequest ask, long version) {
     List<TableValue> values = List.of(new TableValue(version, new byte[0]));
     ask.replyTo().tell(new TableValues(ask.request(), ReadStatus.OK, values));
   }
@@ -354,10 +356,10 @@ final class LateAnswersTest {
     long[] onlyIfAbsent = {TableWrite.ABSENT};
     TableWrite write = new TableWrite(1, TABLE.id(), frames("k", 1), onlyIfAbsent, replies.ref());
     owner.tell(write);
-    ReadTable before = reads.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    TableReadRequest before = reads.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     loseOwnership();
     owner.tell(write);
-    ReadTable now = reads.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    TableReadRequest now = reads.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
     answer(before, 2);
     answer(now, 0);

@@ -14,8 +14,8 @@ import dev.ringo.log.TableLog;
 import dev.ringo.log.TablePlace;
 import dev.ringo.read.CopyReader.Fetch;
 import dev.ringo.read.CopyReader.Fetched;
-import dev.ringo.read.Identify.Identified;
-import dev.ringo.read.ReadOwned.OwnedValues;
+import dev.ringo.read.IdentitiesRequest.Identified;
+import dev.ringo.read.OwnedReadRequest.OwnedValues;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead.Standing;
@@ -41,7 +41,7 @@ final class CopyReaderTest {
   private static final ReplicaId COPY = new ReplicaId(NodeId.random(), 1, 1);
   private static final Epoch EPOCH = new Epoch(1, 7);
 
-  private final TestInbox<TableNews> news = TestInbox.create();
+  private final TestInbox<TableWatchReply> news = TestInbox.create();
 
   private static PublishedCopy copy() {
     TableLog log = new TableLog(10);
@@ -55,8 +55,8 @@ final class CopyReaderTest {
         COPY, INFO, copies, EPOCH, runs, 3, 3, 0, false, 0, log.compacted(2, 2));
   }
 
-  private WatchTable watch(TablePlace from) {
-    return new WatchTable(
+  private TableWatchRequest watch(TablePlace from) {
+    return new TableWatchRequest(
         Optional.of(COPY), INFO.id(), from, Optional.empty(), 1000, false, 3, 1, news.getRef());
   }
 
@@ -97,9 +97,9 @@ final class CopyReaderTest {
   @Test
   void theOwnersNodeGivesWhatIsCommittedThere() {
     List<byte[]> keys = List.of(new byte[] {2}, new byte[] {3});
-    ReadOwned ask =
-        new ReadOwned(
-            INFO.id(), keys, 5, TestInbox.<OwnedAnswer>create().getRef(), OptionalInt.empty());
+    OwnedReadRequest ask =
+        new OwnedReadRequest(
+            INFO.id(), keys, 5, TestInbox.<OwnedReadReply>create().getRef(), OptionalInt.empty());
     assertThat(ask.answer(Optional.empty(), copy(), null).standing()).isEmpty();
 
     Optional<OwnedLog> owned = Optional.of(new OwnedLog(EPOCH, 2, new Copies(List.of(COPY))));
@@ -127,12 +127,12 @@ final class CopyReaderTest {
   @Test
   void theOwnersNodeDoesNotAnswerForAChunkThatMayNotBeTheNewest() {
     PublishedCopy sealed = ofDomain(new StoredLog(new MemoryEntries(), true));
-    ReadOwned ask =
-        new ReadOwned(
+    OwnedReadRequest ask =
+        new OwnedReadRequest(
             sealed.info().id(),
             List.of(new byte[] {2}),
             5,
-            TestInbox.<OwnedAnswer>create().getRef(),
+            TestInbox.<OwnedReadReply>create().getRef(),
             OptionalInt.of(1));
     OwnedLog owned = new OwnedLog(EPOCH, 3, new Copies(List.of(COPY)));
     assertThat(ask.answer(Optional.of(owned), sealed, null).standing()).isEmpty();
@@ -153,7 +153,8 @@ final class CopyReaderTest {
     PublishedCopy copy = ofDomain(log);
     TestInbox<Identified> answers = TestInbox.create();
     for (boolean evenSome : new boolean[] {false, true}) {
-      new Identify(Optional.of(COPY), copy.info().id(), 4, 4, 0, 3, evenSome, 1, answers.getRef())
+      new IdentitiesRequest(
+              Optional.of(COPY), copy.info().id(), 4, 4, 0, 3, evenSome, 1, answers.getRef())
           .answer(copy, Instant.now());
       assertThat(answers.hasMessages()).isEqualTo(evenSome);
     }

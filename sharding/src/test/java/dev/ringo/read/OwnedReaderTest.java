@@ -14,7 +14,7 @@ import dev.ringo.log.Erasure;
 import dev.ringo.log.MemoryEntries;
 import dev.ringo.log.StoredLog;
 import dev.ringo.read.CopyReader.ReadReply;
-import dev.ringo.read.ReadOwned.OwnedEntries;
+import dev.ringo.read.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Copies;
@@ -52,7 +52,7 @@ final class OwnedReaderTest {
   private final ActorTestKit testKit =
       ActorTestKit.create(LocalCluster.config(ConfigFactory.empty()));
 
-  private final TestProbe<OwnedAnswer> answers = testKit.createTestProbe();
+  private final TestProbe<OwnedReadReply> answers = testKit.createTestProbe();
 
   private void commit(long last) {
     published.put(
@@ -76,9 +76,9 @@ final class OwnedReaderTest {
   private Runnable ask(int most) throws InterruptedException {
     String path = testKit.system().address() + "/system/" + OwnedReader.nameFor(INFO.id());
     ActorRefResolver.get(testKit.system())
-        .<ReadOwned>resolveActorRef(path)
+        .<OwnedReadRequest>resolveActorRef(path)
         .tell(
-            new ReadOwned(
+            new OwnedReadRequest(
                 INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(most)));
     return disk.poll(60, TimeUnit.SECONDS);
   }

@@ -59,7 +59,7 @@ final class TableScansTest {
 
   private TablePage page(long scan, int from, long nowNanos) {
     return scans.page(
-        new ScanTable(
+        new TableScanRequest(
             Optional.of(COPY), INFO.id(), scan, from, false, 5 * VALUE, log.last(), 1, null),
         nowNanos);
   }

@@ -3,8 +3,8 @@ package dev.ringo.request;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.Membership;
 import dev.ringo.read.CopyReader;
+import dev.ringo.read.OwnedReadRequest;
 import dev.ringo.read.OwnerMessage.Request;
-import dev.ringo.read.ReadOwned;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -32,7 +32,7 @@ public final class RecordingMessenger implements Messenger {
   public final List<CopyReader.Command> toCopies = new ArrayList<>();
 
   public final List<NodeId> nodes = new ArrayList<>();
-  public final List<ReadOwned> toOwnersNodes = new ArrayList<>();
+  public final List<OwnedReadRequest> toOwnersNodes = new ArrayList<>();
 
   /** The names of deleted domains and tables. */
   public final Set<DomainName> deleted = new HashSet<>();
@@ -54,7 +54,7 @@ public final class RecordingMessenger implements Messenger {
   }
 
   @Override
-  public void toOwnersNode(ReadOwned read) {
+  public void toOwnersNode(OwnedReadRequest read) {
     toOwnersNodes.add(read);
   }
 

@@ -106,7 +106,7 @@ class RingTest {
     Ring ring = Ring.of(members(nodes, 5, seed), 64);
     List<Double> shares = ring.nodes().stream().map(ring::shareOf).toList();
     assertThat(shares.stream().mapToDouble(share -> share).sum()).isCloseTo(1, within(1e-9));
-    assertThat(shares).allMatch(share -> share * nodes <= Tokens.ARC_BOUND);
+    assertThat(shares).allMatch(share -> share * nodes <= RingTokens.ARC_BOUND);
   }
 
   /** With one token each, a node owns from its id up to the next one, within its limit. */

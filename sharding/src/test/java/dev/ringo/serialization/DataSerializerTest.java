@@ -39,15 +39,15 @@ import dev.ringo.owner.TableStatus;
 import dev.ringo.owner.TableWrite;
 import dev.ringo.owner.TableWritten;
 import dev.ringo.read.CopyReader;
-import dev.ringo.read.Identify;
-import dev.ringo.read.ReadOwned;
-import dev.ringo.read.ReadTable;
-import dev.ringo.read.ScanTable;
-import dev.ringo.read.TableNews;
+import dev.ringo.read.IdentitiesRequest;
+import dev.ringo.read.OwnedReadRequest;
 import dev.ringo.read.TablePage;
+import dev.ringo.read.TableReadRequest;
+import dev.ringo.read.TableScanRequest;
 import dev.ringo.read.TableValue;
 import dev.ringo.read.TableValues;
-import dev.ringo.read.WatchTable;
+import dev.ringo.read.TableWatchReply;
+import dev.ringo.read.TableWatchRequest;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
@@ -168,8 +168,8 @@ final class DataSerializerTest {
             77, CopyReader.ReadStatus.DAMAGED, List.of(new byte[] {5}, new byte[0]), 6, 9, 2, true),
         new CopyReader.Fetch(replica, chunk, 1, 2, 3, 4, ref()),
         new CopyReader.Fetched(1, List.of(batch)),
-        new Identify(Optional.of(replica), chunk, 1, 2, 3, 4, true, 5, ref()),
-        new Identify.Identified(
+        new IdentitiesRequest(Optional.of(replica), chunk, 1, 2, 3, 4, true, 5, ref()),
+        new IdentitiesRequest.Identified(
             5,
             List.of(
                 new Identity(1, new EntryId(-3), -7, Optional.of(key)),
@@ -187,25 +187,26 @@ final class DataSerializerTest {
             new TableStatus[] {TableStatus.STORED, TableStatus.CONFLICT},
             new long[] {4, 5},
             6),
-        ReadTable.now(5, chunk, List.of(new byte[] {1}, new byte[0]), ref()),
-        new ReadTable(Optional.of(replica), chunk, List.of(new byte[] {1}), 5, 6, 7, ref()),
+        TableReadRequest.now(5, chunk, List.of(new byte[] {1}, new byte[0]), ref()),
+        new TableReadRequest(Optional.of(replica), chunk, List.of(new byte[] {1}), 5, 6, 7, ref()),
         new TableValues(7, CopyReader.ReadStatus.OK, List.of(new TableValue(8, frame))),
         // Without the last number, the message is that of the last release.
-        new ReadOwned(chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), OptionalInt.empty()),
-        new ReadOwned(chunk, List.of(new byte[] {1}), 7, ref(), OptionalInt.of(1)),
-        new ReadOwned.OwnedValues(
+        new OwnedReadRequest(
+            chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), OptionalInt.empty()),
+        new OwnedReadRequest(chunk, List.of(new byte[] {1}), 7, ref(), OptionalInt.of(1)),
+        new OwnedReadRequest.OwnedValues(
             7,
             Optional.of(new ConfirmedRead.Standing(epoch, replica, copies.copies())),
             List.of(new TableValue(8, frame))),
-        new ReadOwned.OwnedValues(7, Optional.empty(), List.of()),
-        new ReadOwned.OwnedEntries(
+        new OwnedReadRequest.OwnedValues(7, Optional.empty(), List.of()),
+        new OwnedReadRequest.OwnedEntries(
             7,
             Optional.of(new ConfirmedRead.Standing(epoch, replica, copies.copies())),
             List.of(
                 new CopyReader.ReadReply(
                     7, CopyReader.ReadStatus.OK, List.of(frame), 0, 9, 1, false))),
-        new ScanTable(Optional.empty(), chunk, 0, 0, false, 6, 0, 5, ref()),
-        new ScanTable(Optional.of(replica), chunk, 5, 6, true, 7, 8, 9, ref()),
+        new TableScanRequest(Optional.empty(), chunk, 0, 0, false, 6, 0, 5, ref()),
+        new TableScanRequest(Optional.of(replica), chunk, 5, 6, true, 7, 8, 9, ref()),
         new TablePage(
             7,
             CopyReader.ReadStatus.OK,
@@ -214,7 +215,7 @@ final class DataSerializerTest {
             9,
             3,
             List.of(new TableValue(8, frame))),
-        new WatchTable(
+        new TableWatchRequest(
             Optional.empty(),
             chunk,
             new TablePlace(3, 9),
@@ -224,9 +225,9 @@ final class DataSerializerTest {
             0,
             5,
             ref()),
-        new WatchTable(
+        new TableWatchRequest(
             Optional.of(replica), chunk, TablePlace.NOW, Optional.empty(), 6, false, 7, 8, ref()),
-        new TableNews(
+        new TableWatchReply(
             7,
             CopyReader.ReadStatus.OK,
             true,

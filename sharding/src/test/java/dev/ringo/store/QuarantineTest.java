@@ -20,7 +20,7 @@ final class QuarantineTest {
   private static final ReplicaId D = replica(4);
   private static final CopiesAt COPIES = list(1, A, B, C);
 
-  private final Witnesses witnesses = new Witnesses(A, COPIES);
+  private final OtherCopies otherCopies = new OtherCopies(A, COPIES);
 
   private static ReplicaId replica(long node) {
     return new ReplicaId(new NodeId(new RingPosition(node, 0)), 1, 1);
@@ -32,43 +32,43 @@ final class QuarantineTest {
 
   @Test
   void onlyIfAllOthersCanBeRead() {
-    assertThat(witnesses.others()).containsExactlyInAnyOrder(B, C);
-    witnesses.answered(B, COPIES, 0);
-    assertThat(witnesses.haveAll(none -> false)).isFalse();
-    witnesses.answered(C, COPIES, 0);
-    assertThat(witnesses.haveAll(none -> false)).isTrue();
-    witnesses.forget();
-    assertThat(witnesses.haveAll(none -> false)).isFalse();
+    assertThat(otherCopies.others()).containsExactlyInAnyOrder(B, C);
+    otherCopies.answered(B, COPIES, 0);
+    assertThat(otherCopies.haveAll(none -> false)).isFalse();
+    otherCopies.answered(C, COPIES, 0);
+    assertThat(otherCopies.haveAll(none -> false)).isTrue();
+    otherCopies.forget();
+    assertThat(otherCopies.haveAll(none -> false)).isFalse();
   }
 
   /** This copy may have intact data where the other one is damaged. */
   @Test
   void notWhileAnotherOneIsDamaged() {
-    witnesses.answered(B, COPIES, 0);
-    witnesses.answered(C, COPIES, 2);
-    assertThat(witnesses.haveAll(none -> false)).isFalse();
-    witnesses.answered(C, COPIES, 0);
-    assertThat(witnesses.haveAll(none -> false)).isTrue();
+    otherCopies.answered(B, COPIES, 0);
+    otherCopies.answered(C, COPIES, 2);
+    assertThat(otherCopies.haveAll(none -> false)).isFalse();
+    otherCopies.answered(C, COPIES, 0);
+    assertThat(otherCopies.haveAll(none -> false)).isTrue();
   }
 
   @Test
   void thoseOfTheNewestListCount() {
-    witnesses.answered(B, list(2, A, B, D), 0);
-    witnesses.answered(C, COPIES, 0);
-    assertThat(witnesses.haveAll(none -> false)).isFalse();
-    assertThat(witnesses.others()).containsExactlyInAnyOrder(B, D);
-    witnesses.answered(D, COPIES, 0);
-    assertThat(witnesses.haveAll(none -> false)).isTrue();
+    otherCopies.answered(B, list(2, A, B, D), 0);
+    otherCopies.answered(C, COPIES, 0);
+    assertThat(otherCopies.haveAll(none -> false)).isFalse();
+    assertThat(otherCopies.others()).containsExactlyInAnyOrder(B, D);
+    otherCopies.answered(D, COPIES, 0);
+    assertThat(otherCopies.haveAll(none -> false)).isTrue();
   }
 
   /** Otherwise no copy would ever answer for the chunk, although one has all of it. */
   @Test
   void whatIsGoneForGoodIsNotWaitedFor() {
-    assertThat(witnesses.haveAll(all -> true)).isFalse();
-    witnesses.answered(C, COPIES, 0);
-    assertThat(witnesses.haveAll(C::equals)).isFalse();
-    assertThat(witnesses.haveAll(B::equals)).isTrue();
-    witnesses.answered(B, COPIES, 1);
-    assertThat(witnesses.haveAll(B::equals)).isFalse();
+    assertThat(otherCopies.haveAll(all -> true)).isFalse();
+    otherCopies.answered(C, COPIES, 0);
+    assertThat(otherCopies.haveAll(C::equals)).isFalse();
+    assertThat(otherCopies.haveAll(B::equals)).isTrue();
+    otherCopies.answered(B, COPIES, 1);
+    assertThat(otherCopies.haveAll(B::equals)).isFalse();
   }
 }

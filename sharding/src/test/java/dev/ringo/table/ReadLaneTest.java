@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.read.CopyReader.ConfirmEpoch;
 import dev.ringo.read.CopyReader.EpochConfirmed;
 import dev.ringo.read.CopyReader.ReadStatus;
-import dev.ringo.read.ReadOwned.OwnedValues;
+import dev.ringo.read.OwnedReadRequest.OwnedValues;
 import dev.ringo.read.TableValue;
 import dev.ringo.read.TableValues;
 import dev.ringo.replication.ConfirmedRead.Standing;

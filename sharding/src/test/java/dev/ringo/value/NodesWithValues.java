@@ -60,10 +60,10 @@ abstract class NodesWithValues {
   }
 
   ValueFiles start(int number, FileAccess disk) throws IOException {
-    return start(number, disk, new Leftovers(directory -> Set.of()));
+    return start(number, disk, new UnusedValueCleaner(directory -> Set.of()));
   }
 
-  ValueFiles start(int number, FileAccess disk, Leftovers leftovers) throws IOException {
+  ValueFiles start(int number, FileAccess disk, UnusedValueCleaner leftovers) throws IOException {
     ValueFiles files = new ValueFiles(root.resolve("node" + number), disk);
     files.clearIncoming();
     hosts.put(

@@ -61,7 +61,8 @@ final class PullOrderTest {
   private ActorRef<ValueHost.Command> host() {
     ValueFiles files = new ValueFiles(root);
     return testKit.spawn(
-        ValueHost.create(SELF, files, nodes, AT_ONCE, new Leftovers(directory -> Set.of())),
+        ValueHost.create(
+            SELF, files, nodes, AT_ONCE, new UnusedValueCleaner(directory -> Set.of())),
         ValueHost.props());
   }
 

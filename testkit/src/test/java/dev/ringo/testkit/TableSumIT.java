@@ -16,6 +16,7 @@ import dev.ringo.table.UpdateResult.Updated;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -60,15 +61,21 @@ final class TableSumIT {
     return updates;
   }
 
-  /** Reads the key first, as an owner stops when there are no requests. */
-  private static int ownerOf(RingoCluster cluster) throws Exception {
-    await(sums(cluster, 0).fetch(KEY));
+  private static int ownerOf(RingoCluster cluster) {
     ChunkStatus owner =
-        await(cluster.client(0).copiesOf(TABLE, PATIENCE)).stream()
-            .filter(ChunkStatus::owner)
-            .findFirst()
+        Awaitility.await("an owner that is not moving")
+            .atMost(PATIENCE)
+            .until(() -> ownersCopy(cluster), Optional::isPresent)
             .orElseThrow();
     return cluster.indexOf(owner.node().id());
+  }
+
+  /** Reads the key first, as an owner stops when there are no requests. */
+  private static Optional<ChunkStatus> ownersCopy(RingoCluster cluster) throws Exception {
+    await(sums(cluster, 0).fetch(KEY));
+    return await(cluster.client(0).copiesOf(TABLE, PATIENCE)).stream()
+        .filter(ChunkStatus::owner)
+        .findFirst();
   }
 
   private static boolean isDone(CompletableFuture<UpdateResult<Integer>> update) {

@@ -24,9 +24,9 @@ import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.IncomingBody;
-import dev.ringo.http.exchange.OneChunk;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
@@ -189,7 +189,7 @@ final class Gets {
   /** Writes the length, "ok" and the value for each value: {@code 3 ok abc}. */
   private HttpResponse framed(Found<Value> first) {
     if (isShort(first)) {
-      return OneChunk.reply(
+      return SingleChunkReplies.reply(
           Replies.BYTES, frames.joined(frames(first), ByteString.emptyByteString()));
     }
     if (!replies.hasRoom(bytesOf(first.values()))) {
@@ -263,7 +263,7 @@ final class Gets {
   /** Writes each value as a line of JSON, and a last line with their number. */
   private HttpResponse lines(Found<Value> first) {
     if (isShort(first)) {
-      return OneChunk.reply(
+      return SingleChunkReplies.reply(
           Replies.JSON_LINES, json.joined(lineItems(first), end(first.values().size())));
     }
     long charge = DomainRead.chargeOf(client.limits());

@@ -144,20 +144,20 @@ public enum Route {
   }
 
   /** Returns the right that a call needs. A route that is missing here does not compile. */
-  public Need need(Call call) {
+  public RequiredRight need(Call call) {
     return switch (this) {
-      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> Need.NOTHING;
-      case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS -> Need.TOKEN;
+      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredRight.NOTHING;
+      case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS -> RequiredRight.TOKEN;
       case DOMAIN -> ofDomain(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
       case VALUES -> ofDomain(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
       case RULES -> ofDomain(call, Call.RULES, ADMIN);
       case STATE, PROOF -> ofDomain(call, Call.PROOFS, ADMIN);
       case TABLE -> ofTable(call, ADMIN);
       case ENTRY -> ofTable(call, WRITE);
-      case LEAVE, FORGET, SCRUB -> call.isGet() ? Need.TOKEN : Need.forAll(ADMIN);
+      case LEAVE, FORGET, SCRUB -> call.isGet() ? RequiredRight.TOKEN : RequiredRight.forAll(ADMIN);
       case COPIES -> copies(call);
-      case COPIES_ON_NODE -> Need.forAll(READ);
-      case TOKENS, TOKEN, ERASURES -> Need.forAll(ADMIN);
+      case COPIES_ON_NODE -> RequiredRight.forAll(READ);
+      case TOKENS, TOKEN, ERASURES -> RequiredRight.forAll(ADMIN);
     };
   }
 
@@ -165,23 +165,23 @@ public enum Route {
     return call.is(DELETE) || call.parameters().flag(Call.RESTORE);
   }
 
-  private static Need ofDomain(Call call, String prefix, Right toChange) {
+  private static RequiredRight ofDomain(Call call, String prefix, Right toChange) {
     String part = call.partsBehind(prefix + "/")[0];
-    return Need.of(call.isGet() ? READ : toChange, call.name("domain", part));
+    return RequiredRight.of(call.isGet() ? READ : toChange, call.name("domain", part));
   }
 
-  private static Need ofTable(Call call, Right toChange) {
+  private static RequiredRight ofTable(Call call, Right toChange) {
     String part = call.partsBehind(Call.TABLES + "/")[0];
-    return Need.of(call.isGet() ? READ : toChange, call.name("table", part));
+    return RequiredRight.of(call.isGet() ? READ : toChange, call.name("table", part));
   }
 
   /** Returns the need for the right to read a domain, or all domains if the call names a chunk. */
-  private static Need copies(Call call) {
+  private static RequiredRight copies(Call call) {
     if (call.parameters().flag("id")) {
-      return Need.forAll(READ);
+      return RequiredRight.forAll(READ);
     }
     Optional<DomainName> name =
         call.parameters().latin1("name").flatMap(latin1 -> call.named("domain", latin1));
-    return Need.of(READ, name);
+    return RequiredRight.of(READ, name);
   }
 }

@@ -11,9 +11,9 @@ import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
-import dev.ringo.http.exchange.Need;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.RequiredRight;
 import dev.ringo.http.exchange.Right;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.table.FetchResult;
@@ -62,7 +62,7 @@ public record Access(Tokens tokens) {
 
   /** Returns the operation for a call, or one that refuses the call. */
   public CompletionStage<Operation> admit(Call call, Function<Call, Operation> asked) {
-    Need named = call.route().need(call);
+    RequiredRight named = call.route().need(call);
     Optional<String> own = named.name().flatMap(Route::pathToOwn);
     boolean isBackup = own.filter(Call.TOKENS::equals).isPresent() && isBackup(call);
     boolean isAtItsPath = own.filter(call.path()::startsWith).isPresent();
@@ -75,7 +75,7 @@ public record Access(Tokens tokens) {
     } else if (isBackup && !tokens.areOn()) {
       return CompletableFuture.completedFuture(refuse(call, OFF));
     }
-    Need need = own.isPresent() ? Need.forAll(Right.ADMIN) : named;
+    RequiredRight need = own.isPresent() ? RequiredRight.forAll(Right.ADMIN) : named;
     if (!tokens.areOn() || !need.token()) {
       return CompletableFuture.completedFuture(asked.apply(call));
     }
@@ -92,22 +92,26 @@ public record Access(Tokens tokens) {
   }
 
   private Operation admit(
-      Call call, Need need, FetchResult<Holder> found, Function<Call, Operation> asked) {
-    if (found instanceof NotFetched<Holder> failed) {
+      Call call,
+      RequiredRight need,
+      FetchResult<TokenHolder> found,
+      Function<Call, Operation> asked) {
+    if (found instanceof NotFetched<TokenHolder> failed) {
       return refuse(
           call,
           ErrorCode.UNAVAILABLE.reply(
               "This node does not know the token, and cannot look it up now: "
                   + failed.failure().message()
                   + "."));
-    } else if (!(found instanceof Present<Holder> present)) {
+    } else if (!(found instanceof Present<TokenHolder> present)) {
       return refuse(call, WRONG_TOKEN);
     } else {
       return admit(call, need, present.value(), asked);
     }
   }
 
-  private Operation admit(Call call, Need need, Holder holder, Function<Call, Operation> asked) {
+  private Operation admit(
+      Call call, RequiredRight need, TokenHolder holder, Function<Call, Operation> asked) {
     if (holder.isExpired()) {
       return refuse(call, EXPIRED);
     } else if (!need.isMetBy(holder)) {
@@ -153,7 +157,8 @@ public record Access(Tokens tokens) {
         : uri;
   }
 
-  private HttpResponse answered(Call call, Need need, Holder holder, HttpResponse reply) {
+  private HttpResponse answered(
+      Call call, RequiredRight need, TokenHolder holder, HttpResponse reply) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
     if (need.right().filter(Right.ADMIN::equals).isPresent() && !call.isGet()) {
       AUDIT.info(
@@ -175,7 +180,7 @@ public record Access(Tokens tokens) {
         : reply;
   }
 
-  private Flow<ByteString, ByteString, NotUsed> metered(Holder holder) {
+  private Flow<ByteString, ByteString, NotUsed> metered(TokenHolder holder) {
     return Flow.<ByteString>create()
         .map(
             part -> {
@@ -185,7 +190,7 @@ public record Access(Tokens tokens) {
   }
 
   /** Counts the bytes of a part, and throws if the token is no longer valid. */
-  private void meter(Holder holder, long size) {
+  private void meter(TokenHolder holder, long size) {
     if (!tokens.isValid(holder)) {
       throw new IllegalStateException("the token " + holder.name() + " is no longer valid");
     }

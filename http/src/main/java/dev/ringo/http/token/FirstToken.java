@@ -53,7 +53,7 @@ final class FirstToken {
   }
 
   /** Compares the token in the table with the offer of this node. */
-  synchronized void found(Holder admin) {
+  synchronized void found(TokenHolder admin) {
     if (offered.isPresent()) {
       boolean isTaken = admin.has(Secret.hash(offered.get()));
       offer.ifPresent(path -> settle(path, isTaken));

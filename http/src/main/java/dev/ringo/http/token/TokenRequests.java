@@ -51,7 +51,7 @@ public record TokenRequests(Tokens tokens) {
   }
 
   private HttpResponse list() {
-    Collection<Holder> all = new TreeMap<>(tokens.all()).values();
+    Collection<TokenHolder> all = new TreeMap<>(tokens.all()).values();
     return Replies.list(all.stream().map(one -> fields(one.name(), one.token())), "tokens");
   }
 

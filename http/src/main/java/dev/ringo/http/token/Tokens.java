@@ -72,7 +72,7 @@ public final class Tokens implements Extension {
   private static final Failure TOO_MANY_LOOKUPS = Failure.busy("check of unknown tokens");
 
   private final TokenSettings settings;
-  private final Optional<Holder> administrator;
+  private final Optional<TokenHolder> administrator;
   private final FirstToken first;
   private final AtomicInteger lookups = new AtomicInteger();
 
@@ -85,7 +85,7 @@ public final class Tokens implements Extension {
   private final Materializer streams;
   private final AtomicBoolean isFollowing = new AtomicBoolean();
 
-  private volatile Map<String, Holder> known = new ConcurrentHashMap<>();
+  private volatile Map<String, TokenHolder> known = new ConcurrentHashMap<>();
 
   private Tokens(ActorSystem<?> system) {
     settings = TokenSettings.of(system.settings().config());
@@ -117,8 +117,8 @@ public final class Tokens implements Extension {
     return ID.apply(system);
   }
 
-  private static Holder administrator(String secret) {
-    return Holder.of("admin-token-file", token(secret, Map.of(Right.ADMIN, List.of("*"))));
+  private static TokenHolder administrator(String secret) {
+    return TokenHolder.of("admin-token-file", token(secret, Map.of(Right.ADMIN, List.of("*"))));
   }
 
   private static Token token(String secret, Map<Right, List<String>> rights) {
@@ -161,13 +161,13 @@ public final class Tokens implements Extension {
     return first.made().copy();
   }
 
-  Map<String, Holder> all() {
+  Map<String, TokenHolder> all() {
     return known;
   }
 
   /** Loads all tokens, and then follows their changes without an end. */
   private Source<NotUsed, NotUsed> load() {
-    Map<String, Holder> loaded = new ConcurrentHashMap<>();
+    Map<String, TokenHolder> loaded = new ConcurrentHashMap<>();
     return Source.completionStage(
             table.create(TableOptions.within(PATIENCE).withPartitions(1).onAllNodes()))
         .flatMapConcat(
@@ -189,9 +189,9 @@ public final class Tokens implements Extension {
   }
 
   private CompletionStage<NotUsed> apply(
-      TableChange<String, Token> change, Map<String, Holder> tokens) {
+      TableChange<String, Token> change, Map<String, TokenHolder> tokens) {
     if (change instanceof Put<String, Token> put) {
-      Holder holder = Holder.of(put.key(), put.value());
+      TokenHolder holder = TokenHolder.of(put.key(), put.value());
       tokens.put(put.key(), holder);
       if (put.key().equals(FirstToken.NAME)) {
         first.found(holder);
@@ -224,20 +224,20 @@ public final class Tokens implements Extension {
   }
 
   /** Finds the holder of a secret. The version is 0 if this node knows the token. */
-  CompletionStage<FetchResult<Holder>> find(String secret) {
+  CompletionStage<FetchResult<TokenHolder>> find(String secret) {
     byte[] hash = Secret.hash(secret);
     if (administrator.isPresent() && administrator.get().has(hash)) {
       return done(new Present<>(0, administrator.get()));
     }
     String name = secret.substring(0, Math.max(0, secret.indexOf('.')));
-    Holder holder = known.get(name);
+    TokenHolder holder = known.get(name);
     if (holder != null && holder.has(hash)) {
       return done(new Present<>(0, holder));
     }
     return isName(name) ? lookUp(name, hash) : done(new Absent<>());
   }
 
-  private CompletionStage<FetchResult<Holder>> lookUp(String name, byte[] hash) {
+  private CompletionStage<FetchResult<TokenHolder>> lookUp(String name, byte[] hash) {
     if (lookups.incrementAndGet() > MOST_LOOKUPS) {
       lookups.decrementAndGet();
       return done(new NotFetched<>(TOO_MANY_LOOKUPS));
@@ -248,19 +248,20 @@ public final class Tokens implements Extension {
         .thenApply(found -> holder(name, hash, found));
   }
 
-  private static FetchResult<Holder> holder(String name, byte[] hash, FetchResult<Token> found) {
+  private static FetchResult<TokenHolder> holder(
+      String name, byte[] hash, FetchResult<Token> found) {
     if (found instanceof NotFetched<Token> failed) {
       return new NotFetched<>(failed.failure());
     } else if (found instanceof Present<Token> present) {
-      Holder holder = Holder.of(name, present.value());
+      TokenHolder holder = TokenHolder.of(name, present.value());
       return holder.has(hash) ? new Present<>(present.version(), holder) : new Absent<>();
     }
     return new Absent<>();
   }
 
   /** Whether a token is still valid while one of its requests is under way. */
-  boolean isValid(Holder holder) {
-    Holder now = known.get(holder.name());
+  boolean isValid(TokenHolder holder) {
+    TokenHolder now = known.get(holder.name());
     boolean isThere = now != null && now.token().hash().equals(holder.token().hash());
     // A token that was looked up may be missing from the known ones for a moment.
     return !holder.isExpired()
@@ -293,7 +294,7 @@ public final class Tokens implements Extension {
               if (found instanceof NotFetched<Token> failed) {
                 return done(new WriteResult.NotWritten(failed.failure()));
               } else if (found instanceof Present<Token> present) {
-                return Holder.of(name, present.value()).isExpired()
+                return TokenHolder.of(name, present.value()).isExpired()
                     ? table.compareAndSet(name, present.version(), token)
                     : done(new WriteResult.Conflict(present.version()));
               }

@@ -1,6 +1,6 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.node.bulk.Place;
+import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.request.Reply;
@@ -44,14 +44,14 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
    *
    * @param next the position in the domain after these entries
    */
-  record Piece(String object, long size, long entries, Place next) {
+  record Piece(String object, long size, long entries, DomainPosition next) {
 
     private static Piece of(Map<?, ?> line) {
       return new Piece(
           String.valueOf(line.get(OBJECT)),
           Reply.number(line, "size"),
           Reply.number(line, "entries"),
-          new Place(String.valueOf(line.get("next")), Reply.number(line, "after")));
+          new DomainPosition(String.valueOf(line.get("next")), Reply.number(line, "after")));
     }
 
     private Map<String, Object> line() {
@@ -124,7 +124,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
   /** Returns the number of tables, not counting the table of tokens. */
   long tables() {
     return parts.stream()
-        .filter(part -> part.isTable() && !part.path().equals(Collector.TOKENS))
+        .filter(part -> part.isTable() && !part.path().equals(Archiver.TOKENS))
         .count();
   }
 

@@ -70,19 +70,19 @@ public final class BackupCommand implements Callable<Integer> {
     if (keep.filter(backups -> backups < 1).isPresent()) {
       throw CommandFailure.usage("--keep " + keep.get() + ": it takes 1 or more");
     }
-    Pace pace = rate.map(Pace::of).orElse(Pace.UNLIMITED);
+    ReadRateLimit pace = rate.map(ReadRateLimit::of).orElse(ReadRateLimit.UNLIMITED);
     try (Archive archive = target.open()) {
       archive.lock();
       Instant now = now();
-      Reusable before = isFull ? Reusable.nothing(now) : Reusable.in(archive, now);
+      ReusablePieces before =
+          isFull ? ReusablePieces.nothing(now) : ReusablePieces.in(archive, now);
       String id = archive.id();
       // Recorded first, as an interrupted backup may hold erased keys, too.
       List<KnownBackups> known = archive.known(target.place());
       String time = archive.timeAfterLast(now);
       known.add(new KnownBackups(target.place(), before.begin(), time, time, 1));
       KnownBackups.set(id, known, gateway);
-      Collector collector =
-          new Collector(gateway, archive, compresses, pace, before, Retries.LIMIT);
+      Archiver collector = new Archiver(gateway, archive, compresses, pace, before, Retries.LIMIT);
       Map<String, String> incomplete = new TreeMap<>();
       List<Part> parts = parts(collector, incomplete);
       ErasedIds erased = ErasedIds.in(archive, gateway);
@@ -121,7 +121,7 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /** Collects all domains and tables. Notes why some of them could not be read to their end. */
-  private List<Part> parts(Collector collector, Map<String, String> incomplete) throws IOException {
+  private List<Part> parts(Archiver collector, Map<String, String> incomplete) throws IOException {
     // Reading tokens takes all rights, without which the list of domains may have gaps.
     List<Part> parts = new ArrayList<>(collector.tokens().stream().toList());
     for (Map<?, ?> options :
@@ -141,7 +141,7 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /** Returns why a domain or table cannot be read to its end; empty if it was. */
-  private Optional<String> complete(Collector collector, Part part) throws IOException {
+  private Optional<String> complete(Archiver collector, Part part) throws IOException {
     try {
       collector.complete(part);
       return Optional.empty();

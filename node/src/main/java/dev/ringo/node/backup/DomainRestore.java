@@ -5,9 +5,9 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.DomainEntries;
+import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.bulk.EntryStream;
-import dev.ringo.node.bulk.Place;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.request.GatewayClient;
@@ -185,7 +185,7 @@ final class DomainRestore {
     for (long back = 8; found.isEmpty(); back *= 100) {
       long from = Math.max(1, last - back);
       try (DomainEntries entries =
-          new DomainEntries(gateway, path, Place.at(chunk + ":" + from), false, "")) {
+          new DomainEntries(gateway, path, DomainPosition.at(chunk + ":" + from), false, "")) {
         for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
           found = Optional.of(next.get().id());
         }

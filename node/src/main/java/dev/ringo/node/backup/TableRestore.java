@@ -22,7 +22,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
 
   /** Whether this is the table of tokens, which may have other tokens already. */
   private boolean isOfTokens() {
-    return path.equals(Paths.TABLES + Collector.TOKENS);
+    return path.equals(Paths.TABLES + Archiver.TOKENS);
   }
 
   /** Restores the table, and returns the number of entries that it lacked. */

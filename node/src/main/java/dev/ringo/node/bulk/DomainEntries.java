@@ -20,7 +20,7 @@ public final class DomainEntries implements EntrySource {
   private final String query;
   private final boolean follow;
   private final Retries retries;
-  private Place place;
+  private DomainPosition place;
   private Optional<EntryStream> stream = Optional.empty();
 
   /**
@@ -30,7 +30,7 @@ public final class DomainEntries implements EntrySource {
    * @param query further parameters, each with an ampersand before it
    */
   public DomainEntries(
-      GatewayClient gateway, String path, Place from, boolean follow, String query) {
+      GatewayClient gateway, String path, DomainPosition from, boolean follow, String query) {
     this(gateway, path, from, follow, query, new Retries());
   }
 
@@ -38,7 +38,7 @@ public final class DomainEntries implements EntrySource {
   public DomainEntries(
       GatewayClient gateway,
       String path,
-      Place from,
+      DomainPosition from,
       boolean follow,
       String query,
       Retries retries) {
@@ -79,7 +79,8 @@ public final class DomainEntries implements EntrySource {
       request.within(SILENCE);
     }
     EntryStream opened =
-        new EntryStream(new BufferedInputStream(request.body(), 1 << 16), Place.at(place.cursor()));
+        new EntryStream(
+            new BufferedInputStream(request.body(), 1 << 16), DomainPosition.at(place.cursor()));
     try {
       for (long left = place.after(); left > 0; left--) {
         if (opened.next().isEmpty()) {
@@ -96,7 +97,7 @@ public final class DomainEntries implements EntrySource {
 
   /** Saves the position to resume at. Returns whether the broken stream had made progress. */
   private boolean remember(EntryStream broken) {
-    Place reached = broken.place();
+    DomainPosition reached = broken.place();
     boolean isNewer = !reached.cursor().equals(place.cursor()) || reached.after() > place.after();
     place = isNewer ? reached : place;
     return isNewer || broken.hasPosition();
@@ -107,7 +108,7 @@ public final class DomainEntries implements EntrySource {
   }
 
   @Override
-  public Place place() {
+  public DomainPosition place() {
     return stream.map(EntryStream::place).orElse(place);
   }
 

@@ -10,7 +10,7 @@ public interface EntrySource extends AutoCloseable {
   Optional<Entry> next() throws IOException;
 
   /** Returns the position after the last entry whose value was read. */
-  Place place();
+  DomainPosition place();
 
   @Override
   void close() throws IOException;

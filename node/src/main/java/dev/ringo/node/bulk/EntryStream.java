@@ -33,11 +33,11 @@ public final class EntryStream implements Closeable {
   private static final int MOST_POSITION_BYTES = 1 << 16;
 
   private final InputStream stream;
-  private Place place;
+  private DomainPosition place;
   private InputStream lastValue = InputStream.nullInputStream();
   private boolean hasPosition;
 
-  public EntryStream(InputStream stream, Place place) {
+  public EntryStream(InputStream stream, DomainPosition place) {
     this.stream = stream;
     this.place = place;
   }
@@ -81,7 +81,7 @@ public final class EntryStream implements Closeable {
     hasPosition = true;
     Object next = position.get("next");
     if (next != null) {
-      place = Place.at(String.valueOf(next));
+      place = DomainPosition.at(String.valueOf(next));
     }
     if (Boolean.FALSE.equals(position.get("end"))) {
       throw CommandFailure.temporary(
@@ -157,7 +157,7 @@ public final class EntryStream implements Closeable {
   }
 
   /** Returns the position after the last entry whose value was read. */
-  Place place() {
+  DomainPosition place() {
     return place;
   }
 

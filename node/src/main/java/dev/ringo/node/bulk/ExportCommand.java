@@ -100,7 +100,8 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Place begin = from == null ? Place.FIRST : Place.at(Paths.cursor(from));
+    DomainPosition begin =
+        from == null ? DomainPosition.FIRST : DomainPosition.at(Paths.cursor(from));
     boolean isParquet = target.toLowerCase(Locale.ROOT).matches(PARQUET);
     if (!isParquet && (columns != null || isBinary)) {
       throw CommandFailure.usage("--columns and --binary are for a TARGET that ends with .parquet");
@@ -137,13 +138,13 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private EntrySource open(Place begin) {
+  private EntrySource open(DomainPosition begin) {
     return inTable.isPresent()
         ? new TableEntries(gateway, Paths.table(domain))
         : new DomainEntries(gateway, Paths.domain(domain), begin, false, "");
   }
 
-  private void exportToOutput(Place begin) throws IOException {
+  private void exportToOutput(DomainPosition begin) throws IOException {
     if (stateFile != null) {
       throw CommandFailure.usage("--state is for an export to a file; --from goes on elsewhere");
     }
@@ -159,7 +160,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private void exportToParquet(Place begin) throws IOException {
+  private void exportToParquet(DomainPosition begin) throws IOException {
     if (stateFile != null) {
       throw CommandFailure.usage("--state is for other files: an export to Parquet begins anew");
     }
@@ -173,7 +174,8 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** Writes a temporary file first: without its end, a Parquet file is of no use. */
-  private void exportToParquet(Place begin, Path path, List<Column> chosen) throws IOException {
+  private void exportToParquet(DomainPosition begin, Path path, List<Column> chosen)
+      throws IOException {
     if (Files.exists(path)) {
       throw CommandFailure.failed(isThere());
     }
@@ -224,7 +226,7 @@ public final class ExportCommand implements Callable<Integer> {
     return target + " is there already: choose another name, or remove it";
   }
 
-  private void export(Place begin) throws IOException {
+  private void export(DomainPosition begin) throws IOException {
     Path path = Path.of(target).toAbsolutePath().normalize();
     Path sibling = path.resolveSibling(path.getFileName() + ".ringo-export");
     Path file = Optional.ofNullable(stateFile).orElse(sibling);
@@ -239,7 +241,8 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private void export(Place begin, Path path, ExportTarget to, StateFile state) throws IOException {
+  private void export(DomainPosition begin, Path path, ExportTarget to, StateFile state)
+      throws IOException {
     List<Map<?, ?>> before = state.read();
     if (before.isEmpty()) {
       if (to.exists()) {
@@ -264,7 +267,8 @@ public final class ExportCommand implements Callable<Integer> {
           target
               + " is the export of an earlier domain of this name: remove it, or choose another");
     }
-    Place place = new Place(String.valueOf(last.get("from")), Reply.number(last, "after"));
+    DomainPosition place =
+        new DomainPosition(String.valueOf(last.get("from")), Reply.number(last, "after"));
     copy(place, Reply.number(last, "entries"), to, state, before);
   }
 
@@ -294,7 +298,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   /** Copies the entries from a position on to the target, which holds those before it. */
   private void copy(
-      Place begin, long before, ExportTarget to, StateFile state, List<Map<?, ?>> saved)
+      DomainPosition begin, long before, ExportTarget to, StateFile state, List<Map<?, ?>> saved)
       throws IOException {
     Progress progress = new Progress(Progress.Unit.ENTRIES);
     progress.begin(before, progress.isShown() ? entriesInAll() : 0);
@@ -328,7 +332,7 @@ public final class ExportCommand implements Callable<Integer> {
         Json.object("exported", done - before, "in_all", done));
   }
 
-  private void save(Place place, long entries, ExportTarget to, StateFile state)
+  private void save(DomainPosition place, long entries, ExportTarget to, StateFile state)
       throws IOException {
     Map<String, Object> fields =
         Json.object("domain", domain, "creation", creation, "from", place.cursor());

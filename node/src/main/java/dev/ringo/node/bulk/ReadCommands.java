@@ -69,7 +69,8 @@ public final class ReadCommands {
       @Mixin GatewayClient gateway)
       throws IOException {
     if (place.size() == 1) {
-      Place begin = from == null ? Place.FIRST : Place.at(Paths.cursor(from));
+      DomainPosition begin =
+          from == null ? DomainPosition.FIRST : DomainPosition.at(Paths.cursor(from));
       print(
           new DomainEntries(gateway, Paths.domain(place.get(0)), begin, false, times.query()),
           raw,
@@ -118,7 +119,10 @@ public final class ReadCommands {
       throw CommandFailure.usage("--lines " + lines + ": it takes 0 or more");
     }
     String begin = from == null ? lastEntries(gateway, domain, lines) : Paths.cursor(from);
-    print(new DomainEntries(gateway, Paths.domain(domain), Place.at(begin), true, ""), raw, limit);
+    print(
+        new DomainEntries(gateway, Paths.domain(domain), DomainPosition.at(begin), true, ""),
+        raw,
+        limit);
   }
 
   /**

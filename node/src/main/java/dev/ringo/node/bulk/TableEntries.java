@@ -66,8 +66,8 @@ public final class TableEntries implements EntrySource {
   }
 
   @Override
-  public Place place() {
-    return Place.FIRST;
+  public DomainPosition place() {
+    return DomainPosition.FIRST;
   }
 
   @Override

@@ -130,9 +130,11 @@ final class Fleet {
   private void report(ChildNode node, AtomicInteger left, PrintStream err) {
     if (!stopping) {
       Process ended = node.process();
-      err.printf(
-          "ringo start-nodes: node %s, process %d, ended with %d; %d of %d go on%n",
-          node.address(), ended.pid(), ended.exitValue(), left.decrementAndGet(), count);
+      // The nodes log to the same file, and printf would write the line in pieces.
+      err.println(
+          "ringo start-nodes: node %s, process %d, ended with %d; %d of %d go on"
+              .formatted(
+                  node.address(), ended.pid(), ended.exitValue(), left.decrementAndGet(), count));
     }
   }
 

@@ -35,6 +35,8 @@ import javax.net.ssl.SSLSocketFactory;
  */
 public final class Request {
 
+  private static final String BROKE_OFF = "its answer broke off";
+
   /** Longest wait for an answer, above the longest timeout that a gateway accepts. */
   private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
@@ -58,7 +60,7 @@ public final class Request {
       connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
       connection.setReadTimeout((int) TIMEOUT.toMillis());
       if (connection instanceof HttpsURLConnection encrypted) {
-        encrypted.setSSLSocketFactory(PromptSockets.DEFAULT);
+        encrypted.setSSLSocketFactory(ClosableTlsSockets.DEFAULT);
       }
       token.ifPresent(secret -> with("Authorization", "Bearer " + secret));
     } catch (IOException e) {
@@ -79,7 +81,7 @@ public final class Request {
   /** Trusts the certificate authorities of a factory instead of those of the JDK. */
   Request trusting(SSLSocketFactory connections) {
     if (connection instanceof HttpsURLConnection encrypted) {
-      encrypted.setSSLSocketFactory(new PromptSockets(connections));
+      encrypted.setSSLSocketFactory(new ClosableTlsSockets(connections));
     }
     return this;
   }
@@ -211,12 +213,13 @@ public final class Request {
         int read = in.read(to, offset, length);
         left -= Math.max(0, read);
         if (read < 0 && left > 0) {
-          // The JDK takes the end of a broken connection for that of the answer.
-          throw new EOFException("its answer broke off");
+          // JDK 17 takes the end of a broken connection for that of the answer.
+          throw new EOFException(BROKE_OFF);
         }
         return read;
       } catch (IOException e) {
-        throw explain(e);
+        // JDK 25 reports it, with a plain IOException.
+        throw explain("Premature EOF".equals(e.getMessage()) ? new EOFException(BROKE_OFF) : e);
       }
     }
   }

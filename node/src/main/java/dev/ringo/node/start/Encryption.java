@@ -159,8 +159,8 @@ public final class Encryption {
         out.println("Within an hour, this joins another machine:");
         String place =
             data.map(parent -> "--data $(./ringo create-node " + parent + ")").orElse("--tls tls");
-        out.printf(
-            "./ringo start %s --invitation %s%n", place, invitation(authority.get(), address));
+        out.println(
+            "./ringo start " + place + " --invitation " + invitation(authority.get(), address));
         out.flush();
       }
     } catch (IOException e) {

@@ -1,5 +1,8 @@
 package dev.ringo.node.start;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -11,6 +14,7 @@ public record Endpoint(String host, int port) {
   private static final Pattern FORM =
       Pattern.compile("(?:\\[([^\\[\\]]+)\\]|([^:\\[\\]\\s]+)):(\\d{1,5})");
   private static final int LAST_PORT = 65_535;
+  private static final int CONNECT_MILLIS = 500;
 
   /** Parses the written form. Throws an {@link IllegalArgumentException} if it is malformed. */
   public static Endpoint parse(String text) {
@@ -21,6 +25,16 @@ public record Endpoint(String host, int port) {
           "'" + text + "' is not an address: it takes HOST:PORT, the port from 1 to " + LAST_PORT);
     }
     return new Endpoint(matcher.group(1) != null ? matcher.group(1) : matcher.group(2), port);
+  }
+
+  /** Whether the port takes a connection within half a second. */
+  public boolean isListening() {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   @Override

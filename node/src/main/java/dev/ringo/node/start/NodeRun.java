@@ -85,13 +85,13 @@ final class NodeRun {
   private final NodeOptions options;
   private final Kept kept;
   private final ActorSystem<Void> system;
-  private final Waiting waiting;
+  private final StartWaits waiting;
 
   private NodeRun(NodeOptions options, Kept kept, ActorSystem<Void> system) {
     this.options = options;
     this.kept = kept;
     this.system = system;
-    this.waiting = new Waiting(system, options, END_LIMIT);
+    this.waiting = new StartWaits(system, options, END_LIMIT);
   }
 
   /** Runs the node until it ends, and returns the exit code. */
@@ -105,7 +105,7 @@ final class NodeRun {
     NodeLog.apply(config);
     checkGateway(config, options);
     Ports.requireFree(options.address().host(), options.address().ports());
-    boolean mayBegin = options.mayBegin(otherLastMembers(options, kept), Rejoin::runs);
+    boolean mayBegin = options.mayBegin(otherLastMembers(options, kept), Endpoint::isListening);
     kept.encryption = Encryption.prepare(config, options.address(), mayBegin, invitation);
     OrderlyStop stop = OrderlyStop.install(config.getDuration("ringo.node.stop-timeout"));
     if (untilStdinEnds) {
@@ -114,7 +114,7 @@ final class NodeRun {
     try {
       runUntilStopped(options, kept, stop, out);
       return ExitCode.OK;
-    } catch (Waiting.Stopped e) {
+    } catch (StartWaits.Stopped e) {
       return ExitCode.OK;
     } catch (CommandFailure e) {
       stop.endsWith(e.exitCode());
@@ -200,12 +200,13 @@ final class NodeRun {
 
   private void printReady(PrintStream out, Endpoint address, InetSocketAddress gateway) {
     kept.isReady = true;
-    out.printf(
-        "ready node=%s cluster=%s http=%s://%s%n",
-        options.id(),
-        address,
-        kept.encryption.isPresent() ? "https" : "http",
-        new Endpoint(options.address().host(), gateway.getPort()));
+    out.println(
+        "ready node=%s cluster=%s http=%s://%s"
+            .formatted(
+                options.id(),
+                address,
+                kept.encryption.isPresent() ? "https" : "http",
+                new Endpoint(options.address().host(), gateway.getPort())));
     out.flush();
     reportToSystemd();
     kept.encryption.ifPresent(
@@ -288,7 +289,7 @@ final class NodeRun {
     while (cluster.selfMember().status().equals(MemberStatus.removed())) {
       if (System.nanoTime() - begin > limitIfOpen.toNanos()) {
         throw waiting.notTakenIn(limitIfOpen);
-      } else if (options.join().stream().anyMatch(Rejoin::runs)) {
+      } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
         lastOpen = System.nanoTime();
         cluster.joinSeedNodes(seeds);
         waiting.upTo(pause, up);
@@ -322,7 +323,7 @@ final class NodeRun {
 
   private void rejoin(Cluster cluster, List<Endpoint> last, CompletableFuture<Done> up) {
     Endpoint self = options.cluster();
-    List<Endpoint> members = Rejoin.members(last, options.join(), self, Rejoin::runs);
+    List<Endpoint> members = Rejoin.members(last, options.join(), self, Endpoint::isListening);
     kept.votes.know(
         last.stream()
             .map(one -> SeedNodes.addressOf(cluster.selfAddress(), one.host(), one.port()))

@@ -2,10 +2,6 @@ package dev.ringo.node.start;
 
 import akka.actor.Address;
 import akka.cluster.Cluster;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -24,7 +20,6 @@ import org.slf4j.LoggerFactory;
 final class Rejoin {
 
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
-  private static final Duration CONNECT = Duration.ofMillis(500);
 
   /** Number of attempts without any other member after which the node logs a warning. */
   private static final int PATIENT_ATTEMPTS = 5;
@@ -53,7 +48,7 @@ final class Rejoin {
   /** Tries to join, depending on which members run. Call it until the node is a member. */
   void attempt() {
     List<Endpoint> running =
-        members.stream().filter(member -> member.equals(self) || runs(member)).toList();
+        members.stream().filter(member -> member.equals(self) || member.isListening()).toList();
     attemptsAlone = running.size() == 1 ? attemptsAlone + 1 : 0;
     if (attemptsAlone == PATIENT_ATTEMPTS) {
       List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
@@ -110,15 +105,5 @@ final class Rejoin {
       seeds.add(0, self);
     }
     return seeds;
-  }
-
-  static boolean runs(Endpoint endpoint) {
-    try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(endpoint.host(), endpoint.port()), (int) CONNECT.toMillis());
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 }

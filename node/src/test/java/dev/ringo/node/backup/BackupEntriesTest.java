@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
 import dev.ringo.node.backup.Backup.Piece;
+import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.EntryStream;
-import dev.ringo.node.bulk.Place;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ final class BackupEntriesTest {
               }
               out.write(EntryStream.end());
             });
-    pieces.add(new Piece(object.name(), object.size(), keys.length, Place.FIRST));
+    pieces.add(new Piece(object.name(), object.size(), keys.length, DomainPosition.FIRST));
   }
 
   /** Reads the keys and values behind some entries. */

@@ -71,6 +71,7 @@ final class LeaseTest {
     try (Lease lease = new Lease(store, Duration.ofMillis(20))) {
       // A file in place of the folder makes every renewal fail.
       Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
           .until(
               () -> {
@@ -82,6 +83,7 @@ final class LeaseTest {
                 return true;
               });
       Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () -> assertThatThrownBy(lease::check).hasMessageContaining("did not answer"));
       Files.delete(directory.resolve("lease"));

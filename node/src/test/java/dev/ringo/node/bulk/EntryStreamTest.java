@@ -16,7 +16,7 @@ final class EntryStreamTest {
       failure -> assertThat(((CommandFailure) failure).isTemporary()).isTrue();
 
   private static EntryStream stream(byte[] bytes) {
-    return new EntryStream(new ByteArrayInputStream(bytes), Place.FIRST);
+    return new EntryStream(new ByteArrayInputStream(bytes), DomainPosition.FIRST);
   }
 
   private static void readAll(byte[] bytes) throws IOException {
@@ -37,14 +37,14 @@ final class EntryStreamTest {
                 .entry("c", "3")
                 .end("0:6")
                 .bytes());
-    assertThat(stream.place()).isEqualTo(Place.FIRST);
+    assertThat(stream.place()).isEqualTo(DomainPosition.FIRST);
     assertThat(stream.next().orElseThrow().value()).hasBinaryContent(Entries.utf8("1"));
-    assertThat(stream.place()).isEqualTo(new Place("0:1", 1));
+    assertThat(stream.place()).isEqualTo(new DomainPosition("0:1", 1));
     assertThat(stream.next()).isPresent();
     assertThat(stream.next().orElseThrow().key()).isEqualTo(Entries.utf8("c"));
-    assertThat(stream.place()).isEqualTo(new Place("0:5", 1));
+    assertThat(stream.place()).isEqualTo(new DomainPosition("0:5", 1));
     assertThat(stream.next()).isEmpty();
-    assertThat(stream.place()).isEqualTo(new Place("0:6", 0));
+    assertThat(stream.place()).isEqualTo(new DomainPosition("0:6", 0));
   }
 
   @Test
@@ -52,9 +52,9 @@ final class EntryStreamTest {
     byte[] value = new byte[EntryStream.MOST_IN_MEMORY + 1];
     EntryStream stream = stream(new Entries().entry("a", value).end("0:2").bytes());
     Entry entry = stream.next().orElseThrow();
-    assertThat(stream.place()).isEqualTo(Place.FIRST);
+    assertThat(stream.place()).isEqualTo(DomainPosition.FIRST);
     assertThat(entry.value()).hasBinaryContent(value);
-    assertThat(stream.place()).isEqualTo(new Place("0:1", 1));
+    assertThat(stream.place()).isEqualTo(new DomainPosition("0:1", 1));
     byte[] garbled = new Entries().entry("a", value).end("0:2").bytes();
     garbled[EntryStream.MOST_IN_MEMORY]++;
     assertThatThrownBy(() -> readAll(garbled)).hasMessageContaining("incomplete value");

@@ -16,6 +16,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.Membership;
+import dev.ringo.health.ClusterHealth.State;
 import dev.ringo.request.ValueResult;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -211,9 +212,12 @@ final class VisitArchiveIT {
         }
       }
       RingoClient client = RingoClient.get(applications.get(1));
-      Awaitility.await()
+      // The first application may have created the domain and the four partitions alone.
+      Awaitility.await("three copies of all chunks")
           .atMost(PATIENCE)
-          .until(() -> await(client.nodes(Duration.ofSeconds(5))).size() == 3);
+          .until(
+              () -> await(client.health(Duration.ofSeconds(5))),
+              health -> health.state() == State.OK && health.nodes() == 3 && health.chunks() >= 5);
       archiveThrough(applications.subList(1, 3), () -> end(applications.get(0)));
     } finally {
       applications.forEach(VisitArchiveIT::end);

@@ -89,7 +89,7 @@ final class DirectoriesIT {
   @Test
   void whatIsInTheFilesCanBeReadAndCheckedWithoutTheNode() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
-    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "files"))) {
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "directories"))) {
       ProcessNode node = cluster.start(spec);
       GatewayClient client = GatewayClient.of(cluster, "archive", history, GENEROUS);
       client.create();

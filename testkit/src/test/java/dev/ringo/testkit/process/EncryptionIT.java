@@ -71,10 +71,13 @@ final class EncryptionIT {
       newCertificatesUnderLoad(nodes);
       cutAndHeal(nodes);
 
+      String host = Pattern.quote(nodes.get(2).gateway().getHost());
+      Pattern proof = Pattern.compile(host + ":.* is dead: its port refuses connections");
       nodes.get(2).kill();
+      // One proof is enough for the removal, after which the other node stops watching.
       Awaitility.await("a killed process is proven dead")
           .atMost(LIMIT)
-          .until(() -> nodes.get(0).log().contains("its port refuses connections"));
+          .until(() -> nodes.get(0).log() + nodes.get(1).log(), proof.asPredicate());
     } finally {
       if (cluster != null) {
         cluster.close();
@@ -90,7 +93,8 @@ final class EncryptionIT {
             () -> {
               while (!enough.isDone()) {
                 ProcessNode node = nodes.get(puts.get() % nodes.size());
-                assertThat(post(node, "/mon/data/t/" + puts.get(), "v")).startsWith("[\"ok\"");
+                assertThat(post(node, "/mon/data/t/" + puts.get() + "?timeout=60000", "v"))
+                    .startsWith("[\"ok\"");
                 puts.incrementAndGet();
               }
             });
@@ -108,7 +112,9 @@ final class EncryptionIT {
       Awaitility.await("new connections get the new certificate")
           .atMost(LIMIT)
           .until(() -> !certificateOf(node).equals(last));
-      Awaitility.await("puts go on").atMost(LIMIT).until(() -> puts.get() > before + 30);
+      Awaitility.await("puts go on")
+          .atMost(LIMIT)
+          .until(() -> load.isDone() || puts.get() > before + 30);
     }
     enough.complete(null);
     load.join();

@@ -12,9 +12,11 @@ import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +62,7 @@ final class ErasureIT {
       client.create();
       for (int round = 0; round < ROUNDS; round++) {
         String person = "person-" + round + "@example.com";
-        put(client, person, round);
+        put(client, cluster.nodes(), person, round);
         Path before = proof(cluster.nodes().get(0), "");
         ProcessNode victim = cluster.nodes().get(random.nextInt(3));
         ProcessNode gateway =
@@ -129,24 +131,32 @@ final class ErasureIT {
   }
 
   /** Puts values into several chunks, some of them into separate files. */
-  private static void put(GatewayClient client, String person, int round) {
+  private static void put(GatewayClient client, List<ProcessNode> nodes, String person, int round)
+      throws Exception {
     for (int key = 0; key < KEYS; key++) {
       String value = "value " + round + " of " + key + " ".repeat(10_000);
       assertThat(client.put("key" + key, value)).isEqualTo(Outcome.STORED);
       if (key % 4 == 0) {
         String secret = key + SECRET + round;
         String all = key % 8 == 0 ? secret : secret.repeat(LONG_VALUE / secret.length());
-        assertThat(client.put(person, all)).isEqualTo(Outcome.STORED);
+        putInOneAttempt(nodes.get(key % nodes.size()), person, all);
       }
     }
   }
 
+  /** Puts without a short timeout: a node keeps the file of a put that timed out for an hour. */
+  private static void putInOneAttempt(ProcessNode node, String key, String value) throws Exception {
+    HttpRequest request = to(node, key).POST(BodyPublishers.ofString(value)).build();
+    assertThat(HTTP.send(request, BodyHandlers.ofString()).body()).startsWith("[\"ok\"");
+  }
+
+  private static HttpRequest.Builder to(ProcessNode node, String key) {
+    return HttpRequest.newBuilder(
+        node.gateway().resolve("/mon/data/people/" + key + "?timeout=60000"));
+  }
+
   private static CompletableFuture<HttpResponse<String>> erase(ProcessNode node, String key) {
-    HttpRequest request =
-        HttpRequest.newBuilder(node.gateway().resolve("/mon/data/people/" + key + "?timeout=60000"))
-            .DELETE()
-            .build();
-    return HTTP.sendAsync(request, BodyHandlers.ofString());
+    return HTTP.sendAsync(to(node, key).DELETE().build(), BodyHandlers.ofString());
   }
 
   private static JsonNode newestErasure(ProcessNode node) throws Exception {
@@ -156,9 +166,18 @@ final class ErasureIT {
     return new ObjectMapper().readTree(lines.lines().findFirst().orElseThrow());
   }
 
-  private List<Path> filesWith(String text) throws IOException {
+  private List<Path> filesWith(String text) {
+    List<Path> files =
+        Awaitility.await("a walk during which no node renames a file")
+            .atMost(GENEROUS)
+            .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+            .until(this::allFiles, found -> true);
+    return files.stream().filter(file -> has(file, text)).toList();
+  }
+
+  private List<Path> allFiles() throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(file -> has(file, text)).toList();
+      return files.toList();
     }
   }
 

@@ -112,6 +112,8 @@ final class LargeValuesIT {
       ProcessNode back = cluster.start(spec.withId(victim.id()));
       Awaitility.await("the node that was killed has all values")
           .atMost(GENEROUS)
+          // The node renames files while they are counted.
+          .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(() -> wholeValuesOf(back) == CONNECTIONS);
       assertThat(chunksOf(back)).as("chunks, by the lengths of their values").isGreaterThan(3);
       nodes.get(1).kill();

@@ -100,12 +100,11 @@ final class LossIT {
   }
 
   /** Returns the nodes with complete copies that vote, beginning with the owner's. */
-  private List<ProcessNode> holders(ProcessHarness cluster) throws Exception {
-    Awaitility.await("three whole copies")
+  private List<ProcessNode> holders(ProcessHarness cluster) {
+    return Awaitility.await("three whole copies")
         .atMost(GENEROUS)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> HeldCopies.whole(cluster, 3).size() == 3);
-    return HeldCopies.whole(cluster, 3);
+        .until(() -> HeldCopies.whole(cluster, 3), holders -> holders.size() == 3);
   }
 
   private ProcessNode owner(ProcessHarness cluster) throws Exception {

@@ -67,7 +67,8 @@ final class LostNodesIT {
 
       lost.forEach(ProcessNode::resume);
       awaitStatus(left, 0, "ok");
-      // From now on, "ok" also means that no node is awaited.
+      // The gateway of a node that has joined again opens shortly after that.
+      harness.awaitInOrder();
       for (ProcessNode node : nodes) {
         assertThat(get(node, "before")).isEqualTo("6 ok before");
         assertThat(get(node, "alone")).isEqualTo("5 ok alone");
@@ -204,7 +205,11 @@ final class LostNodesIT {
   }
 
   private void awaitPut(ProcessNode node, String key) {
-    Awaitility.await("a put of " + key).atMost(LIMIT).until(() -> put(node, key) == 200);
+    Awaitility.await("a put of " + key)
+        .atMost(LIMIT)
+        // A node that continues may remove this one, whose gateway is closed while it joins again.
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> put(node, key) == 200);
   }
 
   /** Returns the output of a command, or an empty text if it ends with another exit code. */

@@ -65,6 +65,12 @@ final class MendIT {
       GatewayClient broken = GatewayClient.of(cluster, "broken", history, GENEROUS);
       broken.create();
       assertThat(broken.put("key", "one")).isEqualTo(Outcome.STORED);
+      for (ProcessNode node : nodes) {
+        Awaitility.await("a copy that was too slow for the acknowledgement has the entry, too")
+            .atMost(GENEROUS)
+            .ignoreExceptionsInstanceOf(IOException.class)
+            .until(() -> Files.readString(fileOf(node, "broken"), ISO_8859_1).contains("keyone"));
+      }
       List<NodeSpec> again = nodes.stream().map(node -> spec.withId(node.id())).toList();
       nodes.forEach(ProcessNode::kill);
       List<Path> files = nodes.stream().map(node -> fileOf(node, "archive")).toList();

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -87,11 +86,7 @@ final class PrometheusIT {
         "targets: .*",
         "targets: [" + targets + "]");
     copy("alerts.yml", "for: \\d+[mh]", "for: 1s");
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
-    prometheus = URI.create("http://127.0.0.1:" + port);
+    prometheus = URI.create("http://127.0.0.1:" + FreePorts.choose(1)[0]);
     return new ProcessBuilder(
             "prometheus",
             "--config.file=" + directory.resolve("prometheus.yml"),

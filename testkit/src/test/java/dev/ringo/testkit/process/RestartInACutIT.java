@@ -56,9 +56,11 @@ final class RestartInACutIT {
       assertThat(post(again.gateway(), "/mon/data/alone/k", "2")).contains("ok");
 
       harness.heal();
-      for (ProcessNode node : harness.nodes()) {
+      for (ProcessNode node : List.of(again, nodes.get(1), nodes.get(2))) {
         Awaitility.await("one cluster with all values")
             .atMost(LIMIT)
+            // The gateway of a node is closed while the node joins again.
+            .ignoreExceptionsInstanceOf(IOException.class)
             .untilAsserted(
                 () -> {
                   assertThat(get(node.gateway(), "/mon/data/r/before")).isEqualTo("1 ok 1");

@@ -8,10 +8,8 @@ import dev.ringo.node.Main;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
 import dev.ringo.ring.DomainName;
+import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
-import dev.ringo.testkit.harness.NodeSpec;
-import dev.ringo.testkit.harness.ProcessHarness;
-import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
@@ -33,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,8 +50,10 @@ final class DomainReaderIT {
   private static final String LONG_VALUE = "long".repeat(100_000);
   private static final String SECRET = "person@example.com";
 
+  @AutoClose private static RingoCluster cluster;
+
   /** The files of all nodes. Tests change only a copy of them. */
-  @TempDir private static Path written;
+  private static Path written;
 
   @TempDir private static Path backups;
 
@@ -68,48 +69,50 @@ final class DomainReaderIT {
 
   @BeforeAll
   static void write() throws Exception {
-    NodeSpec spec = NodeSpec.SMALL.withData(written).withSettings("ringo.domain.chunk-size=200KiB");
-    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "reader"))) {
-      List<ProcessNode> nodes = cluster.start(3, spec);
-      put(cluster, "events", SECRET);
-      put(cluster, "deleted");
-      put(cluster, "short");
-
-      away = nodes.get(2).id().toString();
-      nodes.get(2).kill();
-      URI gateway = nodes.get(0).gateway();
-      send("DELETE", gateway.resolve("/mon/data/events/" + SECRET + "?timeout=60000"));
-      send("DELETE", gateway.resolve("/mon/data/deleted?timeout=60000"));
-      send("POST", gateway.resolve("/mon/rules/short?keep=1s&timeout=60000"));
-      for (ProcessNode node : nodes.subList(0, 2)) {
-        Path directory = written.resolve(node.id().toString());
-        Awaitility.await("the node has erased, and knows what is deleted and expired")
-            .atMost(GENEROUS)
-            .ignoreExceptions()
-            .until(
-                () ->
-                    Files.exists(directory.resolve("erased"))
-                        && Files.readString(directory.resolve("deleted")).contains("deleted")
-                        && Files.readString(directory.resolve("rules")).contains("\"first\""));
-      }
-      run(gateway, Main.class.getName(), "backup", backups.toString(), "--compress");
-      Files.writeString(key(), "a key for a test".repeat(2));
-      run(
-          gateway,
-          Main.class.getName(),
-          "backup",
-          encrypted.toString(),
-          "--key-file",
-          key().toString());
+    cluster = RingoCluster.startOnDisk(3, "ringo.domain.chunk-size=200KiB");
+    written = cluster.node(0).directory().orElseThrow().getParent();
+    put("events", SECRET);
+    put("deleted");
+    put("short");
+    away = cluster.node(2).id().toString();
+    for (String domain : List.of("deleted", "short")) {
+      Awaitility.await("a copy that was too slow for an acknowledgement has all entries, too")
+          .atMost(GENEROUS)
+          .ignoreExceptions()
+          .until(
+              () -> DomainReader.open(domain, written.resolve(away)).entries().count() == KEYS + 1);
     }
+    cluster.crash(2);
+
+    URI gateway = cluster.node(0).gateway();
+    send("DELETE", gateway.resolve("/mon/data/events/" + SECRET + "?timeout=60000"));
+    send("DELETE", gateway.resolve("/mon/data/deleted?timeout=60000"));
+    send("POST", gateway.resolve("/mon/rules/short?keep=1s&timeout=60000"));
+    for (int node = 0; node < 2; node++) {
+      Path directory = cluster.node(node).directory().orElseThrow();
+      Awaitility.await("the node has erased, and knows what is deleted and expired")
+          .atMost(GENEROUS)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  Files.exists(directory.resolve("erased"))
+                      && Files.readString(directory.resolve("deleted")).contains("deleted")
+                      && Files.readString(directory.resolve("rules")).contains("\"first\""));
+    }
+    backUp(gateway, backups, "--compress");
+    Files.writeString(key(), "a key for a test".repeat(2));
+    backUp(gateway, encrypted, "--key-file=" + key());
+    cluster.crash(0);
+    cluster.crash(1);
   }
 
   private static Path key() {
     return encrypted.resolve("key");
   }
 
-  private static void put(ProcessHarness cluster, String domain, String... more) {
-    GatewayClient client = GatewayClient.of(cluster, domain, new DomainHistory(), GENEROUS);
+  private static void put(String domain, String... more) {
+    GatewayClient client =
+        new GatewayClient(cluster::gateways, domain, new DomainHistory(), GENEROUS);
     client.create();
     for (int key = 0; key < KEYS; key++) {
       assertThat(client.put("key" + key, "value " + key + " ".repeat(10_000)))
@@ -131,19 +134,9 @@ final class DomainReaderIT {
         .isBetween(200, 299);
   }
 
-  /** Runs a program with this test's class path, and returns its output. */
-  private static String run(URI gateway, String... program) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path")));
-    command.addAll(List.of(program));
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("RINGO_URL", gateway.toString());
-    return outputOf(builder);
+  private static void backUp(URI gateway, Path target, String option) {
+    String[] arguments = {"backup", target.toString(), option, "--url", gateway.toString()};
+    assertThat(Main.ringo(arguments).execute(arguments)).isZero();
   }
 
   private static String outputOf(ProcessBuilder program) throws Exception {

@@ -2,10 +2,8 @@ package dev.ringo.testkit.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
-import dev.ringo.testkit.harness.NodeSpec;
-import dev.ringo.testkit.harness.ProcessHarness;
-import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
@@ -56,7 +54,7 @@ final class BackupIT {
     String longValue = "0123456789".repeat(60_000);
     Path proof = directory.resolve("proof");
     int[] before;
-    try (ProcessHarness cluster = start("lost", 3)) {
+    try (RingoCluster cluster = start(3)) {
       GatewayClient videos = client(cluster, LAST);
       videos.create();
       assertThat(videos.put("film", longValue)).isEqualTo(Outcome.STORED);
@@ -85,7 +83,7 @@ final class BackupIT {
       }
     }
     for (int nodes : new int[] {1, 4}) {
-      try (ProcessHarness cluster = start("restored-" + nodes, nodes)) {
+      try (RingoCluster cluster = start(nodes)) {
         Launcher restore = run(cluster, "restore", "../backups");
         assertThat(restore.awaitEnd()).as(restore.err()).isZero();
         GatewayClient events = client(cluster, EVENTS);
@@ -108,18 +106,12 @@ final class BackupIT {
   }
 
   /** Starts nodes with disks and small chunks. */
-  private ProcessHarness start(String name, int nodes) {
-    ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "backup-" + name));
-    cluster.start(
-        nodes,
-        NodeSpec.SMALL
-            .withData(directory.resolve(name))
-            .withSettings("ringo.domain.chunk-size=20KiB"));
-    return cluster;
+  private static RingoCluster start(int nodes) {
+    return RingoCluster.startOnDisk(nodes, "ringo.domain.chunk-size=20KiB");
   }
 
   /** Returns a proof once the roots of all closed chunks are recorded. */
-  private String prove(ProcessHarness cluster, String key) {
+  private String prove(RingoCluster cluster, String key) {
     return Awaitility.await()
         .atMost(GENEROUS)
         .until(
@@ -130,16 +122,13 @@ final class BackupIT {
             text -> !text.isEmpty());
   }
 
-  private static GatewayClient client(ProcessHarness cluster, String domain) {
-    return GatewayClient.of(cluster, domain, new DomainHistory(), GENEROUS);
+  private static GatewayClient client(RingoCluster cluster, String domain) {
+    return new GatewayClient(cluster::gateways, domain, new DomainHistory(), GENEROUS);
   }
 
-  private Launcher run(ProcessHarness cluster, String... arguments) throws IOException {
+  private Launcher run(RingoCluster cluster, String... arguments) throws IOException {
     String gateways =
-        cluster.nodes().stream()
-            .map(ProcessNode::gateway)
-            .map(Object::toString)
-            .collect(Collectors.joining(","));
+        cluster.gateways().stream().map(Object::toString).collect(Collectors.joining(","));
     Path own = Files.createDirectory(directory.resolve("run-" + runs.incrementAndGet()));
     return Launcher.start(Map.of("RINGO_URL", gateways), own, arguments);
   }
@@ -161,7 +150,7 @@ final class BackupIT {
   }
 
   /** Starts a thread that puts numbered values under one key. Each waits for the one before. */
-  private Thread writer(ProcessHarness cluster, int number) {
+  private Thread writer(RingoCluster cluster, int number) {
     GatewayClient client = client(cluster, EVENTS);
     Thread thread =
         new Thread(

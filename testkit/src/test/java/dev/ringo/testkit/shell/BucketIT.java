@@ -2,8 +2,7 @@ package dev.ringo.testkit.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.testkit.harness.NodeSpec;
-import dev.ringo.testkit.harness.ProcessHarness;
+import dev.ringo.testkit.RingoCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -92,7 +91,15 @@ final class BucketIT {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String libraries = Path.of("lib", "*").toString();
     start(
-        "s3", List.of(java, "-cp", libraries, "org.gaul.s3proxy.Main", "--properties", "s3.conf"));
+        "s3",
+        List.of(
+            java,
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            libraries,
+            "org.gaul.s3proxy.Main",
+            "--properties",
+            "s3.conf"));
     environment.put("AWS_ENDPOINT_URL", endpoint.toString());
     environment.put("AWS_ACCESS_KEY_ID", "ann");
     environment.put("AWS_SECRET_ACCESS_KEY", "secret");
@@ -124,8 +131,8 @@ final class BucketIT {
 
   @Test
   void aBucketTakesBackupsAndGivesThemBack() throws Exception {
-    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "bucket"))) {
-      environment.put("RINGO_URL", cluster.start(NodeSpec.SMALL).gateway().toString());
+    try (RingoCluster cluster = RingoCluster.start(1)) {
+      environment.put("RINGO_URL", cluster.node(0).gateway().toString());
       run("create", "archive");
       run("put", "archive", "greeting", "hello");
       assertThat(run("backup", BUCKET)).contains("1 domains").contains("1 entries read");

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -76,7 +77,9 @@ final class ClockIT {
     List<String> command = new ArrayList<>(List.of("start", "--port", Integer.toString(port)));
     command.addAll(List.of("--http-port", "0"));
     command.addAll(List.of(options));
-    Launcher node = Launcher.start(environment, directory, command.toArray(String[]::new));
+    // The output of each node goes to files in its working directory.
+    Path own = Files.createDirectory(directory.resolve("node-" + port));
+    Launcher node = Launcher.start(environment, own, command.toArray(String[]::new));
     node.awaitOut("ready");
     return node;
   }
@@ -146,7 +149,7 @@ final class ClockIT {
   }
 
   @Test
-  void aNodeThatIsAYearAheadLetsNothingExpire() throws Exception {
+  void aNodeThatIsAYearAheadTakesTheTimeOfMostNodes() throws Exception {
     Programs.assumeInstalled("cc");
     shiftClock(YEAR);
     int port = PortRange.firstOf(3);
@@ -154,50 +157,48 @@ final class ClockIT {
     try (Launcher first = start(Map.of(), port);
         Launcher second = start(Map.of(), port + 1, "--join", join);
         Launcher ahead = start(withShiftedClock(), port + 2, "--join", join)) {
-      URI kept = domain(second, "kept");
-      URI brief = domain(first, "brief");
-      create(kept, 2);
-      create(brief, 2);
-      post(URI.create(kept.resolve("/mon/rules/kept") + "?keep=1h"));
-      post(URI.create(brief.resolve("/mon/rules/brief") + "?keep=5s"));
-      put(kept, "K", "order");
-      put(brief, "K", "order");
-
-      URI there = domain(ahead, "kept");
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(90))
-          .until(
-              () ->
-                  secondOf(put(there, "T" + System.nanoTime(), "time"))
-                      < Instant.now().getEpochSecond() + HOUR);
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(90))
-          .until(() -> get(brief, "order"), reply -> !reply.contains("one"));
-      assertThat(get(kept, "order")).isEqualTo("3 ok one");
+      nothingExpiresEarly(first, second, ahead);
+      anErasureNamesABackupThatWasMadeThere(first, second, ahead);
     }
   }
 
-  @Test
-  void anErasureNamesABackupThroughANodeThatIsAYearAhead() throws Exception {
-    Programs.assumeInstalled("cc");
-    shiftClock(YEAR);
-    int port = PortRange.firstOf(3);
-    String join = "127.0.0.1:" + port;
-    try (Launcher first = start(Map.of(), port);
-        Launcher second = start(Map.of(), port + 1, "--join", join);
-        Launcher ahead = start(withShiftedClock(), port + 2, "--join", join)) {
-      URI right = domain(first, "d");
-      create(right, 2);
-      put(domain(second, "d"), "K", "order");
-      URI wrong = domain(ahead, "d");
-      String itsYear = Instant.now().plusSeconds(YEAR).toString().substring(0, 4);
-      Awaitility.await("the time of most nodes")
-          .atMost(Duration.ofSeconds(90))
-          .until(() -> get(wrong.resolve("/mon"), "erasures"), list -> !list.contains(itsYear));
-      run("backup", "backups", "--url", wrong.resolve("/").toString());
-      assertThat(run("erase", "d", "order", "--url", right.resolve("/").toString()))
-          .contains("erased: 1 values", "may be in backups");
-    }
+  private void nothingExpiresEarly(Launcher first, Launcher second, Launcher ahead)
+      throws Exception {
+    URI kept = domain(second, "kept");
+    URI brief = domain(first, "brief");
+    create(kept, 2);
+    create(brief, 2);
+    post(URI.create(kept.resolve("/mon/rules/kept") + "?keep=1h"));
+    post(URI.create(brief.resolve("/mon/rules/brief") + "?keep=5s"));
+    put(kept, "K", "order");
+    put(brief, "K", "order");
+
+    URI there = domain(ahead, "kept");
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(90))
+        .until(
+            () ->
+                secondOf(put(there, "T" + System.nanoTime(), "time"))
+                    < Instant.now().getEpochSecond() + HOUR);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(90))
+        .until(() -> get(brief, "order"), reply -> !reply.contains("one"));
+    assertThat(get(kept, "order")).isEqualTo("3 ok one");
+  }
+
+  private void anErasureNamesABackupThatWasMadeThere(
+      Launcher first, Launcher second, Launcher ahead) throws Exception {
+    URI right = domain(first, "d");
+    create(right, 2);
+    put(domain(second, "d"), "K", "order");
+    URI wrong = domain(ahead, "d");
+    String itsYear = Instant.now().plusSeconds(YEAR).toString().substring(0, 4);
+    Awaitility.await("the time of most nodes")
+        .atMost(Duration.ofSeconds(90))
+        .until(() -> get(wrong.resolve("/mon"), "erasures"), list -> !list.contains(itsYear));
+    run("backup", "backups", "--url", wrong.resolve("/").toString());
+    assertThat(run("erase", "d", "order", "--url", right.resolve("/").toString()))
+        .contains("erased: 1 values", "may be in backups");
   }
 
   private String run(String... command) throws Exception {

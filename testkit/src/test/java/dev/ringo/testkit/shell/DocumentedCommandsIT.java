@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The commands in the documentation run unchanged, and print what the pages show. Pages share three
  * nodes with disks, without domains at the beginning of a page. A page that prints the state of its
- * nodes, or starts them in another way, gets new ones. {@link PageExample} describes how a page
- * marks files, and commands that are not run.
+ * nodes gets unused ones, and so does one that starts them in another way. {@link PageExample}
+ * describes how a page marks files, and commands that are not run.
  */
 @Tag("system")
 final class DocumentedCommandsIT {
@@ -59,11 +59,18 @@ final class DocumentedCommandsIT {
       Pattern.compile("kill .*|\\./ringo (start|leave|forget|rules) .*|curl .*/mon/ring/leave");
 
   /**
-   * Matches commands whose output depends on earlier domains: their effects, their backups, or the
-   * id of a domain, which changes if its name is used again.
+   * Matches commands whose output depends on earlier domains: their effects, or the id of a domain,
+   * which changes if its name is used again.
    */
   private static final Pattern OF_NEW_NODES =
-      Pattern.compile("\\./ringo (status|ring|erase)\\b.*|curl .*/mon/data/archive\\?create'");
+      Pattern.compile("\\./ringo (status|ring)\\b.*|curl .*/mon/data/archive\\?create'");
+
+  /** Matches commands whose output depends on earlier backups. */
+  private static final Pattern OF_BACKUPS = Pattern.compile("\\./ringo erase .*");
+
+  /** Matches commands after which nodes are still as new. */
+  private static final Pattern MONITORING =
+      Pattern.compile("\\./ringo status.*|curl -s .*/(mon/ring/health|metrics|ready)\\b.*");
 
   /** Deletes all domains and tables. */
   private static final String DELETE_ALL =
@@ -91,6 +98,9 @@ final class DocumentedCommandsIT {
 
   /** The shared nodes, while no page uses them. */
   private static Optional<Cluster> shared = Optional.empty();
+
+  /** Whether a page has changed the shared nodes. */
+  private static boolean isSharedUsed;
 
   @TempDir private static Path root;
 
@@ -144,11 +154,18 @@ final class DocumentedCommandsIT {
    * shared nodes unchanged come first.
    */
   private static int turn(Path page) {
-    boolean takesNew = hasCommand(examplesOf(page), OF_NEW_NODES);
-    if (hasCommand(examplesOf(page), LASTING_CHANGE)) {
-      return takesNew ? 3 : 2;
+    List<PageExample> examples = examplesOf(page);
+    boolean takesNew = hasCommand(examples, OF_NEW_NODES);
+    if (hasCommand(examples, LASTING_CHANGE)) {
+      return takesNew ? 5 : 4;
+    } else if (takesNew) {
+      return onlyMonitors(examples) ? 0 : 1;
     }
-    return takesNew ? 0 : 1;
+    return hasCommand(examples, OF_BACKUPS) ? 2 : 3;
+  }
+
+  private static boolean onlyMonitors(List<PageExample> examples) {
+    return examples.stream().map(PageExample::command).allMatch(MONITORING.asMatchPredicate());
   }
 
   private static List<PageExample> examplesOf(Path page) {
@@ -173,7 +190,7 @@ final class DocumentedCommandsIT {
     List<PageExample> examples = examplesOf(ROOT.resolve(page));
     Optional<Cluster> cluster = Optional.empty();
     boolean isLasting = hasCommand(examples, LASTING_CHANGE);
-    if (hasCommand(examples, OF_NEW_NODES)) {
+    if (isSharedUsed && hasCommand(examples, OF_NEW_NODES)) {
       endShared();
     }
     if (usesSharedNodes(examples)) {
@@ -207,6 +224,7 @@ final class DocumentedCommandsIT {
       print(DELETE_ALL);
       started.remove(cluster.get().process());
       shared = cluster;
+      isSharedUsed = !onlyMonitors(examples);
     }
   }
 

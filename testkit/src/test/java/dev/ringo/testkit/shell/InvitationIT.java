@@ -76,10 +76,9 @@ final class InvitationIT {
                 "RINGO_URL", gateway,
                 "RINGO_CA", second.resolve("tls/ca.crt").toString(),
                 "RINGO_TOKEN", printed(inviting, "RINGO_TOKEN="));
-        try (Launcher status = Launcher.start(client, data, "status")) {
-          assertThat(status.awaitEnd()).isZero();
-          assertThat(status.out()).startsWith("ok: ").contains("nodes: 2 of 2 answer");
-        }
+        Awaitility.await("the new node has its copy of the tokens")
+            .atMost(Duration.ofMinutes(5))
+            .untilAsserted(() -> assertThatTwoNodesAreInOrder(client));
       }
       Files.createDirectory(second.resolve("data"));
       try (Launcher onDisk =
@@ -133,6 +132,13 @@ final class InvitationIT {
     assertThat(failure(data, "start", "--join=127.0.0.1:1", "--tls=tls", "--port=0"))
         .contains("has no certificates")
         .contains("ringo invite");
+  }
+
+  private void assertThatTwoNodesAreInOrder(Map<String, String> client) throws Exception {
+    try (Launcher status = Launcher.start(client, data, "status")) {
+      assertThat(status.awaitEnd()).isZero();
+      assertThat(status.out()).startsWith("ok: ").contains("nodes: 2 of 2 answer");
+    }
   }
 
   /** Returns the word that follows a text in a node's output. */

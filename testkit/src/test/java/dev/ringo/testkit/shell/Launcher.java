@@ -94,7 +94,7 @@ final class Launcher implements AutoCloseable {
   }
 
   void awaitErr(String text) {
-    Awaitility.await().atMost(LIMIT).until(() -> err().contains(text));
+    Awaitility.await(text).atMost(LIMIT).until(this::err, err -> err.contains(text));
   }
 
   long pid() {

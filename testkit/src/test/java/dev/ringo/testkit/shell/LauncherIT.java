@@ -54,6 +54,11 @@ final class LauncherIT {
       node.terminate();
       assertThat(node.awaitEnd()).isZero();
       assertThat(node.out()).hasLineCount(1);
+      // After a failed rehearsal a node still starts, but its first requests are slow.
+      assertThat(Launcher.SCRIPT.resolveSibling("node/target/rehearsal.log"))
+          .content()
+          .contains("stored: ")
+          .doesNotContain("the rehearsal failed");
     }
   }
 

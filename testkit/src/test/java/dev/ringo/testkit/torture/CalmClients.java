@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 
 /** Clients that put and get values at a steady pace. Each request has to succeed at once. */
 final class CalmClients {
@@ -39,11 +40,25 @@ final class CalmClients {
     this.gateway = gateway;
   }
 
-  void create(String domain) throws IOException, InterruptedException {
-    expect("ok", post(domain + "?create&timeout=60000", ""));
+  /** Creates a domain with a value for the key "k". Retries, as a new node is slow. */
+  void create(String domain) {
+    repeatUntil(domain + "?create", "", "already exists");
+    repeatUntil(domain + "/k", "a value", "[\"ok\"");
   }
 
-  void put(String path, String value) throws IOException, InterruptedException {
+  private void repeatUntil(String path, String value, String answer) {
+    HttpRequest post =
+        HttpRequest.newBuilder(uri(path))
+            .header("Idempotency-Key", path)
+            .POST(BodyPublishers.ofString(value))
+            .build();
+    Awaitility.await(path)
+        .atMost(Duration.ofMinutes(5))
+        .until(
+            () -> http.send(post, BodyHandlers.ofString()).body(), body -> body.contains(answer));
+  }
+
+  private void put(String path, String value) throws IOException, InterruptedException {
     expect("ok", post(path, value));
   }
 

@@ -72,7 +72,6 @@ final class TortureIT {
       CalmClients calm = new CalmClients(node.gateway());
       calm.create(Fuzzer.DOMAIN);
       calm.create(CalmClients.DOMAIN);
-      calm.put(Fuzzer.DOMAIN + "/k", "a value");
       send(node, new Fuzzer(seed + 1), WARM_UP);
       long before = heap(node);
       long began = System.nanoTime();

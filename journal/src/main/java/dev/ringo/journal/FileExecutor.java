@@ -1,0 +1,28 @@
+package dev.ringo.journal;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
+
+/** The executor of tasks that read and write files, so that no actor waits for a disk. */
+record FileExecutor(Executor executor) {
+
+  <T> Future<T> run(Callable<T> task) {
+    return FutureConverters.asScala(start(task));
+  }
+
+  <T> CompletableFuture<T> start(Callable<T> task) {
+    CompletableFuture<T> done = new CompletableFuture<>();
+    executor.execute(
+        () -> {
+          try {
+            done.complete(task.call());
+          } catch (Throwable e) {
+            done.completeExceptionally(e);
+          }
+        });
+    return done;
+  }
+}

@@ -1,0 +1,352 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.node.backup.Backup.Part;
+import dev.ringo.node.backup.Backup.Piece;
+import dev.ringo.node.bulk.DomainEntries;
+import dev.ringo.node.bulk.DomainPosition;
+import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.bulk.EntrySource;
+import dev.ringo.node.bulk.EntryStream;
+import dev.ringo.node.bulk.TableEntries;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.Progress;
+import dev.ringo.node.request.Connections;
+import dev.ringo.node.request.GatewayClient;
+import dev.ringo.node.request.Paths;
+import dev.ringo.node.request.Reply;
+import dev.ringo.node.request.Retries;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** The transfer of domains and tables to an archive, which reuses the archive's objects. */
+final class Archiver {
+
+  /** The table of tokens. A gateway returns it only for a backup. */
+  static final String TOKENS = "ringo.tokens";
+
+  /** Size in bytes at which an object is full. */
+  private static final long OBJECT_BYTES = 32 << 20;
+
+  /** Number of parallel streams. A gateway needs memory for each. */
+  private static final int READERS = 3;
+
+  /** Number of unavailable domains and tables after which the others are not waited for. */
+  private static final int MOST_AWAITED = 10;
+
+  /** Fields of a domain's rules that report their effects, and are not rules. */
+  private static final Set<String> NO_RULES = Set.of("expired", "deletion");
+
+  /** Fields of a recorded object with the position of its first entry. */
+  private static final String FROM = "from";
+
+  private static final String AFTER = "after";
+
+  /** Pieces of a domain, and the failure that ended the read after them, if there was one. */
+  private record Read(List<Piece> pieces, Optional<CommandFailure> failure) {
+
+    /** Appends the pieces to a list. Throws the failure then, so that nothing follows them. */
+    void appendTo(List<Piece> all) {
+      all.addAll(pieces);
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
+    }
+  }
+
+  private final GatewayClient gateway;
+  private final Archive archive;
+  private final boolean compresses;
+  private final ReadRateLimit pace;
+  private final ReusablePieces before;
+  private final Duration retryLimit;
+  private final Progress progress = new Progress(Progress.Unit.BYTES);
+  private long bytes;
+  private final AtomicLong entries = new AtomicLong();
+  private int unavailable;
+
+  /**
+   * Creates a collector.
+   *
+   * @param retryLimit time without progress after which a domain or table fails
+   */
+  Archiver(
+      GatewayClient gateway,
+      Archive archive,
+      boolean compresses,
+      ReadRateLimit pace,
+      ReusablePieces before,
+      Duration retryLimit) {
+    this.gateway = gateway;
+    this.archive = archive;
+    this.compresses = compresses;
+    this.pace = pace;
+    this.before = before;
+    this.retryLimit = retryLimit;
+  }
+
+  /** Returns the number of entries read. */
+  long entries() {
+    return entries.get();
+  }
+
+  /** Whether a domain or table could not be read for a passing reason. */
+  boolean foundUnavailable() {
+    return unavailable > 0;
+  }
+
+  /** Returns a domain or table as in the last backup, given its fields in the gateway's list. */
+  Part known(Map<?, ?> listed) {
+    Part part = new Part(withRules(listed), new ArrayList<>());
+    before.last().stream()
+        .filter(earlier -> earlier.isOf(part.options()))
+        .forEach(earlier -> part.pieces().addAll(earlier.pieces()));
+    return part;
+  }
+
+  /**
+   * Collects the entries that a domain or table lacks. If this fails, a domain has its entries
+   * before the failure, and a table those of the last backup.
+   */
+  void complete(Part part) throws IOException {
+    try {
+      if (part.isTable()) {
+        List<Piece> all = ofTable(part, "");
+        part.pieces().clear();
+        part.pieces().addAll(all);
+      } else {
+        collectRest(part);
+      }
+    } catch (CommandFailure e) {
+      // A lost value is not waited for.
+      unavailable += e.isTemporary() ? 1 : 0;
+      throw e;
+    } finally {
+      progress.clear();
+    }
+  }
+
+  /** Collects the chunks of a domain after its known pieces, some of them at the same time. */
+  private void collectRest(Part part) throws IOException {
+    long newest = Reply.number(part.options(), "chunks") - 1;
+    List<Piece> pieces = part.pieces();
+    DomainPosition place =
+        pieces.isEmpty() ? DomainPosition.FIRST : pieces.get(pieces.size() - 1).next();
+    try (Connections<Read> connections =
+        new Connections<>(READERS, read -> read.appendTo(pieces))) {
+      while (true) {
+        DomainPosition from = place;
+        Optional<Piece> noted = noted(part, from);
+        if (noted.isPresent()) {
+          connections.send(() -> new Read(List.of(noted.get()), Optional.empty()));
+          place = noted.get().next();
+        } else if (from.chunk() < newest) {
+          long next = from.chunk() + 1;
+          connections.send(() -> ofDomain(part, from, "&to=" + next));
+          place = DomainPosition.at(next + ":1");
+        } else {
+          connections.send(() -> ofDomain(part, from, ""));
+          connections.awaitAll();
+          return;
+        }
+      }
+    }
+  }
+
+  private Map<?, ?> withRules(Map<?, ?> listed) {
+    if (listed.containsKey("table")) {
+      return listed;
+    }
+    String path = Paths.RULES + listed.get("path");
+    Map<Object, Object> rules =
+        new LinkedHashMap<>(new Retries().repeat(() -> gateway.get(path).map()));
+    rules.keySet().removeAll(NO_RULES);
+    Map<Object, Object> options = new LinkedHashMap<>(listed);
+    options.put(Backup.RULES, rules);
+    return options;
+  }
+
+  /** Collects the tokens. Returns empty if tokens are off. */
+  Optional<Part> tokens() throws IOException {
+    Part part = new Part(Json.object("path", TOKENS, "table", true), new ArrayList<>());
+    try {
+      part.pieces().addAll(ofTable(part, "?backup"));
+      return Optional.of(part);
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e.of("the tokens");
+    }
+  }
+
+  /** Returns the object of an interrupted backup that begins at a position, if there is one. */
+  private Optional<Piece> noted(Part part, DomainPosition from) {
+    return before.noted().stream()
+        .filter(
+            note ->
+                note.isOf(part.options())
+                    && from.cursor().equals(note.options().get(FROM))
+                    && from.after() == Reply.number(note.options(), AFTER))
+        .findFirst()
+        .map(note -> note.pieces().get(0));
+  }
+
+  private List<Piece> ofTable(Part part, String query) throws IOException {
+    String path = Paths.TABLES + part.path() + query;
+    List<Piece> pieces = new ArrayList<>();
+    collect(part, DomainPosition.FIRST, from -> new TableEntries(gateway, path), pieces);
+    return pieces;
+  }
+
+  private Read ofDomain(Part part, DomainPosition begin, String query) throws IOException {
+    String path = Paths.DOMAINS + "/" + part.path();
+    String limited = unavailable < MOST_AWAITED ? query : query + "&timeout=5000";
+    List<Piece> pieces = new ArrayList<>();
+    try {
+      collect(
+          part,
+          begin,
+          from -> new DomainEntries(gateway, path, from, false, limited, retries()),
+          pieces);
+      return new Read(pieces, Optional.empty());
+    } catch (CommandFailure e) {
+      return new Read(pieces, Optional.of(e));
+    }
+  }
+
+  private Retries retries() {
+    Duration limit = unavailable < MOST_AWAITED ? retryLimit : Duration.ZERO;
+    return new Retries(limit, limit);
+  }
+
+  /** Reads entries and adds their pieces to a list. Restarts a table after an interruption. */
+  private void collect(
+      Part part,
+      DomainPosition begin,
+      Function<DomainPosition, EntrySource> opening,
+      List<Piece> pieces)
+      throws IOException {
+    Retries left = retries();
+    while (true) {
+      DomainPosition place = begin;
+      try (EntrySource from = opening.apply(place)) {
+        PieceWriter writer = new PieceWriter(from, part.isTable());
+        while (writer.hasMore()) {
+          Piece piece = writer.next();
+          note(part, place, piece);
+          pieces.add(piece);
+          place = piece.next();
+        }
+        return;
+      } catch (CommandFailure e) {
+        if (!part.isTable()) {
+          // The source has repeated its request for long enough.
+          throw e;
+        }
+        pieces.clear();
+        left.pauseAfter(e);
+      }
+    }
+  }
+
+  private void note(Part part, DomainPosition from, Piece piece) throws IOException {
+    Map<String, Object> options = Json.object(FROM, from.cursor(), AFTER, from.after());
+    part.options().forEach((name, value) -> options.put(name.toString(), value));
+    archive.note(before.begin(), new Part(options, List.of(piece)));
+  }
+
+  private void reportBytes(long added) {
+    synchronized (progress) {
+      bytes += added;
+      progress.at(bytes);
+    }
+  }
+
+  /** A writer of entries to objects of about the same size. */
+  private final class PieceWriter {
+
+    private final EntrySource from;
+    private final boolean isOfTable;
+    private Optional<Entry> entry = Optional.empty();
+    private Optional<CommandFailure> failure = Optional.empty();
+    private boolean isAtEnd;
+    private long length;
+    private long count;
+
+    PieceWriter(EntrySource from, boolean isOfTable) {
+      this.from = from;
+      this.isOfTable = isOfTable;
+    }
+
+    boolean hasMore() throws IOException {
+      if (entry.isEmpty() && !isAtEnd) {
+        advance();
+      }
+      if (entry.isEmpty() && failure.isPresent()) {
+        throw failure.get();
+      }
+      return entry.isPresent();
+    }
+
+    /** Reads the next entry. If a domain has a cursor before a failure, an object ends there. */
+    private void advance() throws IOException {
+      try {
+        entry = from.next();
+      } catch (CommandFailure e) {
+        if (isOfTable || from.place().after() > 0) {
+          throw e;
+        }
+        entry = Optional.empty();
+        failure = Optional.of(e);
+      }
+      isAtEnd = entry.isEmpty();
+    }
+
+    Piece next() throws IOException {
+      length = 0;
+      count = 0;
+      Archive.Added object = archive.addObject(compresses, this::writeTo);
+      entries.addAndGet(count);
+      DomainPosition next =
+          entry.isPresent() ? DomainPosition.at(from.place().cursor()) : from.place();
+      return new Piece(object.name(), object.size(), count, next);
+    }
+
+    private void writeTo(OutputStream out) throws IOException {
+      while (entry.isPresent()) {
+        Entry current = entry.get();
+        current.copyTo(out);
+        long added = (long) current.head().length + current.length();
+        count++;
+        length += added;
+        reportBytes(added);
+        pace.read(added);
+        DomainPosition before = from.place();
+        advance();
+        if (length >= OBJECT_BYTES && isAtCursor(before)) {
+          break;
+        }
+      }
+      out.write(EntryStream.end());
+    }
+
+    /**
+     * Whether there is a cursor before the next entry. A number of entries after a cursor would be
+     * another place once some of them are erased or have expired.
+     */
+    private boolean isAtCursor(DomainPosition before) {
+      return from.place().after() == 0 || !from.place().cursor().equals(before.cursor());
+    }
+  }
+}

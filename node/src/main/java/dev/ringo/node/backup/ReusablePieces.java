@@ -1,0 +1,40 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.node.backup.Backup.Part;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The pieces that a new backup can reuse, from the last backup and from interrupted ones. Only
+ * pieces since the last full backup count, as earlier ones may hold keys that were erased since.
+ *
+ * @param begin the time of the last full backup
+ * @param last the domains in the last backup
+ * @param noted pieces that are in no backup
+ */
+record ReusablePieces(Instant begin, List<Part> last, List<Part> noted) {
+
+  static ReusablePieces nothing(Instant now) {
+    return new ReusablePieces(now, List.of(), List.of());
+  }
+
+  static ReusablePieces in(Archive archive, Instant now) throws IOException {
+    List<Backup> last = archive.last().stream().toList();
+    List<Backup> noted = archive.noted();
+    Instant begin =
+        Stream.concat(last.stream(), noted.stream())
+            .map(Backup::begin)
+            .max(Instant::compareTo)
+            .orElse(now);
+    return new ReusablePieces(begin, since(begin, last), since(begin, noted));
+  }
+
+  private static List<Part> since(Instant begin, List<Backup> lists) {
+    return lists.stream()
+        .filter(list -> list.begin().equals(begin))
+        .flatMap(list -> list.parts().stream())
+        .toList();
+  }
+}

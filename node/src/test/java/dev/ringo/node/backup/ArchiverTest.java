@@ -1,0 +1,172 @@
+package dev.ringo.node.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.ringo.entry.EntryId;
+import dev.ringo.entry.Frame;
+import dev.ringo.node.FakeGateway;
+import dev.ringo.node.bulk.DomainPosition;
+import dev.ringo.node.bulk.Entries;
+import dev.ringo.node.bulk.EntryStream;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.request.GatewayClient;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Reads of a table {@code t} and a domain {@code d}. */
+final class ArchiverTest {
+
+  private static final Map<String, Object> TABLE = Json.object("path", "t", "table", true);
+  private static final Map<String, Object> DOMAIN =
+      Json.object("path", "d", "creation", "c1", "chunks", 1);
+  private static final String ENTRY = "{\"path\":\"%d\",\"value\":\"%s\",\"version\":1}\n";
+
+  @TempDir private Path directory;
+
+  @AutoClose private final FakeGateway gateway = new FakeGateway();
+  @AutoClose private Archive archive;
+  private Archiver collector;
+
+  @BeforeEach
+  void open() throws IOException {
+    archive = new Archive(new DirectoryStore(directory), Optional.empty());
+    archive.lock();
+    collector = collector(Duration.ofSeconds(3));
+  }
+
+  private Archiver collector(Duration retryLimit) {
+    GatewayClient client = CommandLine.populateCommand(new GatewayClient(), "--url", gateway.url());
+    ReusablePieces before = ReusablePieces.nothing(Instant.now());
+    return new Archiver(client, archive, false, ReadRateLimit.UNLIMITED, before, retryLimit);
+  }
+
+  private Backup.Part collected(Map<String, Object> listed) throws IOException {
+    Backup.Part part = collector.known(listed);
+    collector.complete(part);
+    return part;
+  }
+
+  /** Otherwise, those of an interrupted backup would stay for good. */
+  @Test
+  void theObjectsOfATableAreRecorded() throws IOException {
+    gateway.on("GET /mon/table/t", 200, ENTRY.formatted(1, "") + "{\"end\":true}\n");
+    assertThat(collected(TABLE).pieces()).hasSize(1);
+    archive.removeLoose();
+    assertThat(directory.resolve("objects")).isEmptyDirectory();
+  }
+
+  /** Otherwise, the next backup could not go on once some entries of the page are gone. */
+  @Test
+  void anObjectEndsWithAPageOfTheGateway() throws IOException {
+    ByteArrayOutputStream read = new ByteArrayOutputStream();
+    byte[] entry =
+        Frame.encode(EntryId.at(1), 0, new byte[1], new byte[EntryStream.MOST_IN_MEMORY]);
+    for (int i = 0; i < 130; i++) {
+      read.writeBytes(entry);
+    }
+    read.writeBytes(position("{\"next\":\"0:131\"}"));
+    read.writeBytes(entry);
+    read.writeBytes(position("{\"end\":true,\"next\":\"0:132\"}"));
+    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on(
+        "GET /mon/data/d?from=0:1",
+        exchange -> FakeGateway.answer(exchange, 200, read.toByteArray()));
+    assertThat(collected(DOMAIN).pieces())
+        .extracting(Backup.Piece::entries, Backup.Piece::next)
+        .containsExactly(
+            tuple(130L, DomainPosition.at("0:131")), tuple(1L, DomainPosition.at("0:132")));
+  }
+
+  /** Otherwise, most domains would have no new entry in any backup after one value is lost. */
+  @Test
+  void theEntriesBeforeALostValueAreCollected() throws IOException {
+    byte[] read =
+        new Entries()
+            .entry("a", "1")
+            .entry("b", "2")
+            .position("{\"end\":false,\"message\":\"damaged\",\"next\":\"0:3\"}")
+            .bytes();
+    gateway.on("GET /mon/rules/d", 200, "{}");
+    for (String to : List.of("", "&to=1")) {
+      gateway.on(
+          "GET /mon/data/d?from=0:1" + to, exchange -> FakeGateway.answer(exchange, 200, read));
+      gateway.on("GET /mon/data/d?from=0:3" + to, 500, "{\"message\":\"damaged\"}");
+    }
+    byte[] later = new Entries().entry("c", "3").end("1:2").bytes();
+    gateway.on("GET /mon/data/d?from=1:1", exchange -> FakeGateway.answer(exchange, 200, later));
+    for (int chunks : List.of(1, 2)) {
+      Backup.Part part =
+          collector.known(Json.object("path", "d", "creation", "c1", "chunks", chunks));
+      assertThatThrownBy(() -> collector.complete(part)).hasMessage("damaged");
+      assertThat(part.pieces())
+          .extracting(Backup.Piece::entries, Backup.Piece::next)
+          .containsExactly(tuple(2L, DomainPosition.at("0:3")));
+    }
+  }
+
+  /** Otherwise, a backup would take hours after the loss of nodes with copies of many domains. */
+  @Timeout(50)
+  @Test
+  void onlyTheFirstUnavailableDomainsAreWaitedFor() throws IOException {
+    String read = "GET /mon/data/d?from=0:1";
+    gateway.on("GET /mon/rules/d", 200, "{}");
+    for (String request : List.of(read, read + "&timeout=5000")) {
+      gateway.on(request, 503, "{\"code\":\"timeout\",\"message\":\"no answer\"}");
+    }
+    collector = collector(Duration.ofMillis(1));
+    for (int i = 0; i < 12; i++) {
+      assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("no answer");
+    }
+    assertThat(gateway.asked())
+        .filteredOn(request -> request.startsWith(read))
+        .hasSize(2 * 12)
+        .endsWith(read + "&timeout=5000");
+  }
+
+  /** Their domains would fail in each backup, for good. */
+  @Test
+  void lostValuesTakeNoPatienceFromOtherDomains() throws IOException {
+    String read = "GET /mon/data/d?from=0:1";
+    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on(read, 503, "{\"code\":\"damaged\",\"message\":\"damaged\"}");
+    for (int i = 0; i < 12; i++) {
+      assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("damaged");
+    }
+    assertThat(gateway.asked()).filteredOn(read::equals).hasSize(12);
+  }
+
+  private static byte[] position(String json) {
+    byte[] name = "ringo-position".getBytes(StandardCharsets.UTF_8);
+    return Frame.encode(new EntryId(0), Frame.SKIP, name, json.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The table is read anew each time, so a part of it is no progress. */
+  @Timeout(100)
+  @Test
+  void aTableWhoseListAlwaysBreaksOffEndsTheBackup() {
+    String value = Base64.getEncoder().encodeToString(new byte[1 << 20]);
+    StringBuilder list = new StringBuilder();
+    for (int i = 0; i < 33; i++) {
+      list.append(ENTRY.formatted(i, value));
+    }
+    byte[] reply = list.append("{\"end\":false}\n").toString().getBytes(StandardCharsets.UTF_8);
+    gateway.on("GET /mon/table/t", exchange -> FakeGateway.answer(exchange, 200, reply));
+    assertThatThrownBy(() -> collected(TABLE)).hasMessageContaining("broke off");
+  }
+}

@@ -1,0 +1,53 @@
+package dev.ringo.cluster;
+
+import akka.cluster.ConfigValidation;
+import akka.cluster.Invalid;
+import akka.cluster.JoinConfigCompatChecker;
+import akka.cluster.Valid;
+import com.typesafe.config.Config;
+import java.util.List;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * The check of joining nodes: refuses a node that would compute another ring, or whose release is
+ * not compatible with the cluster's. Created by Akka.
+ */
+public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
+
+  private static final String TOKENS = "ringo.ring.tokens";
+  private static final String PROTOCOL = "ringo.ring.protocol";
+
+  @Override
+  public Seq<String> requiredKeys() {
+    return CollectionConverters.asScala(List.of(TOKENS, PROTOCOL)).toSeq();
+  }
+
+  @Override
+  public ConfigValidation check(Config joining, Config members) {
+    if (!joining.hasPath(TOKENS)) {
+      return new Invalid(seq(TOKENS + " is missing"));
+    }
+    // One value may be a number and the other a string.
+    int theirs = joining.getInt(TOKENS);
+    int ours = members.getInt(TOKENS);
+    if (theirs != ours) {
+      return new Invalid(seq(TOKENS + " is " + theirs + ", not " + ours));
+    }
+    return protocol(joining) == protocol(members)
+        ? Valid.getInstance()
+        : new Invalid(
+            seq(
+                "these releases of Ringo do not work together: %s is %d, not %d"
+                    .formatted(PROTOCOL, protocol(joining), protocol(members))));
+  }
+
+  private static int protocol(Config config) {
+    // The first protocol had no number.
+    return config.hasPath(PROTOCOL) ? config.getInt(PROTOCOL) : 1;
+  }
+
+  private static Seq<String> seq(String text) {
+    return CollectionConverters.asScala(List.of(text)).toSeq();
+  }
+}

@@ -1,0 +1,20 @@
+package dev.ringo.read;
+
+import dev.ringo.replication.ConfirmedRead.Standing;
+import dev.ringo.wire.DataMessage;
+import dev.ringo.wire.Reply;
+import java.util.Optional;
+
+/**
+ * The answer to an {@link OwnedReadRequest}. It is valid only if other copies confirm the epoch:
+ * see {@link dev.ringo.replication.ConfirmedRead}.
+ */
+public sealed interface OwnedReadReply extends DataMessage, Reply
+    permits OwnedReadRequest.OwnedValues, OwnedReadRequest.OwnedEntries {
+
+  /**
+   * Returns the epoch and the copies that have to confirm it; empty if the node has no owner of the
+   * chunk, or no copy that has all committed entries and can answer.
+   */
+  Optional<Standing> standing();
+}

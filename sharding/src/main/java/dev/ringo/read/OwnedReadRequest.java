@@ -1,0 +1,126 @@
+package dev.ringo.read;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.entry.TimeSpan;
+import dev.ringo.log.CopyLog;
+import dev.ringo.log.ErasedKeys;
+import dev.ringo.log.Selection;
+import dev.ringo.read.CopyReader.Read;
+import dev.ringo.read.CopyReader.ReadReply;
+import dev.ringo.replication.ConfirmedRead.Standing;
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.wire.DataMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * A request to the node of a chunk's owner for the committed values of keys, in a table's partition
+ * or in the newest chunk of a domain.
+ *
+ * @param most how many values of each key of a domain are wanted; empty for a table
+ */
+public record OwnedReadRequest(
+    ChunkId chunk,
+    List<byte[]> keys,
+    long request,
+    ActorRef<OwnedReadReply> replyTo,
+    OptionalInt most)
+    implements DataMessage {
+
+  /**
+   * Time after which an answer omits the remaining keys: the client waits for 100 ms, and a disk
+   * may be slow.
+   */
+  private static final long MOST_NANOS = Duration.ofMillis(40).toNanos();
+
+  /** Most bytes that the values of a domain's key take in an answer. */
+  private static final int BYTES_OF_A_KEY = 16 * 1024;
+
+  /** Most values of a key in an answer. */
+  private static final int VALUES_OF_A_KEY = 32;
+
+  public OwnedReadRequest {
+    keys = List.copyOf(keys);
+  }
+
+  /** The values of a table's first keys, as many as an answer takes. */
+  public record OwnedValues(long request, Optional<Standing> standing, List<TableValue> values)
+      implements OwnedReadReply {
+
+    public OwnedValues {
+      values = List.copyOf(values);
+    }
+  }
+
+  /** The first entries of each of a domain's first keys, as many as an answer takes. */
+  public record OwnedEntries(long request, Optional<Standing> standing, List<ReadReply> found)
+      implements OwnedReadReply {
+
+    public OwnedEntries {
+      found = List.copyOf(found);
+    }
+  }
+
+  /**
+   * Returns the answer.
+   *
+   * @param owned the state of the chunk's log; empty if its owner is not on this node
+   * @param copy the copy of the chunk on this node; null if there is none
+   */
+  OwnedReadReply answer(Optional<OwnedLog> owned, PublishedCopy copy, ErasedKeys erased) {
+    Optional<Standing> standing =
+        copy == null
+            ? Optional.empty()
+            : owned.flatMap(log -> Standing.of(log, copy.replica(), copy.promised(), copy.log()));
+    if (standing.isEmpty() || !canAnswer(copy, owned.get())) {
+      return new OwnedValues(request, Optional.empty(), List.of());
+    }
+    long committed = owned.get().committed();
+    return copy.info().isTable()
+        ? new OwnedValues(
+            request, standing, TableValue.of(copy.table(), keys, committed, CopyLog.MAX_READ_BYTES))
+        : new OwnedEntries(request, standing, entries(copy, committed, erased));
+  }
+
+  /** Whether the copy can find keys quickly, and no later chunk may have more of their values. */
+  private static boolean canAnswer(PublishedCopy copy, OwnedLog owned) {
+    return copy.info().isTable()
+        ? copy.table().isComplete()
+        : !copy.info().noindex() && (!copy.isSealed() || copy.seal() > owned.committed());
+  }
+
+  private List<ReadReply> entries(PublishedCopy copy, long committed, ErasedKeys erased) {
+    List<ReadReply> replies = new ArrayList<>(keys.size());
+    int mostOfEach = Math.min(most.orElse(VALUES_OF_A_KEY), VALUES_OF_A_KEY);
+    long bytes = 0;
+    long began = System.nanoTime();
+    for (byte[] key : keys) {
+      Read read =
+          new Read(
+              Optional.of(copy.replica()),
+              chunk,
+              Selection.ofKey(key, TimeSpan.ALWAYS),
+              1,
+              committed,
+              mostOfEach,
+              BYTES_OF_A_KEY,
+              copy.info().number() + 1,
+              request,
+              null);
+      ReadReply reply = CopyReader.answer(copy, read, erased);
+      bytes += reply.frames().stream().mapToLong(frame -> frame.length).sum();
+      if (bytes > CopyLog.MAX_READ_BYTES && !replies.isEmpty()) {
+        break;
+      }
+      replies.add(reply);
+      if (System.nanoTime() - began > MOST_NANOS) {
+        break;
+      }
+    }
+    return replies;
+  }
+}

@@ -1,0 +1,39 @@
+package dev.ringo.read;
+
+import dev.ringo.log.TablePlace;
+import dev.ringo.read.CopyReader.ReadStatus;
+import dev.ringo.wire.DataMessage;
+import dev.ringo.wire.Reply;
+import java.util.List;
+
+/**
+ * The next changes for a watcher of a table's partition.
+ *
+ * @param isAnew whether the watcher must forget the state that it has. All live entries follow
+ * @param changes entries in the order of the log, including tombstones
+ * @param place the watcher's place after these changes
+ * @param isWhole whether there were no more changes
+ */
+public record TableWatchReply(
+    long request,
+    ReadStatus status,
+    boolean isAnew,
+    List<TableValue> changes,
+    TablePlace place,
+    boolean isWhole)
+    implements DataMessage, Reply {
+
+  public TableWatchReply {
+    changes = List.copyOf(changes);
+  }
+
+  /** Returns the watcher's place after one of the changes. */
+  public TablePlace placeAfter(TableValue change) {
+    boolean isListing = place.known() >= place.next();
+    return new TablePlace(change.version() + 1, isListing ? place.known() : change.version());
+  }
+
+  public static TableWatchReply failed(long request, ReadStatus status) {
+    return new TableWatchReply(request, status, false, List.of(), TablePlace.START, false);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.ringo.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.cluster.ConfigValidation;
+import akka.cluster.Valid;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import org.junit.jupiter.api.Test;
+
+final class JoinCompatibilityCheckTest {
+
+  private static Config tokens(String value) {
+    return ConfigFactory.parseString("ringo.ring.tokens = " + value);
+  }
+
+  private static ConfigValidation join(Config joining) {
+    return new JoinCompatibilityCheck().check(joining, tokens("64"));
+  }
+
+  @Test
+  void aNodeWithTheSameTokensGetsInHoweverTheyAreWritten() {
+    assertThat(join(tokens("64"))).isEqualTo(Valid.getInstance());
+    assertThat(join(tokens("\"64\""))).isEqualTo(Valid.getInstance());
+  }
+
+  @Test
+  void aNodeWithAnotherProtocolDoesNot() {
+    Config first = tokens("64\nringo.ring.protocol = 1");
+    Config second = tokens("64\nringo.ring.protocol = 2");
+    assertThat(join(first)).isEqualTo(Valid.getInstance());
+    assertThat(join(second).toString()).contains("ringo.ring.protocol is 2, not 1");
+    assertThat(new JoinCompatibilityCheck().check(tokens("64"), second).toString())
+        .contains("is 1, not 2");
+  }
+
+  @Test
+  void aNodeWithOtherTokensOrNoneDoesNot() {
+    assertThat(join(tokens("8")).toString()).contains("ringo.ring.tokens is 8, not 64");
+    assertThat(join(ConfigFactory.empty()).toString()).contains("ringo.ring.tokens is missing");
+  }
+}
