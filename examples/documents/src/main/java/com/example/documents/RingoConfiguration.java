@@ -4,11 +4,13 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.Domain;
 import dev.ringo.client.RingoClient;
 import dev.ringo.codec.Codec;
 import dev.ringo.request.FailedResult;
 import dev.ringo.table.Table;
+import dev.ringo.table.TableOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -18,6 +20,9 @@ import org.springframework.context.annotation.Configuration;
 /** Makes this service a member of Ringo's cluster, with a domain and a table of its own. */
 @Configuration
 public class RingoConfiguration {
+
+  /** The limit for each step of the start. A JVM's first requests are slow on a busy machine. */
+  private static final Duration START = Duration.ofMinutes(1);
 
   /** Reads application.conf. */
   @Bean
@@ -36,7 +41,7 @@ public class RingoConfiguration {
   @Bean
   RingoClient ringo(ActorSystem<Void> cluster) {
     RingoClient ringo = RingoClient.get(cluster);
-    if (!await(ringo.awaitNodes(Duration.ofSeconds(30)))) {
+    if (!await(ringo.awaitNodes(START))) {
       throw new IllegalStateException(
           "No node of Ringo answers at "
               + cluster.settings().config().getList("akka.cluster.seed-nodes").unwrapped());
@@ -47,7 +52,7 @@ public class RingoConfiguration {
   @Bean
   Domain<String, String> texts(RingoClient ringo) {
     Domain<String, String> texts = ringo.domain("documents", Codec.utf8(), Codec.utf8());
-    checkExists(await(texts.create()));
+    checkExists(await(texts.create(CreateOptions.within(START))));
     return texts;
   }
 
@@ -55,7 +60,7 @@ public class RingoConfiguration {
   Table<String, Signatures> signatures(RingoClient ringo) {
     Table<String, Signatures> signatures =
         ringo.table("signatures", Codec.utf8(), Codec.json(Signatures.class));
-    checkExists(await(signatures.create()));
+    checkExists(await(signatures.create(TableOptions.within(START))));
     return signatures;
   }
 
