@@ -27,7 +27,7 @@ from gateway_stub import CLOSE, GatewayStub, Request, chunked, whole  # noqa: E4
 LIMIT = 120
 """Seconds that a call may take."""
 
-QUIET = 2.5
+QUIET = 7
 """Seconds of a watch without events."""
 
 REFUSALS = {
@@ -189,7 +189,7 @@ def slowly(reply: Iterator[bytes]) -> Iterator[bytes]:
     body = b"".join(reply)
     size = len(body) // 7 + 1
     for place in range(0, len(body), size):
-        time.sleep(0.3)
+        time.sleep(1)
         yield body[place : place + size]
 
 

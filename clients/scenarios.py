@@ -101,7 +101,7 @@ class Run:
             "addresses": [self.gateways.address(name) for name in given] or [node.url],
             "token": node.tokens[scenario.get("token", "admin")],
             "ca": node.ca,
-            "timeout": scenario.get("timeout", 20),
+            "timeout": scenario.get("timeout", 60),
         }
 
     def value(self, written: Any) -> Any:
@@ -254,7 +254,9 @@ def main() -> int:
     names = [name for name in sys.argv[1:] if name in DRIVERS] or list(DRIVERS)
     words = [word for word in sys.argv[1:] if word not in DRIVERS]
     without_browser = {name: "is for programs" for name in DRIVERS if name != "javascript"}
-    scenarios = [{"name": FIRST}, {"name": BROWSER, "differs": without_browser}, *json.loads((CLIENTS / "scenarios.json").read_text("utf-8"))]
+    scenarios = json.loads((CLIENTS / "scenarios.json").read_text("utf-8"))
+    # These have the clients' default timeouts, so they come when the node is warm.
+    scenarios += [{"name": FIRST}, {"name": BROWSER, "differs": without_browser}]
     scenarios = [scenario for scenario in scenarios if all(word in scenario["name"] for word in words)]
     if not scenarios:
         sys.exit(f"no scenario has {' and '.join(words)} in its name; the clients are {', '.join(DRIVERS)}")

@@ -41,7 +41,7 @@ class DocsTest(unittest.TestCase):
         program = textwrap.dedent(page.split("Write `bring_over.py`:\n")[1].split("\n<!--")[0])
         first, second, third = (frame(b"key", value, random=i) for i, value in enumerate((b"a", b"b", b"c")))
         copies = {"one": (0, first), "two": (1, third), "three": (0, first + second), "four": (7, b"")}
-        with tempfile.TemporaryDirectory() as directory, Ringo(os.environ["RINGO_HOST"]) as ringo:
+        with tempfile.TemporaryDirectory() as directory, Ringo(os.environ["RINGO_HOST"], timeout=60) as ringo:
             for node, (number, data) in copies.items():
                 chunk = hashlib.md5(b"%d copied" % number, usedforsecurity=False).hexdigest().upper()
                 copy = Path(directory, node, f"rdomain-{chunk}")

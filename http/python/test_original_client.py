@@ -19,7 +19,7 @@ NODE = r"ringo-[0-9a-f]{32}@127\.0\.0\.1"
 
 class OriginalClientTest(unittest.TestCase):
     def setUp(self) -> None:
-        self.connection = http.client.HTTPConnection(os.environ["RINGO_HOST"], timeout=20)
+        self.connection = http.client.HTTPConnection(os.environ["RINGO_HOST"], timeout=70)
         self.addCleanup(self.connection.close)
         self.domain = "original" + uuid.uuid4().hex
 

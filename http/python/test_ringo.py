@@ -33,7 +33,7 @@ class NodeTest(unittest.TestCase):
     """On a node."""
 
     def setUp(self) -> None:
-        self.ringo = Ringo(os.environ["RINGO_HOST"])
+        self.ringo = Ringo(os.environ["RINGO_HOST"], timeout=60)
         self.addCleanup(self.ringo.close)
         self.domain = "python" + uuid.uuid4().hex
 

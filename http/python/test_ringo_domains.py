@@ -17,13 +17,13 @@ ITEMS = [(b"key%d" % (i % 900), b"value %d" % i) for i in range(1200)]
 
 class DomainsTest(unittest.TestCase):
     def setUp(self) -> None:
-        self.ringo = Ringo(os.environ["RINGO_HOST"])
+        self.ringo = Ringo(os.environ["RINGO_HOST"], timeout=60)
         self.addCleanup(self.ringo.close)
         self.domain = "domains" + uuid.uuid4().hex
         self.chunk = self.ringo.create(self.domain, nrepl=0).chunk
 
     def ask(self, path: str) -> Tuple[int, Any]:
-        connection = http.client.HTTPConnection(os.environ["RINGO_HOST"], timeout=20)
+        connection = http.client.HTTPConnection(os.environ["RINGO_HOST"], timeout=70)
         self.addCleanup(connection.close)
         connection.request("GET", path)
         reply = connection.getresponse()

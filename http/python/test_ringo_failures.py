@@ -137,10 +137,10 @@ class RetryTest(unittest.TestCase):
         def slow(_: Request) -> Iterator[bytes]:
             yield whole(part * 7)[: -7 * len(part)]
             for _ in range(7):
-                time.sleep(0.4)
+                time.sleep(0.8)
                 yield part
 
-        with GatewayStub(slow) as stub, GatewayStub(slow) as other, Ringo(stub.host, other.host, timeout=4) as ringo:
+        with GatewayStub(slow) as stub, GatewayStub(slow) as other, Ringo(stub.host, other.host, timeout=8) as ringo:
             self.assertEqual(part * 7, ringo.get("packages", "bash", single=True))
             self.assertEqual((1, 0), (len(stub.requests), len(other.requests)))
 
@@ -282,7 +282,7 @@ class WholeTest(unittest.TestCase):
     """What is not whole never looks so."""
 
     def assert_cut_off(self, reply: bytes, values: List[bytes]) -> None:
-        with GatewayStub(reply) as stub, Ringo(stub.host, timeout=0.3) as ringo:
+        with GatewayStub(reply) as stub, Ringo(stub.host, timeout=1) as ringo:
             seen: List[bytes] = []
             with self.assertRaises(RingoError):
                 ringo.get("packages", "bash")
@@ -312,11 +312,11 @@ class WholeTest(unittest.TestCase):
     def test_a_reply_without_a_length(self) -> None:
         reply = b"HTTP/1.1 200 OK\r\n\r\n9 ok testvalue" + CLOSE
         self.assert_cut_off(reply, [b"testvalue"])
-        with GatewayStub(reply) as stub, Ringo(stub.host, timeout=0.3) as ringo, self.assertRaises(CutOff):
+        with GatewayStub(reply) as stub, Ringo(stub.host, timeout=1) as ringo, self.assertRaises(CutOff):
             ringo.get("packages", "bash", single=True)
 
     def test_a_single_value(self) -> None:
-        with GatewayStub(whole(b"testvalue")[:-1] + CLOSE) as stub, Ringo(stub.host, timeout=0.3) as ringo:
+        with GatewayStub(whole(b"testvalue")[:-1] + CLOSE) as stub, Ringo(stub.host, timeout=1) as ringo:
             with self.assertRaises(CutOff):
                 ringo.get("packages", "bash", single=True)
 

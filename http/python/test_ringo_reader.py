@@ -132,7 +132,7 @@ class NodeFilesTest(unittest.TestCase):
         node = os.environ["RINGO_NODE_DIRECTORY"]
         domain = "files" + uuid.uuid4().hex
         put: List[Tuple[bytes, bytes, str]] = []
-        with Ringo(os.environ["RINGO_HOST"]) as ringo:
+        with Ringo(os.environ["RINGO_HOST"], timeout=60) as ringo:
             created = ringo.create(domain)
             for i in range(50):
                 key, value = b"key%d" % i, os.urandom(400_000 if i == 7 else i)

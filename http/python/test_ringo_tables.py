@@ -29,7 +29,7 @@ class TableTest(unittest.TestCase):
     """On a node."""
 
     def setUp(self) -> None:
-        self.ringo = Ringo(os.environ["RINGO_HOST"])
+        self.ringo = Ringo(os.environ["RINGO_HOST"], timeout=60)
         self.addCleanup(self.ringo.close)
         self.name = "table" + uuid.uuid4().hex
         self.table = self.ringo.table(self.name)

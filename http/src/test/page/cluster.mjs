@@ -12,7 +12,11 @@ import { promisify } from 'node:util';
 const RINGO = fileURLToPath(new URL('../../../../ringo', import.meta.url));
 const PATIENCE = 60_000;
 const run = promisify(execFile);
-const ENVIRONMENT = { ...process.env, RINGO_JAVA_OPTS: '-Xmx256m' };
+// The nodes run only briefly, and perhaps on a busy machine.
+const ENVIRONMENT = {
+  ...process.env,
+  RINGO_JAVA_OPTS: '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dringo.http.timeout.create=50s -Dringo.http.timeout.put=50s',
+};
 
 export const pause = (millis) => new Promise((done) => setTimeout(done, millis));
 
@@ -39,10 +43,10 @@ async function isFree(port) {
   }
 }
 
-/** The first of so many ports in a row that are free, below those that the system gives out. */
+/** The first of so many ports in a row that are free, in a range that no other test script uses. */
 async function freePorts(many) {
   for (;;) {
-    const first = 10_000 + Math.floor(Math.random() * 20_000);
+    const first = 21_000 + Math.floor(Math.random() * 4_900);
     const free = await Promise.all(Array.from({ length: many }, (_, i) => isFree(first + i)));
     if (free.every(Boolean)) return first;
   }

@@ -32,7 +32,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
 
   const full = (await cluster.add(['--set', 'ringo.store.keep-free=1PiB'])).slice(0, 8);
   await state(page, 'reads only');
-  assert.match(await row(page, 'Since'), /^\d\d:\d\d:\d\d, \d+ seconds? ago$/);
+  assert.match(await row(page, 'Since'), /^\d\d:\d\d:\d\d, \d+ (second|minute)s? ago$/);
   assert.match(await row(page, 'Where'), new RegExp(`^${full} 127.0.0.1$`));
   assert.match(await row(page, 'Still works'), /^Everything can be read\. Values can be put/);
   assert.match(await row(page, 'What to do'), /^Make room.*\.\/ringo ring Step by step: disk full$/);

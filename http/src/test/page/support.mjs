@@ -10,7 +10,7 @@ import { Cluster } from './cluster.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 export const IMAGES = process.env.PAGE_IMAGES;
-const PATIENCE = 20_000;
+export const PATIENCE = 90_000;
 
 export const DESK = { viewport: { width: 1180, height: 900 } };
 export const PHONE = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true };

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from './cluster.mjs';
-import { DESK, browser, isAccessible, state } from './support.mjs';
+import { DESK, PATIENCE, browser, isAccessible, state } from './support.mjs';
 
 test('the console asks for a token, and shows what it may see', async (t) => {
   const own = await Cluster.start(1, ['--set', 'ringo.http.tokens=on']);
@@ -17,6 +17,7 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   };
   const context = await browser.newContext(DESK);
   t.after(() => context.close());
+  context.setDefaultTimeout(PATIENCE);
   const page = await context.newPage();
   const signIn = async (token) => {
     await page.getByLabel('Token').fill(token);
@@ -33,6 +34,7 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await page.reload();
   await page.locator('.verdict').waitFor();
   const other = await (await browser.newContext(DESK)).newPage();
+  other.setDefaultTimeout(PATIENCE);
   await other.goto(url);
   await other.getByRole('heading', { name: 'Sign in' }).waitFor();
   await other.context().close();
@@ -48,15 +50,17 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await put.getByRole('button', { name: 'Put' }).click();
   await put.getByText("The token 'reader' lacks the right append for 'events'.").waitFor();
   await page.getByRole('link', { name: 'Domains and tables' }).click();
+  await page.locator('.domains tbody a').first().waitFor();
   assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
   await page.locator('.nodes tbody button').click();
   await page.getByText("The token 'reader' lacks the right read for all names ('*').").waitFor();
 
-  const { token: brief } = await ask('POST', '/mon/tokens/brief?read=events&expires=20s');
   await page.getByRole('button', { name: 'Sign out' }).click();
+  await page.getByLabel('Token').waitFor();
+  const { token: brief } = await ask('POST', '/mon/tokens/brief?read=events&expires=20s');
   await signIn(brief);
   await page.locator('.verdict').waitFor();
-  await page.getByText('This token has expired.').waitFor({ timeout: 60_000 });
+  await page.getByText('This token has expired.').waitFor();
   assert.equal(await page.locator('.verdict').count(), 0);
   await signIn(admin);
   await state(page, 'copies missing');

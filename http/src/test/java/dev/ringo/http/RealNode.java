@@ -32,7 +32,6 @@ final class RealNode implements AutoCloseable {
         loglevel = WARNING
         stdout-loglevel = OFF
         loggers = ["akka.event.slf4j.Slf4jLogger"]
-        logger-startup-timeout = 60 s
         coordinated-shutdown.exit-jvm = off
         coordinated-shutdown.run-by-actor-system-terminate = off
         remote.artery.canonical { hostname = "127.0.0.1", port = 0 }

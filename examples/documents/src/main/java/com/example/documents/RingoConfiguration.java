@@ -4,13 +4,12 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.client.CreateOptions;
 import dev.ringo.client.Domain;
+import dev.ringo.client.PutOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.codec.Codec;
 import dev.ringo.request.FailedResult;
 import dev.ringo.table.Table;
-import dev.ringo.table.TableOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -21,8 +20,8 @@ import org.springframework.context.annotation.Configuration;
 @Configuration
 public class RingoConfiguration {
 
-  /** The limit for each step of the start. A JVM's first requests are slow on a busy machine. */
-  private static final Duration START = Duration.ofMinutes(1);
+  /** More than the default of 10 s: a JVM's first requests are slow on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Reads application.conf. */
   @Bean
@@ -41,7 +40,7 @@ public class RingoConfiguration {
   @Bean
   RingoClient ringo(ActorSystem<Void> cluster) {
     RingoClient ringo = RingoClient.get(cluster);
-    if (!await(ringo.awaitNodes(START))) {
+    if (!await(ringo.awaitNodes(TIMEOUT))) {
       throw new IllegalStateException(
           "No node of Ringo answers at "
               + cluster.settings().config().getList("akka.cluster.seed-nodes").unwrapped());
@@ -51,16 +50,19 @@ public class RingoConfiguration {
 
   @Bean
   Domain<String, String> texts(RingoClient ringo) {
-    Domain<String, String> texts = ringo.domain("documents", Codec.utf8(), Codec.utf8());
-    checkExists(await(texts.create(CreateOptions.within(START))));
+    Domain<String, String> texts =
+        ringo.domain("documents", Codec.utf8(), Codec.utf8()).withPuts(PutOptions.within(TIMEOUT));
+    checkExists(await(texts.create()));
     return texts;
   }
 
   @Bean
   Table<String, Signatures> signatures(RingoClient ringo) {
     Table<String, Signatures> signatures =
-        ringo.table("signatures", Codec.utf8(), Codec.json(Signatures.class));
-    checkExists(await(signatures.create(TableOptions.within(START))));
+        ringo
+            .table("signatures", Codec.utf8(), Codec.json(Signatures.class))
+            .withWriteTimeout(TIMEOUT);
+    checkExists(await(signatures.create()));
     return signatures;
   }
 

@@ -1,6 +1,7 @@
 // Questions to the gateway. Names and keys are bytes; in a path they are percent-encoded.
 
 const PATIENCE = 5000;
+const READ_PATIENCE = 15000;
 const WRITE_PATIENCE = 65000;
 
 /** The most characters of one line that are kept: a value of 4 MiB in base64. */
@@ -80,7 +81,7 @@ const json = async (path) => (await send(path)).json();
 /** Keeps a token if the gateway accepts it. */
 export async function signIn(token) {
   if (!/^[!-~]+$/.test(token)) throw new Refused('A token has no blanks, and only ASCII characters.');
-  await send('/mon/ring/leave', { headers: { Authorization: `Bearer ${token}` } });
+  await send('/mon/ring/leave', { headers: { Authorization: `Bearer ${token}` } }, READ_PATIENCE);
   sessionStorage.setItem(TOKEN, token);
 }
 
@@ -138,8 +139,10 @@ export async function domains() {
 const kindOf = (domain) => (domain.table ? 'table' : 'data');
 
 /** Lists the first keys that begin with a text, behind one that is on the list already. */
-export const keys = async (domain, prefix, after, most) =>
-  itemsOf(await send(`/mon/${kindOf(domain)}/${domain.path}?keys&prefix=${encode(prefix)}&after=${after}&limit=${most + 1}`), most);
+export async function keys(domain, prefix, after, most) {
+  const path = `/mon/${kindOf(domain)}/${domain.path}?keys&prefix=${encode(prefix)}&after=${after}&limit=${most + 1}`;
+  return itemsOf(await send(path, {}, READ_PATIENCE), most);
+}
 
 /** Reads one value; of one that is too long to be shown only what stands before it. */
 function valueIn(line) {
@@ -151,7 +154,7 @@ function valueIn(line) {
 export async function values(domain, key, most) {
   try {
     const path = `/mon/${kindOf(domain)}/${domain.path}/${key}?timeout=10000`;
-    const response = await send(path, { headers: { Accept: 'application/json' } }, 15000);
+    const response = await send(path, { headers: { Accept: 'application/json' } }, READ_PATIENCE);
     return domain.table ? { items: [await response.json()], isWhole: true } : await itemsOf(response, most, valueIn);
   } catch (error) {
     if (error.code === 'no-such-key') return { items: [], isWhole: true };

@@ -90,10 +90,7 @@ public final class ApplicationMember implements AutoCloseable {
             "akka.remote.artery.canonical.hostname",
             host,
             "akka.remote.artery.canonical.port",
-            0,
-            // A busy machine may exceed the default of 5 s.
-            "akka.logger-startup-timeout",
-            "60 s"));
+            0));
   }
 
   public ActorSystem<?> system() {
