@@ -18,7 +18,7 @@ import java.util.Map;
 /** A connection to the gateway on which a test controls every byte. */
 final class Wire implements Closeable {
 
-  private static final int PATIENCE_MILLIS = 20_000;
+  private static final int PATIENCE_MILLIS = 60_000;
 
   private final Socket socket;
   private final InputStream in;

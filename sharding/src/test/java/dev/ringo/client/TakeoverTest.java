@@ -120,8 +120,10 @@ final class TakeoverTest {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
       Created created =
           (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+      // An entry that only a majority has may be lost with two of three nodes.
+      PutOptions all = PUT.withAck(PutOptions.Ack.ALL);
       for (int i = 0; i < 200; i++) {
-        assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT)))
+        assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), all)))
             .isInstanceOf(Stored.class);
       }
       // Both nodes crash at once: the second one is gone before the first is missed.

@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -107,12 +110,18 @@ final class LossIT {
         .until(() -> HeldCopies.whole(cluster, 3), holders -> holders.size() == 3);
   }
 
-  private ProcessNode owner(ProcessHarness cluster) throws Exception {
+  private ProcessNode owner(ProcessHarness cluster) {
     putAndGet(GatewayClient.of(cluster, DOMAIN, history, GENEROUS));
-    return HeldCopies.in(cluster).entrySet().stream()
-        .filter(row -> row.getValue().path("owner").asBoolean())
-        .findFirst()
-        .orElseThrow()
-        .getKey();
+    Callable<Optional<ProcessNode>> owner =
+        () ->
+            HeldCopies.in(cluster).entrySet().stream()
+                .filter(row -> row.getValue().path("owner").asBoolean())
+                .map(Map.Entry::getKey)
+                .findFirst();
+    return Awaitility.await("a node that reports the owner")
+        .atMost(GENEROUS)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(owner, Optional::isPresent)
+        .orElseThrow();
   }
 }
