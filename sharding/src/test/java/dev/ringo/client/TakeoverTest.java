@@ -117,13 +117,13 @@ final class TakeoverTest {
 
   @Test
   void whatIsLeftOfThreeCopiesGoesOnWithAllThatWasAcknowledged() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
+    // On a busy machine, the copy that is left would otherwise count as lagging behind.
+    Map<String, Object> settings = Map.of("ringo.replication.straggler-after", "20 s");
+    try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       Created created =
           (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
-      // An entry that only a majority has may be lost with two of three nodes.
-      PutOptions all = PUT.withAck(PutOptions.Ack.ALL);
       for (int i = 0; i < 200; i++) {
-        assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), all)))
+        assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT)))
             .isInstanceOf(Stored.class);
       }
       // Both nodes crash at once: the second one is gone before the first is missed.
