@@ -175,6 +175,7 @@ public final class Main {
         .registerConverter(Endpoint.class, converter(Endpoint::parse))
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setAbbreviatedOptionsAllowed(false)
+        .setExpandAtFiles(false)
         .setUsageHelpAutoWidth(true)
         .setParameterExceptionHandler((exception, args) -> onWrongUsage(exception))
         .setExecutionExceptionHandler(onFailure);

@@ -121,4 +121,14 @@ final class PutCommandTest {
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--url", gateway.url());
     assertThat(put.err()).isEqualTo("ringo put: The nodes are full.\n");
   }
+
+  @Test
+  void anArgumentThatBeginsWithAnAtSignIsTakenAsItIs(@TempDir Path directory) throws Exception {
+    AtomicReference<String> got = received();
+    Path file = Files.writeString(directory.resolve("ada"), "other");
+    for (String value : new String[] {"@@x", "@" + file}) {
+      assertThat(CommandRun.of("put", "d", "k", value, "--url", gateway.url()).code()).isZero();
+      assertThat(got.get()).endsWith(" " + value);
+    }
+  }
 }
