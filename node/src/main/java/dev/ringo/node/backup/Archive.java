@@ -80,7 +80,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   private Added add(String folder, String prefix, boolean compresses, Contents contents)
       throws IOException {
-    Path file = Files.createTempFile(store.incoming(), "ringo", null);
+    Path file = Files.createTempFile(store.incoming(), Store.UNFINISHED, ".tmp");
     try {
       MessageDigest digest = Digests.sha256();
       try (OutputStream out =

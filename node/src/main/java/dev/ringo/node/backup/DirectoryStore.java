@@ -33,7 +33,8 @@ final class DirectoryStore implements Store {
     if (lock.isEmpty()) {
       throw CommandFailure.failed("another backup to " + directory + " is under way");
     }
-    try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(incoming())) {
+    try (DirectoryStream<Path> unfinished =
+        Files.newDirectoryStream(incoming(), UNFINISHED + "[0-9]*.tmp")) {
       for (Path file : unfinished) {
         Files.delete(file);
       }

@@ -8,6 +8,9 @@ import java.util.List;
 /** The storage of backups: files in folders, which are added whole and never changed. */
 interface Store extends AutoCloseable {
 
+  /** The beginning of the names of files in {@link #incoming}, before a number and ".tmp". */
+  String UNFINISHED = "ringo";
+
   /** Keeps other commands from writing to the store until this one ends, even if it is killed. */
   void lock() throws IOException;
 

@@ -198,4 +198,14 @@ final class RestoreCommandTest {
     assertThat(run("backup").err()).contains("t: broken");
     assertThat(run("restore").out()).contains("t, 0 entries");
   }
+
+  @Test
+  void aBackupRemovesOnlyItsOwnUnfinishedFiles() throws IOException {
+    Path incoming = directory.resolve("incoming");
+    Path unfinished = Files.createTempFile(incoming, "ringo", null);
+    Path other = Files.createFile(incoming.resolve("invoice.pdf"));
+    assertThat(run("backup", "--full").code()).isZero();
+    assertThat(unfinished).doesNotExist();
+    assertThat(other).exists();
+  }
 }
