@@ -107,11 +107,7 @@ final class Archiver {
 
   /** Returns a domain or table as in the last backup, given its fields in the gateway's list. */
   Part known(Map<?, ?> listed) {
-    Part part = new Part(withRules(listed), new ArrayList<>());
-    before.last().stream()
-        .filter(earlier -> earlier.isOf(part.options()))
-        .forEach(earlier -> part.pieces().addAll(earlier.pieces()));
-    return part;
+    return new Part(withRules(listed), new ArrayList<>(before.piecesOf(listed)));
   }
 
   /**

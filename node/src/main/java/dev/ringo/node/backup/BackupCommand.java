@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,12 +86,19 @@ public final class BackupCommand implements Callable<Integer> {
       KnownBackups.set(id, known, gateway);
       Archiver collector = new Archiver(gateway, archive, compresses, pace, before, Retries.LIMIT);
       Map<String, String> incomplete = new TreeMap<>();
+      // Asked before the list, as a node may come back while the backup runs.
+      boolean isListWhole = hasAllNodes();
       List<Part> parts = parts(collector, incomplete);
+      List<Part> unlisted = isListWhole ? List.of() : unlisted(archive, parts);
+      for (Part part : unlisted) {
+        parts.add(new Part(part.options(), before.piecesOf(part.options())));
+        incomplete.put(part.path(), part.path() + ": it is not listed, and nodes may be missing");
+      }
       ErasedIds erased = ErasedIds.in(archive, gateway);
       Backup backup = new Backup(before.begin(), erased, List.copyOf(incomplete.keySet()), parts);
       archive.add(time, backup);
       // A domain that is only away may be whole in an old backup alone.
-      if (keep.isPresent() && !collector.foundUnavailable()) {
+      if (keep.isPresent() && !collector.foundUnavailable() && unlisted.isEmpty()) {
         archive.keep(keep.get());
       }
       archive.removeLoose();
@@ -118,6 +127,25 @@ public final class BackupCommand implements Callable<Integer> {
                       request.header("Date"), Instant::from)
                   : Instant.parse(time.toString());
             });
+  }
+
+  /** Whether the cluster says that none of its nodes is away or missing. */
+  private boolean hasAllNodes() {
+    try {
+      Map<?, ?> health = new Retries().repeat(() -> gateway.get(Paths.HEALTH).map());
+      return List.of().equals(health.get("away")) && List.of().equals(health.get("missing_nodes"));
+    } catch (CommandFailure e) {
+      return false;
+    }
+  }
+
+  /** Returns the domains and tables of the last backup that the cluster does not list now. */
+  private static List<Part> unlisted(Archive archive, List<Part> listed) throws IOException {
+    Set<String> paths = listed.stream().map(Part::path).collect(Collectors.toSet());
+    return archive.last().stream()
+        .flatMap(last -> last.parts().stream())
+        .filter(part -> !paths.contains(part.path()) && !part.path().equals(Archiver.TOKENS))
+        .toList();
   }
 
   /** Collects all domains and tables. Notes why some of them could not be read to their end. */

@@ -1,9 +1,11 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.node.backup.Backup.Part;
+import dev.ringo.node.backup.Backup.Piece;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,14 @@ record ReusablePieces(Instant begin, List<Part> last, List<Part> noted) {
             .max(Instant::compareTo)
             .orElse(now);
     return new ReusablePieces(begin, since(begin, last), since(begin, noted));
+  }
+
+  /** Returns the pieces of a domain or table in the last backup, given its fields. */
+  List<Piece> piecesOf(Map<?, ?> options) {
+    return last.stream()
+        .filter(part -> part.isOf(options))
+        .flatMap(part -> part.pieces().stream())
+        .toList();
   }
 
   private static List<Part> since(Instant begin, List<Backup> lists) {

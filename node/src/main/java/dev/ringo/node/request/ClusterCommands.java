@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** The commands for the cluster and its nodes. */
 public final class ClusterCommands {
 
-  private static final String HEALTH = "/mon/ring/health";
   private static final String SCRUB = "/mon/ring/scrub";
   private static final String LEAVE = "/mon/ring/leave";
   private static final String COMMAND = "Ringo-Command";
@@ -39,7 +38,7 @@ public final class ClusterCommands {
         "  ringo status > /dev/null || mail -s 'Ringo is not ok' root < /dev/null"
       })
   static int status(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
-    Map<?, ?> health = gateway.get(HEALTH).map();
+    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
     Object state = health.get("state");
     if (json.isWanted()) {
       System.out.println(Json.text(health));
@@ -215,7 +214,7 @@ public final class ClusterCommands {
               description = "A node that does not answer, as 'ringo status' names it.")
           List<String> nodes,
       @Option(names = "--yes", description = "Do it.") boolean isSure) {
-    Map<?, ?> health = gateway.get(HEALTH).map();
+    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
     List<String> away = missing(health);
     for (String node : nodes) {
       if (!away.contains(node)) {

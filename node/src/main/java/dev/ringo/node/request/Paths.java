@@ -11,6 +11,8 @@ public final class Paths {
   /** The list of all nodes, including the fields that the Erlang gateway did not have. */
   static final String NODES = "/mon/ring/nodes?detail";
 
+  public static final String HEALTH = "/mon/ring/health";
+
   public static final String TABLES = "/mon/table/";
 
   public static final String RULES = "/mon/rules/";

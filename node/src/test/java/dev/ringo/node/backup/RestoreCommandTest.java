@@ -38,6 +38,7 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:00Z\"}\n");
     gateway.on(
         "GET /mon/table/ringo.tokens?backup", 404, "{\"code\":\"no-such-table\",\"message\":\"\"}");
+    health("", "");
     list("1");
     for (String name : new String[] {"d", "e"}) {
       gateway.on("GET /mon/rules/" + name, 200, "{}");
@@ -71,6 +72,21 @@ final class RestoreCommandTest {
         "GET /mon/data",
         200,
         DOMAIN.formatted("d") + DOMAIN.formatted("e") + table.formatted(idOfTable) + end);
+  }
+
+  private void health(String away, String missing) {
+    String health = "{\"away\":[%s],\"missing_nodes\":[%s]}".formatted(away, missing);
+    gateway.on("GET /mon/ring/health", 200, health);
+  }
+
+  /** Lists only the domain {@code e}, which has no new entries. */
+  private void listOnlyE() {
+    gateway.on("GET /mon/data", 200, DOMAIN.formatted("e") + "{\"end\":true,\"domains\":1}\n");
+    read("e?from=0:2", new Entries().end("0:2"));
+  }
+
+  private void read(String query, Entries entries) {
+    gateway.on("GET /mon/data/" + query, get -> FakeGateway.answer(get, 200, entries.bytes()));
   }
 
   /** Sets the only entry of a domain. */
@@ -177,6 +193,27 @@ final class RestoreCommandTest {
   }
 
   /** The nodes of a domain may all be missing while the others list what they have. */
+  @Test
+  void aDomainThatIsNotListedWhileNodesAreMissingStaysInTheBackup() {
+    listOnlyE();
+    health("", "{\"node\":\"n\"}");
+    CommandRun backup = run("backup", "--keep", "1");
+    assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(backup.err()).contains("d: it is not listed", "t: it is not listed");
+    assertThat(run("restore").out()).contains("d, 1 entries", "t, 2 entries");
+    health("\"n\"", "");
+    assertThat(keptAfterBackup("--full")).isEqualTo(3);
+    assertThat(keptAfterBackup()).isEqualTo(4);
+  }
+
+  @Test
+  void aDeletedDomainLeavesTheBackups() {
+    listOnlyE();
+    assertThat(run("backup", "--keep", "1").code()).isZero();
+    assertThat(directory.resolve("objects").toFile().list()).hasSize(1);
+  }
+
+  /** A domain may be back with nodes that were forgotten. */
   @Test
   void aBackupWithoutADomainDoesNotStandForOneThatHasIt() {
     String first = directory.resolve("backups").toFile().list()[0];
