@@ -98,6 +98,9 @@ public final class ExportCommand implements Callable<Integer> {
 
   private String creation = "";
 
+  /** The path of the target from the state's directory, so that both can be moved together. */
+  private String relativeTarget = "";
+
   @Override
   public Integer call() {
     DomainPosition begin =
@@ -228,17 +231,21 @@ public final class ExportCommand implements Callable<Integer> {
 
   private void export(DomainPosition begin) throws IOException {
     Path path = Path.of(target).toAbsolutePath().normalize();
-    Path sibling = path.resolveSibling(path.getFileName() + ".ringo-export");
-    Path file = Optional.ofNullable(stateFile).orElse(sibling);
+    Path file = stateFile == null ? stateBeside(path) : stateFile.toAbsolutePath().normalize();
+    relativeTarget = file.getParent().relativize(path).toString();
     ExportTarget to = to(path);
     creation = DomainCommands.creationOf(domain, gateway);
-    Files.createDirectories(file.toAbsolutePath().getParent());
+    Files.createDirectories(file.getParent());
     CommandLock lock = lock(file);
     try (lock;
         to;
         StateFile state = new StateFile(Optional.of(file))) {
       export(begin, path, to, state);
     }
+  }
+
+  private static Path stateBeside(Path path) {
+    return path.resolveSibling(path.getFileName() + ".ringo-export");
   }
 
   private void export(DomainPosition begin, Path path, ExportTarget to, StateFile state)
@@ -260,6 +267,14 @@ public final class ExportCommand implements Callable<Integer> {
       System.err.println("ringo export: " + target + " is gone: all of it is exported anew");
       copy(begin, 0, to, state, List.of(Map.of()));
       return;
+    }
+    // The name of a state beside its target says enough, and an older state names no target.
+    if (!state.written().equals(Optional.of(stateBeside(path)))
+        && last.get("target") instanceof String recorded
+        && !recorded.equals(relativeTarget)) {
+      throw CommandFailure.failed(
+          "the state is of the export to %s: if that is now %s, move the state to %s and omit --state"
+              .formatted(stateFile.resolveSibling(recorded), target, stateBeside(path)));
     }
     // A table is written anew.
     if (inTable.isEmpty() && DomainCommands.isOther(last.get("creation"), creation)) {
@@ -336,6 +351,7 @@ public final class ExportCommand implements Callable<Integer> {
       throws IOException {
     Map<String, Object> fields =
         Json.object("domain", domain, "creation", creation, "from", place.cursor());
+    fields.put("target", relativeTarget);
     fields.put("after", place.after());
     fields.put("entries", entries);
     fields.putAll(to.sync());

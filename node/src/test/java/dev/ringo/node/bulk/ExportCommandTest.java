@@ -323,4 +323,24 @@ final class ExportCommandTest {
         export(directory.resolve("d.jsonl"), "--state", directory.resolve("s").toString());
     assertThat(run.err()).contains("is of the export of another domain");
   }
+
+  @Test
+  void aStateBelongsToItsTargetAndMovesWithIt() throws IOException {
+    stream("0:1", new Entries().entry("a", "1").end("0:2"));
+    stream("0:2", new Entries().end("0:2"));
+    Path first = Files.createDirectory(directory.resolve("first"));
+    String state = first.resolve("s").toString();
+    assertThat(export(first.resolve("d.jsonl"), "--state", state).code()).isZero();
+    Path other = Files.writeString(directory.resolve("d.jsonl"), "mine".repeat(100));
+    CommandRun refused = export(other, "--state", state);
+    assertThat(other).hasContent("mine".repeat(100));
+    assertThat(refused.err()).contains("is of the export to " + first.resolve("d.jsonl"));
+
+    Path moved = Files.move(first, directory.resolve("moved"));
+    assertThat(export(moved.resolve("d.jsonl"), "--state", moved.resolve("s").toString()).out())
+        .isEqualTo("exported: 0 entries, 1 in all\n");
+    Files.move(moved.resolve("s"), directory.resolve("e.jsonl.ringo-export"));
+    assertThat(export(Files.move(moved.resolve("d.jsonl"), directory.resolve("e.jsonl"))).out())
+        .isEqualTo("exported: 0 entries, 1 in all\n");
+  }
 }
