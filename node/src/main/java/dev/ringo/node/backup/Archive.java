@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -176,6 +177,25 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   Backup read(String backup) throws IOException {
     try (InputStream file = store.open(backup)) {
       return Backup.readFrom(Encryption.list(backup, file, this::key));
+    }
+  }
+
+  /** Whether there is a key, and a list with this beginning was written without one. */
+  boolean hasUnencrypted(Instant begin) throws IOException {
+    if (encryption.isEmpty()) {
+      return false;
+    }
+    for (String list : Stream.concat(backups().stream(), list(LOOSE).stream()).toList()) {
+      if (isPlain(list) && intact(list).map(Backup::begin).equals(Optional.of(begin))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isPlain(String list) throws IOException {
+    try (InputStream file = store.open(list)) {
+      return file.read() == '{';
     }
   }
 

@@ -24,7 +24,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 @Command(
     name = "backup",
@@ -66,6 +68,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
+  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -76,8 +79,7 @@ public final class BackupCommand implements Callable<Integer> {
     try (Archive archive = target.open()) {
       archive.lock();
       Instant now = now();
-      ReusablePieces before =
-          isFull ? ReusablePieces.nothing(now) : ReusablePieces.in(archive, now);
+      ReusablePieces before = isFull ? ReusablePieces.nothing(now) : reusable(archive, now);
       String id = archive.id();
       // Recorded first, as an interrupted backup may hold erased keys, too.
       List<KnownBackups> known = archive.known(target.place());
@@ -110,6 +112,17 @@ public final class BackupCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  /** Returns the pieces to go on from; none if they are plain and this backup is encrypted. */
+  private ReusablePieces reusable(Archive archive, Instant now) throws IOException {
+    ReusablePieces found = ReusablePieces.in(archive, now);
+    if (!archive.hasUnencrypted(found.begin())) {
+      return found;
+    }
+    String notice = "the earlier backups are not encrypted: all is read anew; --keep removes them";
+    spec.commandLine().getErr().printf("ringo backup: %s%n", notice);
+    return ReusablePieces.nothing(now);
   }
 
   /**

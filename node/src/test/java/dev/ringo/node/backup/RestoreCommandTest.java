@@ -245,4 +245,19 @@ final class RestoreCommandTest {
     assertThat(unfinished).doesNotExist();
     assertThat(other).exists();
   }
+
+  @Test
+  void theFirstBackupWithAKeyUsesNoPlainFile() throws IOException {
+    String key = Files.writeString(directory.resolve("key"), "k".repeat(40)).toString();
+    gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:01Z\"}\n");
+    read("d?from=0:2", new Entries().end("0:2"));
+    read("e?from=0:2", new Entries().end("0:2"));
+    CommandRun first = run("backup", "--key-file", key);
+    assertThat(first.out()).contains("4 entries read");
+    assertThat(first.err()).contains("not encrypted");
+    assertThat(run("backup", "--key-file", key, "--keep", "1").out()).contains("2 entries read");
+    assertThat(directory.resolve("objects").toFile().listFiles())
+        .allSatisfy(
+            file -> assertThat(file).content(StandardCharsets.ISO_8859_1).startsWith("RINGOGCM"));
+  }
 }
