@@ -17,8 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
     name = "restore",
@@ -42,7 +44,9 @@ public final class RestoreCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "NAME",
-      description = "A domain or table; by default all, with the tokens.")
+      description =
+          "A domain or table, or ringo.tokens; by default all, with the tokens only if the cluster"
+              + " is new.")
   private Optional<String> name = Optional.empty();
 
   @Option(names = "--as", paramLabel = "NAME", description = "Another name for it.")
@@ -56,6 +60,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
+  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -111,6 +116,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restore(Archive archive, ErasedIds erased, Part part, String path)
       throws IOException {
     try {
+      if (path.equals(Archiver.TOKENS) && !admits(TokenRestore.of(gateway, archive, part))) {
+        return;
+      }
       long entries =
           part.isTable()
               ? new TableRestore(gateway, archive, part, Paths.TABLES + path).run()
@@ -120,11 +128,30 @@ public final class RestoreCommand implements Callable<Integer> {
           Json.object("restored", path, "entries", entries));
     } catch (CommandFailure e) {
       if (part.path().equals(Archiver.TOKENS) && e.exitCode() == ExitCode.NOT_FOUND) {
-        System.err.println("ringo restore: without the tokens, as this cluster uses none");
+        tell("without the tokens, as this cluster uses none");
         return;
       }
       throw e.of(path);
     }
+  }
+
+  /** Whether the tokens are to be restored. Names those that come back, or are omitted. */
+  private boolean admits(TokenRestore tokens) {
+    if (tokens.lacking().isEmpty()) {
+      return true;
+    }
+    String names = String.join(", ", tokens.lacking());
+    boolean isWanted = name.isPresent() || tokens.isNewCluster();
+    tell(
+        isWanted
+            ? "these tokens come back: " + names
+            : "without the tokens that may have been revoked: %s. The NAME %s restores them"
+                .formatted(names, Archiver.TOKENS));
+    return isWanted;
+  }
+
+  private void tell(String notice) {
+    spec.commandLine().getErr().printf("ringo restore: %s%n", notice);
   }
 
   private String chosen(List<String> backups) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -259,5 +260,37 @@ final class RestoreCommandTest {
     assertThat(directory.resolve("objects").toFile().listFiles())
         .allSatisfy(
             file -> assertThat(file).content(StandardCharsets.ISO_8859_1).startsWith("RINGOGCM"));
+  }
+
+  /** Sets the tokens of the cluster, each as its name and its value in base64. */
+  private void tokens(Map<String, String> tokens) {
+    StringBuilder list = new StringBuilder();
+    String line = "{\"path\":\"%s\",\"value\":\"%s\",\"version\":1}\n";
+    tokens.forEach((name, value) -> list.append(line.formatted(name, value)));
+    gateway.on("GET /mon/table/ringo.tokens?backup", 200, list + "{\"end\":true}\n");
+    table.clear();
+    table.putAll(tokens);
+  }
+
+  @Test
+  void tokensComeBackOnlyIntoANewClusterOrByName() {
+    for (String name : new String[] {"admin", "shipper"}) {
+      gateway.on("PUT /mon/table/ringo.tokens/" + name + "?backup", put -> set(name, put));
+    }
+    tokens(Map.of("admin", "MQ==", "shipper", "Mg=="));
+    assertThat(run("backup", "--full").code()).isZero();
+    for (Map<String, String> running :
+        List.of(Map.of("admin", "MQ=="), Map.of("admin", "Mw==", "other", "NA=="))) {
+      tokens(running);
+      CommandRun restore = run("restore");
+      assertThat(table).doesNotContainKey("shipper");
+      assertThat(restore.code()).isZero();
+      assertThat(restore.err()).contains("may have been revoked: shipper.", "ringo.tokens");
+    }
+    assertThat(run("restore", "ringo.tokens").err()).contains("these tokens come back: shipper");
+    assertThat(table).containsKey("shipper");
+    tokens(Map.of("admin", "Mw=="));
+    assertThat(run("restore").err()).contains("these tokens come back: shipper");
+    assertThat(table).containsKey("shipper");
   }
 }
