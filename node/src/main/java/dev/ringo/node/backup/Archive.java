@@ -163,7 +163,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /** Reads a list. Returns empty if it is damaged, which concerns no other backup. */
-  private Optional<Backup> intact(String list) throws IOException {
+  Optional<Backup> intact(String list) throws IOException {
     try {
       return Optional.of(read(list));
     } catch (IOException e) {

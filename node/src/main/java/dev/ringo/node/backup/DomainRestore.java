@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The restore of a domain from a backup. Entries are put in order and with their ids, so that the
@@ -34,7 +35,7 @@ final class DomainRestore {
 
   private final GatewayClient gateway;
   private final Archive archive;
-  private final ErasedIds erased;
+  private final Predicate<Entry> erased;
   private final Part part;
   private final String path;
   private final Retries retries = new Retries();
@@ -51,8 +52,9 @@ final class DomainRestore {
   /** The first entry of the next request. */
   private Optional<Entry> next = Optional.empty();
 
-  DomainRestore(GatewayClient gateway, Archive archive, ErasedIds erased, Part part, String path) {
-    this.erased = erased;
+  DomainRestore(
+      GatewayClient gateway, Archive archive, ErasedEntries erased, Part part, String path) {
+    this.erased = erased.of(part, path);
     this.gateway = gateway;
     this.archive = archive;
     this.part = part;
@@ -115,7 +117,7 @@ final class DomainRestore {
   /** Puts a long value in a request of its own. */
   private void one(BackupEntries entries) throws IOException {
     Entry entry = next.get();
-    if (!isErased(entry)) {
+    if (!erased.test(entry)) {
       count(entries);
       String key = PercentEncoding.encode(entry.key());
       Reply.ok(
@@ -136,10 +138,6 @@ final class DomainRestore {
     }
   }
 
-  private boolean isErased(Entry entry) {
-    return erased.has(part.options().get("creation"), entry);
-  }
-
   /** Puts the entries up to the next long value in one request. */
   private void some(BackupEntries entries) {
     gateway
@@ -154,7 +152,7 @@ final class DomainRestore {
     while (next.isPresent()
         && next.get().length() <= EntryStream.MOST_IN_MEMORY
         && bytes < REQUEST_BYTES) {
-      if (!isErased(next.get())) {
+      if (!erased.test(next.get())) {
         count(entries);
         next.get().copyTo(out);
         bytes += next.get().length();

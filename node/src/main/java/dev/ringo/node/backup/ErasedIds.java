@@ -43,9 +43,6 @@ record ErasedIds(Map<String, Long> seconds) {
 
   /** Whether an entry of a domain was erased. Later entries with the same key were not. */
   boolean has(Object creation, Entry entry) {
-    if (seconds.isEmpty()) {
-      return false;
-    }
     long salt = Long.parseUnsignedLong(String.valueOf(creation), 16);
     Long time = seconds.get(Erasure.hash(salt, entry.key()));
     return time != null && entry.id().seconds() <= time;

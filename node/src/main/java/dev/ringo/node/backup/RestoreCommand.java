@@ -80,7 +80,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (parts.isEmpty() && name.isPresent()) {
         throw CommandFailure.notFound("the backup has no domain or table " + name.get());
       }
-      ErasedIds erased = ErasedIds.in(archive, gateway);
+      ErasedEntries erased = ErasedEntries.in(archive, gateway);
       List<String> missing = new ArrayList<>();
       for (Part part : parts) {
         try {
@@ -113,7 +113,7 @@ public final class RestoreCommand implements Callable<Integer> {
         PercentEncoding.decodeText(part.path()), name.getBytes(StandardCharsets.UTF_8));
   }
 
-  private void restore(Archive archive, ErasedIds erased, Part part, String path)
+  private void restore(Archive archive, ErasedEntries erased, Part part, String path)
       throws IOException {
     try {
       if (path.equals(Archiver.TOKENS) && !admits(TokenRestore.of(gateway, archive, part))) {

@@ -3,6 +3,7 @@ package dev.ringo.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.ringo.log.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.bulk.Entries;
@@ -292,5 +293,34 @@ final class RestoreCommandTest {
     tokens(Map.of("admin", "Mw=="));
     assertThat(run("restore").err()).contains("these tokens come back: shipper");
     assertThat(table).containsKey("shipper");
+  }
+
+  private void erase(long creation, String key) {
+    gateway.on(
+        "GET /mon/erasures",
+        200,
+        """
+        {"id":"%s","up_to":"2026-12-21T00:00:00Z"}
+        {"end":true,"time":"2026-12-21T00:00:00Z"}
+        """
+            .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8))));
+  }
+
+  /** A restored domain has another creation, and so its erased keys have other hashes. */
+  @Test
+  void aKeyThatWasErasedInTheRestoredDomainDoesNotComeBack() {
+    String end = "{\"end\":true}\n";
+    gateway.on("GET /mon/data", 200, DOMAIN.formatted("d").replace("c1", "c2") + end);
+    erase(0xc2, "old");
+    gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+    gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
+    assertThat(run("restore", "d", "--as", "copy").out()).contains("copy, 0 entries");
+    assertThat(run("restore", "e").out()).contains("e, 1 entries");
+
+    assertThat(run("backup").code()).isZero();
+    // Another cluster knows neither the domain nor the erasure.
+    gateway.on("GET /mon/data", 200, end);
+    gateway.on("GET /mon/erasures", 200, end);
+    assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 0 entries");
   }
 }
