@@ -37,6 +37,7 @@ final class DomainRestore {
   private final Archive archive;
   private final Predicate<Entry> erased;
   private final Part part;
+  private final String name;
   private final String path;
   private final Retries retries = new Retries();
   private final Progress progress = new Progress(Progress.Unit.ENTRIES);
@@ -58,14 +59,18 @@ final class DomainRestore {
     this.gateway = gateway;
     this.archive = archive;
     this.part = part;
+    this.name = path;
     this.path = Paths.DOMAINS + "/" + path;
   }
 
   /** Restores the domain, and returns the number of entries that it lacked. */
   long run() throws IOException {
     long begin = retries.repeat(this::create) ? 0 : stored();
+    if (begin > 0 && entriesIn(copies()) < begin) {
+      requireNoGap(begin);
+    }
     // A domain under another name gets no rules: it can be deleted, and keeps expired entries.
-    if (begin == 0 && path.equals(Paths.DOMAINS + "/" + part.path())) {
+    if (begin == 0 && name.equals(part.path())) {
       for (String query : part.ruling()) {
         retries.repeat(() -> gateway.post(Paths.RULES + part.path() + query).text());
       }
@@ -163,18 +168,61 @@ final class DomainRestore {
 
   /** Returns the number of the backup's entries that the domain holds. */
   private long stored() throws IOException {
-    String name = path.substring(path.lastIndexOf('/') + 1);
-    List<Map<?, ?>> copies =
-        retries.repeat(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
+    List<Map<?, ?>> copies = copies();
     Map<Long, Long> last = Reply.mostOfChunks(copies, "last").descendingMap();
     for (Map.Entry<Long, Long> chunk : last.entrySet()) {
       Optional<EntryId> end = lastEntry(chunk.getKey(), chunk.getValue());
       if (end.isPresent()) {
-        Map<Long, Long> sizes = Reply.mostOfChunks(copies, "num_entries");
-        return placeOf(end.get(), sizes.values().stream().mapToLong(size -> size).sum());
+        return placeOf(end.get(), entriesIn(copies));
       }
     }
     return 0;
+  }
+
+  private List<Map<?, ?>> copies() {
+    return retries.repeat(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
+  }
+
+  private static long entriesIn(List<Map<?, ?>> copies) {
+    return Reply.mostOfChunks(copies, "num_entries").values().stream().mapToLong(n -> n).sum();
+  }
+
+  /**
+   * Fails if the domain has fewer entries than the backup up to a position, not counting erased and
+   * expired ones. A gap cannot be filled, as entries are only appended.
+   */
+  private void requireNoGap(long end) throws IOException {
+    long expired = expiredChunks();
+    Optional<EntryId> first = Optional.empty();
+    long lacking = 0;
+    try (DomainEntries entries =
+        new DomainEntries(gateway, path, DomainPosition.at(expired + ":1"), false, "")) {
+      for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
+        first = first.isPresent() ? first : next.map(Entry::id);
+        lacking -= erased.test(next.get()) ? 0 : 1;
+      }
+    }
+    boolean isKept = expired == 0;
+    try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
+      for (Optional<Entry> next = entries.next();
+          next.isPresent() && entries.place() <= end;
+          next = entries.next()) {
+        isKept |= next.map(Entry::id).equals(first);
+        lacking += isKept && !erased.test(next.get()) ? 1 : 0;
+      }
+    }
+    // Chunks that expired meanwhile look like a gap.
+    if (lacking > 0 && expiredChunks() == expired) {
+      throw CommandFailure.failed(
+          ("it lacks %d entries before its last one, as after a restore from a damaged backup:"
+                  + " --as restores all under another name")
+              .formatted(lacking));
+    }
+  }
+
+  private long expiredChunks() {
+    Map<?, ?> rules = retries.repeat(() -> gateway.get(Paths.RULES + name).map());
+    return rules.get("expired") instanceof Number chunks ? chunks.longValue() : 0;
   }
 
   /** Returns the last entry from a chunk on. Reads only the end of the chunk if possible. */

@@ -323,4 +323,38 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/erasures", 200, end);
     assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 0 entries");
   }
+
+  /** Backs up a, b and c in {@code d}, and then leaves the domain with only some of them. */
+  private void restoredInPart(String... keys) {
+    read("d?from=0:1", new Entries().entry("a", "1").entry("b", "2").entry("c", "3").end("0:4"));
+    assertThat(run("backup", "--full").code()).isZero();
+    gateway.on("POST /mon/data/d?create", 200, "[\"error\",\"domain already exists\"]");
+    String copies = "[{\"chunk\":0,\"last\":%1$d,\"num_entries\":%1$d}]".formatted(keys.length);
+    gateway.on("GET /mon/domains/domain?detail&name=d", 200, copies);
+    Entries entries = new Entries();
+    Stream.of(keys).forEach(key -> entries.entry(key, "1"));
+    read("d?from=0:1", entries.end("0:9"));
+  }
+
+  /** A restore omits the entries of a damaged object, and goes on with the next object. */
+  @Test
+  void aGapThatAnEarlierRestoreLeftIsNamed() {
+    for (String first : new String[] {"a", "b"}) {
+      restoredInPart(first, "c");
+      CommandRun restore = run("restore", "d");
+      assertThat(restore.code()).as(restore.out()).isEqualTo(ExitCode.FAILED);
+      assertThat(restore.err()).contains("d: it lacks 1 entries before its last one");
+    }
+  }
+
+  @Test
+  void expiredAndErasedEntriesAreNoGap() {
+    restoredInPart("b", "c");
+    gateway.on("GET /mon/rules/d", 200, "{\"expired\":1}");
+    read("d?from=1:1", new Entries().entry("b", "2").entry("c", "3").end("1:3"));
+    assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
+    gateway.on("GET /mon/rules/d", 200, "{\"expired\":0}");
+    erase(0xc1, "a");
+    assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
+  }
 }
