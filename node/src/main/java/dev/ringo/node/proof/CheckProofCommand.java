@@ -69,13 +69,19 @@ public final class CheckProofCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ProofFile file = ProofFile.read(proof);
+    if (value != null && file.values().isEmpty()) {
+      throw CommandFailure.usage(
+          "this is the proof of a whole domain: 'ringo prove DOMAIN KEY' makes that of a value");
+    }
+    if (earlier != null && file.growth().isEmpty()) {
+      throw CommandFailure.usage("this is the proof of a key: --since is for that of a domain");
+    }
     try {
-      if (file.growth().isEmpty()) {
+      if (!file.values().isEmpty()) {
         checkValue(file.values());
-      } else {
-        for (GrowthProof growth : file.growth()) {
-          checkGrowth(growth);
-        }
+      }
+      for (GrowthProof growth : file.growth()) {
+        checkGrowth(growth);
       }
     } catch (IllegalArgumentException e) {
       throw notProven(e.getMessage());

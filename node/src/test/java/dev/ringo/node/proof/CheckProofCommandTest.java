@@ -10,6 +10,7 @@ import dev.ringo.entry.ExternalValue;
 import dev.ringo.entry.Frame;
 import dev.ringo.entry.ValueDigest;
 import dev.ringo.node.CommandRun;
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.tls.OwnCertificates;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.DomainState;
@@ -197,6 +198,18 @@ final class CheckProofCommandTest {
     assertThat(checkGrowth(lost, before).err()).contains("does not begin with");
     assertThat(checkGrowth(write("forged", growthSince(earlier)), before).err())
         .contains("does not have all that it had");
+  }
+
+  @Test
+  void anArgumentThatTheProofSaysNothingAboutIsRefused() throws IOException {
+    ChunkRoot root = rootOf(7);
+    Path whole = write("whole", GrowthProof.of(signed(root), root, List.of(), List.of()));
+    CommandRun withValue = check(Files.readAllBytes(whole), SHORT);
+    assertThat(check(proofOf(10), SHORT).code()).isZero();
+    String proof = directory.resolve("proof").toString();
+    String value = directory.resolve("value").toString();
+    CommandRun withSince = CommandRun.of("check-proof", proof, value, "--since", whole.toString());
+    assertThat(List.of(withValue.code(), withSince.code())).containsOnly(ExitCode.USAGE);
   }
 
   private GrowthProof growthSince(ChunkRoot earlier) {
