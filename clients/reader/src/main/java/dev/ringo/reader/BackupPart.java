@@ -31,6 +31,19 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
   private static final String BACKUPS = "backups";
 
+  /** The name of a backup's list: its time and its SHA-256. */
+  private static final String LIST = "[\\dTZ:.-]+-\\p{XDigit}{64}";
+
+  /** The end of a domain that the backup could not read. */
+  private record Lacking(String message) implements Part {
+
+    @Override
+    public Stream<Entry> entries(Consumer<String> missing) {
+      missing.accept(message);
+      return Stream.empty();
+    }
+  }
+
   /**
    * Erased keys.
    *
@@ -55,13 +68,15 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     try (Stream<Path> backups = Files.list(directory.resolve(BACKUPS))) {
       newest =
           backups
+              .filter(file -> file.getFileName().toString().matches(LIST))
               .max(Path::compareTo)
               .orElseThrow(() -> new NoSuchFileException(directory + " has no complete backup"));
     }
     List<Part> parts = new ArrayList<>();
     HashMap<String, Number> seconds = new HashMap<>();
     Erased erased = new Erased(0, seconds);
-    boolean isFound = false;
+    List<?> incomplete = List.of();
+    Object path = null;
     boolean isWanted = false;
     for (String line : linesOf(newest, keyFile)) {
       Map<String, Object> fields = NodeFiles.parse(line, newest);
@@ -73,16 +88,20 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
         }
       } else if (fields.get("erased") instanceof Map<?, ?> times) {
         times.forEach((key, time) -> seconds.put((String) key, (Number) time));
+        incomplete = fields.get("incomplete") instanceof List<?> paths ? paths : List.of();
       } else {
         isWanted = domain.equals(fields.get("domain")) && !Boolean.TRUE.equals(fields.get("table"));
-        isFound |= isWanted;
         if (isWanted) {
+          path = fields.get("path");
           erased = new Erased(Long.parseUnsignedLong((String) fields.get("creation"), 16), seconds);
         }
       }
     }
-    if (!isFound) {
+    if (path == null) {
       throw new NoSuchFileException(newest + " has no domain " + domain);
+    }
+    if (incomplete.contains(path)) {
+      parts.add(new Lacking(newest + " lacks the last entries of " + domain));
     }
     return parts;
   }

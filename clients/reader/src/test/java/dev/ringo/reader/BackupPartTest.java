@@ -1,0 +1,49 @@
+package dev.ringo.reader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.entry.Digests;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A backup with the empty domain {@code whole}, and with {@code a b}, which could not be read. */
+final class BackupPartTest {
+
+  @TempDir private Path directory;
+
+  @BeforeEach
+  void writeList() throws IOException {
+    byte[] list =
+        """
+        {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{},"incomplete":["a%20b"]}
+        {"domain":"a b","path":"a%20b","creation":"c1","chunks":1}
+        {"domain":"whole","path":"whole","creation":"c2","chunks":1}
+        """
+            .getBytes(StandardCharsets.UTF_8);
+    String name = "2026-12-21T00:00:00Z-" + HexFormat.of().formatHex(Digests.sha256().digest(list));
+    Files.write(Files.createDirectory(directory.resolve("backups")).resolve(name), list);
+  }
+
+  @Test
+  void entriesThatTheBackupLacksAreMissing() throws IOException {
+    assertThat(DomainReader.open("whole", directory).entries()).isEmpty();
+    DomainReader incomplete = DomainReader.open("a b", directory);
+    assertThatThrownBy(() -> incomplete.entries().toList())
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("lacks the last entries of a b");
+  }
+
+  @Test
+  void aFileOfAnotherProgramIsNoBackup() throws IOException {
+    Files.createFile(directory.resolve("backups").resolve("Thumbs.db"));
+    assertThat(DomainReader.open("whole", directory).entries()).isEmpty();
+  }
+}
