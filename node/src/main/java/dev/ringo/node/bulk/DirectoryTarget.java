@@ -32,13 +32,15 @@ final class DirectoryTarget implements ExportTarget {
   private static final int MOST_ADDED = 10_000;
 
   private final Path directory;
+  private final boolean isOfTable;
   private final Path part;
 
   /** The files since the last sync. */
   private final List<Path> added = new ArrayList<>();
 
-  DirectoryTarget(Path directory) {
+  DirectoryTarget(Path directory, boolean isOfTable) {
     this.directory = directory;
+    this.isOfTable = isOfTable;
     // No key has this name, as two hex digits follow a percent sign.
     this.part = directory.resolve("%part");
   }
@@ -69,7 +71,7 @@ final class DirectoryTarget implements ExportTarget {
       String name = free(entry.key());
       state.note(Map.of(FILE, name));
       Path file = directory.resolve(name);
-      if (entry.id().seconds() > 0) {
+      if (!isOfTable) {
         // The id of a table's entry is its version, and has no time.
         Files.setLastModifiedTime(part, FileTime.from(entry.id().seconds(), TimeUnit.SECONDS));
       }

@@ -188,7 +188,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (EntrySource entries = open(begin)) {
       Optional<Entry> entry = entries.next();
       Files.deleteIfExists(unfinished);
-      ParquetFile file = new ParquetFile(unfinished, chosen, isBinary);
+      ParquetFile file = new ParquetFile(unfinished, chosen, isBinary, inTable.isPresent());
       long done = 0;
       try (file) {
         for (; entry.isPresent(); entry = entries.next()) {
@@ -290,7 +290,7 @@ public final class ExportCommand implements Callable<Integer> {
   private ExportTarget to(Path path) {
     String name = String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
     if (Files.isDirectory(path) || target.endsWith("/")) {
-      return new DirectoryTarget(path);
+      return new DirectoryTarget(path, inTable.isPresent());
     }
     if (name.matches(OTHER_FILE)) {
       requireDirectoryOf(path);
@@ -308,7 +308,7 @@ public final class ExportCommand implements Callable<Integer> {
                   + " directory of that name")
               .formatted(target));
     }
-    return new DirectoryTarget(path);
+    return new DirectoryTarget(path, inTable.isPresent());
   }
 
   /** Copies the entries from a position on to the target, which holds those before it. */

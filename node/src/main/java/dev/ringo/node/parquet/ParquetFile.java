@@ -25,6 +25,7 @@ import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.LogicalTypeAnnotation.TimeUnit;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+import org.apache.parquet.schema.Type.Repetition;
 import org.apache.parquet.schema.Types;
 import org.apache.parquet.schema.Types.MessageTypeBuilder;
 
@@ -49,6 +50,7 @@ public final class ParquetFile implements Closeable {
 
   private final List<Column> columns;
   private final boolean isBinary;
+  private final boolean isOfTable;
   private final ParquetWriter<Row> writer;
   private long otherTypes;
 
@@ -57,8 +59,11 @@ public final class ParquetFile implements Closeable {
    *
    * @param columns the columns from values in JSON; if there are none, the whole value is a column
    * @param isBinary whether keys and values are bytes, and not text
+   * @param isOfTable whether the ids are versions, so that the time is null
    */
-  public ParquetFile(Path file, List<Column> columns, boolean isBinary) throws IOException {
+  public ParquetFile(Path file, List<Column> columns, boolean isBinary, boolean isOfTable)
+      throws IOException {
+    this.isOfTable = isOfTable;
     this.columns = columns;
     this.isBinary = isBinary;
     this.writer =
@@ -91,7 +96,10 @@ public final class ParquetFile implements Closeable {
     MessageTypeBuilder schema = Types.buildMessage();
     addBytes(schema, KEY);
     schema.required(PrimitiveTypeName.BINARY).as(stringType()).named(ID);
-    schema.required(PrimitiveTypeName.INT64).as(timestampType(true, TimeUnit.MILLIS)).named(TIME);
+    schema
+        .primitive(PrimitiveTypeName.INT64, isOfTable ? Repetition.OPTIONAL : Repetition.REQUIRED)
+        .as(timestampType(true, TimeUnit.MILLIS))
+        .named(TIME);
     if (columns.isEmpty()) {
       addBytes(schema, VALUE);
     }
@@ -178,7 +186,9 @@ public final class ParquetFile implements Closeable {
       out.startMessage();
       field(KEY, 0, () -> out.addBinary(Binary.fromConstantByteArray(row.key())));
       field(ID, 1, () -> out.addBinary(Binary.fromString(row.id().toString())));
-      field(TIME, 2, () -> out.addLong(row.id().seconds() * MILLIS));
+      if (!isOfTable) {
+        field(TIME, 2, () -> out.addLong(row.id().seconds() * MILLIS));
+      }
       int place = 3;
       if (columns.isEmpty()) {
         field(VALUE, place, () -> out.addBinary(Binary.fromConstantByteArray(row.value())));

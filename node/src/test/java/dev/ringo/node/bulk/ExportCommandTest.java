@@ -83,6 +83,17 @@ final class ExportCommandTest {
     assertThat(export(file, "--from", "0:1").err()).contains("--from is for domains");
   }
 
+  /** The versions of a table that was created again begin at 2 to the power of 40. */
+  @Test
+  void theVersionOfATableIsNotTheTimeOfAFile() throws IOException {
+    gateway.on("GET /mon/table/d?size", 200, "{\"size\":1}");
+    String entry = "{\"path\":\"k\",\"value\":\"MQ==\",\"version\":%d}\n".formatted(1L << 40);
+    gateway.on("GET /mon/table/d", 200, entry + "{\"end\":true}\n");
+    assertThat(export(directory.resolve("out")).code()).isZero();
+    assertThat(Files.getLastModifiedTime(directory.resolve("out/k")).toInstant())
+        .isAfter("2000-01-01T00:00:00Z");
+  }
+
   @Test
   void aDirectoryHasAFileForEachValue() throws IOException {
     stream(

@@ -95,6 +95,17 @@ final class ParquetExportTest {
         .containsExactly("FF00", "BLOB");
   }
 
+  /** The versions of a table that was created again begin at 2 to the power of 40. */
+  @Test
+  void theVersionOfATableIsNoTime() throws Exception {
+    gateway.on("GET /mon/table/d?size", 200, "{\"size\":1}");
+    String entry = "{\"path\":\"k\",\"value\":\"MQ==\",\"version\":%d}\n".formatted(1L << 40);
+    gateway.on("GET /mon/table/d", 200, entry + "{\"end\":true}\n");
+    assertThat(export(new Entries(), "t.parquet").code()).isZero();
+    assertThat(row("select key, time, value from FILE", "t.parquet"))
+        .containsExactly("k", null, "1");
+  }
+
   @Test
   void wrongColumnsAreRefused() {
     Entries none = new Entries().end("0:1");
