@@ -96,7 +96,12 @@ public final class DomainCommands {
         find(name, "?size", gateway)
             .orElseThrow(
                 () -> CommandFailure.notFound("there is nothing of this name: ringo ls lists all"));
-    if (path.startsWith(Paths.DOMAINS)) {
+    boolean isTable = found.containsKey("table");
+    if (isTable != path.startsWith(Paths.TABLES)) {
+      String kind = isTable ? "table: 'ringo table drop'" : "domain: 'ringo delete'";
+      throw CommandFailure.notFound(name + " is a " + kind + " deletes it");
+    }
+    if (!isTable) {
       Object refusal = gateway.get(Paths.RULES + name).map().get("deletion");
       if (refusal != null) {
         throw CommandFailure.failed("the deletion would be " + refusal);

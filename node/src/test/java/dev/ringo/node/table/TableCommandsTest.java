@@ -205,4 +205,22 @@ final class TableCommandsTest {
     assertThat(run("ls").out()).isEqualTo("t\n");
     assertThat(CommandRun.of("ls", "--url", gateway.url()).out()).isEqualTo("d\n");
   }
+
+  @Test
+  void aDeletionPromisesNothingOfTheOtherKind() {
+    gateway.on(
+        "GET /mon/data?size",
+        200,
+        """
+        {"path":"d","entries":1,"size":1}
+        {"path":"t","entries":2,"size":2,"table":true}
+        {"end":true}
+        """);
+    assertThat(run("drop", "t").out()).startsWith("2 entries");
+    CommandRun drop = run("drop", "d");
+    assertThat(drop.code()).as(drop.out()).isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(drop.err()).contains("d is a domain: 'ringo delete'");
+    assertThat(CommandRun.of("delete", "t", "--url", gateway.url()).err())
+        .contains("t is a table: 'ringo table drop'");
+  }
 }
