@@ -42,8 +42,12 @@ final class SeedNodes {
 
   static boolean isSame(Endpoint one, Endpoint other) {
     return one.port() == other.port()
-        && (one.host().equalsIgnoreCase(other.host())
-            || numberOf(one.host()).equals(numberOf(other.host())));
+        && (one.host().equalsIgnoreCase(other.host()) || hasSameNumber(one.host(), other.host()));
+  }
+
+  private static boolean hasSameNumber(String host, String other) {
+    Optional<String> number = numberOf(host);
+    return number.isPresent() && number.equals(numberOf(other));
   }
 
   /** Returns a node's addresses by name and by IP. The node answers only to one of them. */

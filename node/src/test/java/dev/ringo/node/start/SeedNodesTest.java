@@ -47,6 +47,12 @@ final class SeedNodesTest {
   }
 
   @Test
+  void twoUnknownNamesAreTwoHosts() {
+    assertThat(SeedNodes.of(address("a.invalid", 1), List.of(new Endpoint("b.invalid", 1))))
+        .containsExactly(address("b.invalid", 1));
+  }
+
+  @Test
   void anIpv6AddressIsInBracketsForAkkaOnly() {
     Address self = address("[::1]", 1);
     assertThat(SeedNodes.endpointOf(self)).isEqualTo(new Endpoint("::1", 1)).hasToString("[::1]:1");
