@@ -6,9 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 
 /** The check before a start that all ports are free. */
@@ -19,20 +17,15 @@ public final class Ports {
   /** Fails if a port is in use, or given twice. */
   public static void requireFree(String host, Map<String, Integer> portsByOption) {
     InetAddress address = resolve(host);
-    List<ServerSocket> held = new ArrayList<>();
-    Map<Integer, String> seen = new LinkedHashMap<>();
-    try {
-      portsByOption.forEach(
-          (option, port) -> {
-            String other = port == 0 ? null : seen.putIfAbsent(port, option);
-            if (other != null) {
-              throw CommandFailure.usage(other + " and " + option + " are the same port, " + port);
-            }
-            held.add(bind(address, port, option));
-          });
-    } finally {
-      held.forEach(Ports::close);
-    }
+    Map<Integer, String> seen = new HashMap<>();
+    portsByOption.forEach(
+        (option, port) -> {
+          String other = port == 0 ? null : seen.putIfAbsent(port, option);
+          if (other != null) {
+            throw CommandFailure.usage(other + " and " + option + " are the same port, " + port);
+          }
+          tryToBind(address, port, option);
+        });
   }
 
   private static InetAddress resolve(String host) {
@@ -48,16 +41,12 @@ public final class Ports {
     }
   }
 
-  private static ServerSocket bind(InetAddress address, int port, String option) {
-    ServerSocket socket = null;
-    try {
-      socket = new ServerSocket();
+  private static void tryToBind(InetAddress address, int port, String option) {
+    try (ServerSocket socket = new ServerSocket()) {
       // Akka sets the same option. A connection that is closing does not block the port.
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(address, port));
-      return socket;
     } catch (IOException e) {
-      close(socket);
       throw CommandFailure.failed(refusal(new Endpoint(address.getHostAddress(), port), option, e));
     }
   }
@@ -75,15 +64,5 @@ public final class Ports {
           + " --host until another one is named)";
     }
     return option + " " + at.port() + ": cannot listen at " + at + ": " + why;
-  }
-
-  private static void close(ServerSocket socket) {
-    try {
-      if (socket != null) {
-        socket.close();
-      }
-    } catch (IOException e) {
-      throw new IllegalStateException("a socket that is bound can be closed", e);
-    }
   }
 }
