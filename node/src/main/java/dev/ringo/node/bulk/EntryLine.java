@@ -2,14 +2,14 @@ package dev.ringo.node.bulk;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.ringo.codec.Codec;
+import dev.ringo.codec.CodecException;
 import dev.ringo.entry.EntryId;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.request.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -94,9 +94,8 @@ public final class EntryLine {
 
   private static void write(String field, byte[] bytes, JsonGenerator json) throws IOException {
     try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      json.writeStringField(field, text);
-    } catch (CharacterCodingException e) {
+      json.writeStringField(field, Codec.utf8().decode(bytes));
+    } catch (CodecException e) {
       json.writeBinaryField(field + "64", bytes);
     }
   }

@@ -1,15 +1,15 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.codec.Codec;
+import dev.ringo.codec.CodecException;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.request.Reply;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ final class FileTarget implements ExportTarget {
     try {
       List<String> row = List.of(text(entry.key()), text(entry.value().readAllBytes()));
       writeRow(row, delimiter.get());
-    } catch (CharacterCodingException e) {
+    } catch (CodecException e) {
       throw CommandFailure.failed(
           ("the entry %s with the key %s is no text in UTF-8, and CSV holds nothing else: export to"
                   + " a .jsonl file")
@@ -75,10 +75,10 @@ final class FileTarget implements ExportTarget {
   }
 
   /** Decodes text. Refuses a zero byte, as an import would take the file for UTF-16. */
-  private static String text(byte[] bytes) throws CharacterCodingException {
-    String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+  private static String text(byte[] bytes) {
+    String text = Codec.utf8().decode(bytes);
     if (text.indexOf('\0') >= 0) {
-      throw new CharacterCodingException();
+      throw new CodecException("the text has a zero byte");
     }
     return text;
   }

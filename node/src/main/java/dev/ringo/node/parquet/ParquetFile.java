@@ -3,13 +3,13 @@ package dev.ringo.node.parquet;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
 
+import dev.ringo.codec.Codec;
+import dev.ringo.codec.CodecException;
 import dev.ringo.entry.EntryId;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -133,9 +133,9 @@ public final class ParquetFile implements Closeable {
 
   private static boolean isText(byte[] bytes) {
     try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
+      Codec.utf8().decode(bytes);
       return true;
-    } catch (CharacterCodingException e) {
+    } catch (CodecException e) {
       return false;
     }
   }
