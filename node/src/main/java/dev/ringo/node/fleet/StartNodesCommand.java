@@ -2,6 +2,7 @@ package dev.ringo.node.fleet;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.start.AddressOptions;
+import dev.ringo.node.start.Endpoint;
 import dev.ringo.node.start.LastAddress;
 import dev.ringo.node.start.NodeAddress;
 import dev.ringo.node.start.NodeConfig;
@@ -35,7 +36,6 @@ import picocli.CommandLine.Parameters;
 public final class StartNodesCommand implements Callable<Integer> {
 
   private static final int MOST_NODES = 100;
-  private static final int LAST_PORT = 65_535;
 
   @ArgGroup(multiplicity = "1")
   private Nodes nodes;
@@ -122,10 +122,10 @@ public final class StartNodesCommand implements Callable<Integer> {
   }
 
   private static void requirePorts(String option, int first, int count) {
-    if (first < 1 || first + count - 1 > LAST_PORT) {
+    if (first < 1 || first + count - 1 > Endpoint.LAST_PORT) {
       throw CommandFailure.usage(
           "%s %d: %d ports from there on are not within 1 to %d"
-              .formatted(option, first, count, LAST_PORT));
+              .formatted(option, first, count, Endpoint.LAST_PORT));
     }
   }
 }

@@ -11,9 +11,10 @@ import picocli.CommandLine.TypeConversionException;
 /** A host and a port, written {@code host:port}, or {@code [host]:port} for an IPv6 address. */
 public record Endpoint(String host, int port) {
 
+  public static final int LAST_PORT = 65_535;
+
   private static final Pattern FORM =
       Pattern.compile("(?:\\[([^\\[\\]]+)\\]|([^:\\[\\]\\s]+)):(\\d{1,5})");
-  private static final int LAST_PORT = 65_535;
   private static final int CONNECT_MILLIS = 500;
 
   /** Parses the written form. Throws an {@link IllegalArgumentException} if it is malformed. */
