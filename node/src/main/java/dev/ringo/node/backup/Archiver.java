@@ -76,7 +76,7 @@ final class Archiver {
   private int unavailable;
 
   /**
-   * Creates a collector.
+   * Creates an archiver.
    *
    * @param retryLimit time without progress after which a domain or table fails
    */

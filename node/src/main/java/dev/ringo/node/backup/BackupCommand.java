@@ -86,11 +86,11 @@ public final class BackupCommand implements Callable<Integer> {
       String time = archive.timeAfterLast(now);
       known.add(new KnownBackups(target.place(), before.begin(), time, time, 1));
       KnownBackups.set(id, known, gateway);
-      Archiver collector = new Archiver(gateway, archive, compresses, pace, before, Retries.LIMIT);
+      Archiver archiver = new Archiver(gateway, archive, compresses, pace, before, Retries.LIMIT);
       Map<String, String> incomplete = new TreeMap<>();
       // Asked before the list, as a node may come back while the backup runs.
       boolean isListWhole = hasAllNodes();
-      List<Part> parts = parts(collector, incomplete);
+      List<Part> parts = parts(archiver, incomplete);
       List<Part> unlisted = isListWhole ? List.of() : unlisted(archive, parts);
       for (Part part : unlisted) {
         parts.add(new Part(part.options(), before.piecesOf(part.options())));
@@ -100,12 +100,12 @@ public final class BackupCommand implements Callable<Integer> {
       Backup backup = new Backup(before.begin(), erased, List.copyOf(incomplete.keySet()), parts);
       archive.add(time, backup);
       // A domain that is only away may be whole in an old backup alone.
-      if (keep.isPresent() && !collector.foundUnavailable() && unlisted.isEmpty()) {
+      if (keep.isPresent() && !archiver.foundUnavailable() && unlisted.isEmpty()) {
         archive.keep(keep.get());
       }
       archive.removeLoose();
       KnownBackups.set(id, archive.known(target.place()), gateway);
-      say(time, backup, collector.entries());
+      say(time, backup, archiver.entries());
       if (!incomplete.isEmpty()) {
         throw CommandFailure.failed(
             "the backup lacks new entries of " + String.join("; ", incomplete.values()));
@@ -162,14 +162,14 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /** Collects all domains and tables. Notes why some of them could not be read to their end. */
-  private List<Part> parts(Archiver collector, Map<String, String> incomplete) throws IOException {
+  private List<Part> parts(Archiver archiver, Map<String, String> incomplete) throws IOException {
     // Reading tokens takes all rights, without which the list of domains may have gaps.
-    List<Part> parts = new ArrayList<>(collector.tokens().stream().toList());
+    List<Part> parts = new ArrayList<>(archiver.tokens().stream().toList());
     for (Map<?, ?> options :
         new Retries().repeat(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
       try {
-        Part part = collector.known(options);
-        complete(collector, part).ifPresent(why -> incomplete.put(part.path(), why));
+        Part part = archiver.known(options);
+        complete(archiver, part).ifPresent(why -> incomplete.put(part.path(), why));
         parts.add(part);
       } catch (CommandFailure e) {
         if (e.exitCode() != ExitCode.NOT_FOUND) {
@@ -182,9 +182,9 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /** Returns why a domain or table cannot be read to its end; empty if it was. */
-  private Optional<String> complete(Archiver collector, Part part) throws IOException {
+  private Optional<String> complete(Archiver archiver, Part part) throws IOException {
     try {
-      collector.complete(part);
+      archiver.complete(part);
       return Optional.empty();
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.NOT_FOUND) {

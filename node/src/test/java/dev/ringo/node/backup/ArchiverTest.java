@@ -41,24 +41,24 @@ final class ArchiverTest {
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
   @AutoClose private Archive archive;
-  private Archiver collector;
+  private Archiver archiver;
 
   @BeforeEach
   void open() throws IOException {
     archive = new Archive(new DirectoryStore(directory), Optional.empty());
     archive.lock();
-    collector = collector(Duration.ofSeconds(3));
+    archiver = archiver(Duration.ofSeconds(3));
   }
 
-  private Archiver collector(Duration retryLimit) {
+  private Archiver archiver(Duration retryLimit) {
     GatewayClient client = CommandLine.populateCommand(new GatewayClient(), "--url", gateway.url());
     ReusablePieces before = ReusablePieces.nothing(Instant.now());
     return new Archiver(client, archive, false, ReadRateLimit.UNLIMITED, before, retryLimit);
   }
 
   private Backup.Part collected(Map<String, Object> listed) throws IOException {
-    Backup.Part part = collector.known(listed);
-    collector.complete(part);
+    Backup.Part part = archiver.known(listed);
+    archiver.complete(part);
     return part;
   }
 
@@ -112,8 +112,8 @@ final class ArchiverTest {
     gateway.on("GET /mon/data/d?from=1:1", exchange -> FakeGateway.answer(exchange, 200, later));
     for (int chunks : List.of(1, 2)) {
       Backup.Part part =
-          collector.known(Json.object("path", "d", "creation", "c1", "chunks", chunks));
-      assertThatThrownBy(() -> collector.complete(part)).hasMessage("damaged");
+          archiver.known(Json.object("path", "d", "creation", "c1", "chunks", chunks));
+      assertThatThrownBy(() -> archiver.complete(part)).hasMessage("damaged");
       assertThat(part.pieces())
           .extracting(Backup.Piece::entries, Backup.Piece::next)
           .containsExactly(tuple(2L, DomainPosition.at("0:3")));
@@ -129,7 +129,7 @@ final class ArchiverTest {
     for (String request : List.of(read, read + "&timeout=5000")) {
       gateway.on(request, 503, "{\"code\":\"timeout\",\"message\":\"no answer\"}");
     }
-    collector = collector(Duration.ofMillis(1));
+    archiver = archiver(Duration.ofMillis(1));
     for (int i = 0; i < 12; i++) {
       assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("no answer");
     }
