@@ -2,13 +2,18 @@ package dev.ringo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
 import dev.ringo.client.ScanResult.ScanFailed;
+import dev.ringo.client.Value;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -75,6 +80,43 @@ final class FollowTest {
       watches.take(others);
       assertThat(gateway.get(TARGET).status()).isEqualTo(503);
       watches.giveBack(others);
+    }
+    gateway.allRoomComesBack();
+  }
+
+  /** Makes every look at the domain find a new entry of 100,000 bytes. */
+  private void entriesKeepComing(boolean hasBacklog) {
+    Scan later = Scan.of(new ScanCursor(0, 2));
+    Value value = new Value(FakeRingo.ENTRY, new byte[100_000]);
+    List<ScanResult.Entry> one = List.of(new ScanResult.Entry(new byte[1], value, later.from()));
+    Optional<Scan> more = hasBacklog ? Optional.of(later) : Optional.empty();
+    gateway.ringo.entriesAnswer =
+        Optional.of(FakeRingo.done(new ScanResult.Page(one, later, more)));
+  }
+
+  @Test
+  void aReaderWhoKeepsUpIsNotChargedForWhatWasSent() {
+    entriesKeepComing(false);
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      readUntil(wire, "\n");
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isZero());
+    }
+  }
+
+  @Test
+  void aSlowReaderStaysCharged() {
+    entriesKeepComing(true);
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      gateway.eventually(
+          () -> {
+            gateway.pagesWhenNothingMoves();
+            assertThat(gateway.budgets.replies().taken()).isGreaterThan(5_000_000);
+          });
+      wire.reset();
     }
     gateway.allRoomComesBack();
   }

@@ -161,6 +161,7 @@ final class TableWatchRoutesTest {
         expected.put(key, version);
         assertThat(quick.next().version()).isEqualTo(version);
       }
+      node.eventually(() -> assertThat(node.budgets.replies().taken()).isGreaterThan(5_000_000));
       Map<String, Long> told = new HashMap<>();
       while (!told.equals(expected)) {
         Event event = slow.next();
@@ -174,6 +175,22 @@ final class TableWatchRoutesTest {
       }
     }
     node.eventually(() -> assertThat(node.budgets.replies().taken()).isZero());
+  }
+
+  @Test
+  void aReaderWhoKeepsUpIsNotChargedForWhatWasSent() {
+    String table = create("busy");
+    ByteBudget replies = node.budgets.replies();
+    node.eventually(() -> assertThat(replies.taken()).isZero());
+    try (EventReader events = watch(table + "?watch")) {
+      assertThat(events.next().type()).isEqualTo("caught-up");
+      for (int i = 0; i < 20; i++) {
+        // One such change fits into the bytes that every watch holds anyway.
+        long version = put(table + "/k", "x".repeat(5_000));
+        assertThat(events.next().version()).isEqualTo(version);
+        assertThat(replies.taken()).isZero();
+      }
+    }
   }
 
   @Test

@@ -9,7 +9,8 @@ import java.time.Duration;
 
 /**
  * A stage that charges the changes of a watch to the budget for replies until the client has taken
- * them, which a timer checks. Fails with {@link Charge#NO_ROOM}.
+ * them, which a timer checks. A client that keeps up is charged for the last change, a slower one
+ * for all changes since it fell behind. Fails with {@link Charge#NO_ROOM}.
  */
 final class ChargedChanges extends FlowStage<ByteString, ByteString> {
 
@@ -35,6 +36,7 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
 
     private final Charge charge = Charge.ofWatch(replies, most);
     private boolean isMoving;
+    private boolean keepsUp = true;
 
     @Override
     public void onPush() {
@@ -43,7 +45,8 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
       if (!isTimerActive(LOOK)) {
         scheduleWithFixedDelay(LOOK, LOOK, LOOK);
       }
-      if (charge.add((long) TIMES_ONE_CHANGE * change.size())) {
+      long bytes = (long) TIMES_ONE_CHANGE * change.size();
+      if (keepsUp ? charge.hold(bytes) : charge.add(bytes)) {
         push(out, change);
       } else {
         failStage(new ReadException(Charge.NO_ROOM));
@@ -52,8 +55,8 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
 
     @Override
     public void onTimer(Object look) {
-      boolean readerWaits = hasBeenPulled(in);
-      if (!isMoving && readerWaits) {
+      keepsUp = hasBeenPulled(in);
+      if (keepsUp) {
         charge.hold(0);
         cancelTimer(look);
       } else if (!isMoving && !charge.hold(most)) {

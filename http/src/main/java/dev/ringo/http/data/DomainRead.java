@@ -124,13 +124,16 @@ final class DomainRead {
 
   /** Charges a page of a read that follows. Returns a failure if there is no room. */
   private ScanResult charged(ScanResult result) {
-    boolean hasRoom =
-        !wanted.follow() || !(result instanceof ScanResult.Page page) || charge.add(bytesOf(page));
+    boolean hasRoom = !(result instanceof ScanResult.Page page) || charge.add(bytesOf(page));
     return hasRoom ? result : new ScanFailed(Charge.NO_ROOM);
   }
 
   /** Returns the memory of a page and of the next one, which is fetched meanwhile. */
   private long bytesOf(ScanResult.Page page) {
+    if (!wanted.follow()) {
+      // The whole read is charged already.
+      return 0;
+    }
     return page.more().isPresent()
         ? chargeOf(client.limits())
         : page.entries().stream()
@@ -155,16 +158,19 @@ final class DomainRead {
           written(entries, Replies.object("end", true, "entries", given, "next", next.toString())));
     }
     boolean isQuiet = entries.isEmpty();
-    if (isQuiet) {
-      charge.hold(0);
-    }
     CompletableFuture<ScanResult> coming = after(page, wanted.limit() - given);
     long told = isQuiet ? before.toldNanos() : System.nanoTime();
     Position now = new Position(given, page.next(), told);
     boolean saysWhere = !isQuiet && wanted.form() == EntryForm.FRAMES;
+    long bytes = bytesOf(page);
     return new Page(
         written(entries, saysWhere ? placeOf(now) : Map.of()),
-        Optional.of(() -> next(coming, now)));
+        Optional.of(
+            () -> {
+              // The client has taken this page.
+              charge.add(-bytes);
+              return next(coming, now);
+            }));
   }
 
   /** Fetches the next page while this one is sent. Pauses first if there are no entries yet. */

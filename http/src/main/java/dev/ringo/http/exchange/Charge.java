@@ -41,8 +41,8 @@ public final class Charge {
 
   /** Changes the number of held bytes. Returns false if there is no room for more. */
   public synchronized boolean hold(long bytes) {
-    held = Math.min(most, bytes);
-    long more = isClosed ? 0 : Math.max(0, held - free) - charged;
+    held = bytes;
+    long more = isClosed ? 0 : Math.max(0, Math.min(most, held) - free) - charged;
     if (more > 0 && !budget.tryTake(more)) {
       return false;
     }
@@ -51,7 +51,7 @@ public final class Charge {
     return true;
   }
 
-  /** Adds to the held bytes. Returns false if there is no room for them. */
+  /** Adds to the held bytes, or subtracts from them. Returns false if there is no room. */
   public synchronized boolean add(long bytes) {
     return hold(held + bytes);
   }
