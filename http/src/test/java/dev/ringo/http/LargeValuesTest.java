@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.PutResult;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.value.ValueFiles;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -225,6 +228,27 @@ final class LargeValuesTest {
       assertThat(reply.status()).isEqualTo(200);
       assertThat(reply.header("content-length")).contains("300000");
       assertThat(reply.header("content-range")).isEmpty();
+    }
+  }
+
+  @Test
+  void laterItemsOfABatchDoNotOvertakeALongValue() {
+    CompletableFuture<PutResult> answer = new CompletableFuture<>();
+    gateway.ringo.putAnswer = Optional.of(answer);
+    String item = "{\"key\":\"K\",\"text\":\"%s\"}\n";
+    String items = item.formatted("v".repeat(INLINE + 1)) + item.formatted("short");
+    try (Wire wire = gateway.connect()) {
+      wire.head(
+          "POST",
+          "/mon/data/D?batch",
+          "Content-Type: application/json",
+          "Content-Length: " + items.length());
+      wire.send(items.getBytes(StandardCharsets.UTF_8));
+      gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isPositive());
+      gateway.pagesWhenNothingMoves();
+      assertThat(gateway.ringo.puts.get()).isEqualTo(1);
+      answer.complete(new PutResult.Stored(FakeRingo.NODE, ChunkId.of(0, D), FakeRingo.ENTRY));
+      assertThat(wire.read().text()).endsWith("{\"end\":true,\"items\":2,\"stored\":2}\n");
     }
   }
 

@@ -54,6 +54,9 @@ final class BatchStream {
   private final BatchBody items;
   private final StreamedBody whole;
 
+  /** Longest value that is sent in a message, in bytes. Longer ones take a slower way. */
+  private final int inline;
+
   /** Whether the items after a failed one are refused, which preserves the order of entries. */
   private final boolean endsAtFailure;
 
@@ -65,8 +68,9 @@ final class BatchStream {
   private boolean isBroken;
   private Optional<Refusal> worst = Optional.empty();
 
-  BatchStream(StreamedBody whole, BatchBody items, boolean endsAtFailure, Put put) {
+  BatchStream(StreamedBody whole, BatchBody items, int inline, boolean endsAtFailure, Put put) {
     this.whole = whole;
+    this.inline = inline;
     this.endsAtFailure = endsAtFailure;
     this.items = items;
     this.put = put;
@@ -98,8 +102,12 @@ final class BatchStream {
     return whole.broken(null).map(items::breakOff).orElseGet(items::end);
   }
 
-  private static long bytesOf(BatchItem item) {
-    return item instanceof Wanted wanted ? wanted.bytes() : 0;
+  /** Returns an item's share of the bytes under way. A long value takes all: none overtakes it. */
+  private long bytesOf(BatchItem item) {
+    if (!(item instanceof Wanted wanted)) {
+      return 0;
+    }
+    return wanted.value().length > inline ? BYTES_UNDER_WAY : wanted.bytes();
   }
 
   private CompletionStage<Answer> answer(BatchItem item, long number) {
@@ -107,15 +115,14 @@ final class BatchStream {
       isBroken = true;
       return CompletableFuture.completedFuture(Answer.refused(malformed.why()));
     }
-    Wanted wanted = (Wanted) item;
     if (endsAtFailure && firstFailure.isPresent()) {
-      underWay.giveBack(wanted.bytes());
+      underWay.giveBack(bytesOf(item));
       return CompletableFuture.completedFuture(Answer.refused(firstFailure.get()));
     }
-    return put.put(wanted, number)
+    return put.put((Wanted) item, number)
         .handle(
             (result, bug) -> {
-              underWay.giveBack(wanted.bytes());
+              underWay.giveBack(bytesOf(item));
               Answer answer = bug == null ? answer(result) : bug(bug);
               firstFailure = firstFailure.or(answer::refusal);
               return answer;

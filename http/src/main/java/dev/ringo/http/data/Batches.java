@@ -75,7 +75,7 @@ record Batches(GatewayContext context, Uploads uploads) {
   /** Restores entries that were read from a domain, with their ids and in their order. */
   CompletionStage<HttpResponse> restore(
       HttpRequest request, DomainName domain, PutOptions options) {
-    // Long values take another way, on which the short values after them would overtake them.
+    // Long values are restored one by one, each with a request of its own.
     int maxValue = Math.min(MAX_VALUE, context.client().limits().inline());
     return put(
         request,
@@ -99,7 +99,8 @@ record Batches(GatewayContext context, Uploads uploads) {
       return refused(request, Refusal.TOO_MANY_PUTS.reply());
     }
     StreamedBody whole = new StreamedBody(request);
-    BatchStream stream = new BatchStream(whole, items, endsAtFailure, put);
+    int inline = context.client().limits().inline();
+    BatchStream stream = new BatchStream(whole, items, inline, endsAtFailure, put);
     return begun(request, whole.parts())
         .handle(
             (parts, failure) ->
