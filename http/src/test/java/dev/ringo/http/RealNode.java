@@ -47,7 +47,7 @@ final class RealNode implements AutoCloseable {
       ringo.client.attempt-timeout = 5 s
       """;
 
-  private final ActorSystem<Void> system;
+  final ActorSystem<Void> system;
   final Budgets budgets;
   private final Gateway gateway;
 

@@ -3,11 +3,26 @@ package dev.ringo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.http.javadsl.model.headers.RawRequestURI;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.StreamedReply;
+import dev.ringo.http.token.Access;
+import dev.ringo.http.token.Tokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -43,6 +58,29 @@ final class TokensTest {
     Matcher secret = Pattern.compile("\"token\":\"([^\"]+)\"").matcher(reply.text());
     assertThat(secret.find()).isTrue();
     return secret.group(1);
+  }
+
+  /** Answers a GET behind the check of its token, without a connection and its buffers. */
+  private static HttpEntity admitted(String secret, String target, Function<Call, Operation> how) {
+    HttpRequest request =
+        HttpRequest.GET(target)
+            .addHeader(RawRequestURI.create(target))
+            .addHeader(RawHeader.create("Authorization", "Bearer " + secret));
+    Call call = Call.of(request, GatewaySettings.of(node.system.settings().config()).timeouts());
+    HttpResponse reply =
+        new Access(Tokens.get(node.system))
+            .admit(call, how)
+            .thenCompose(Operation::answer)
+            .toCompletableFuture()
+            .join();
+    assertThat(reply.status().intValue()).isEqualTo(200);
+    return reply.entity();
+  }
+
+  private static CompletableFuture<String> textOf(HttpEntity body) {
+    return body.toStrict(60_000, node.system)
+        .thenApply(all -> all.getData().utf8String())
+        .toCompletableFuture();
   }
 
   @Test
@@ -145,9 +183,15 @@ final class TokensTest {
   }
 
   @Test
-  void aReplyWithoutAnEndEndsWhenItsTokenIsRevoked() {
+  void repliesWithAndWithoutALengthEndWhenTheirTokenIsRevoked() {
     assertThat(asAdmin("POST", "/mon/data/followed?create").status()).isEqualTo(200);
     String follower = create("follower", "read=followed");
+    HttpResponse value =
+        StreamedReply.ofLength(Replies.BYTES, 1, Source.single(ByteString.fromString("v")));
+    HttpEntity download =
+        admitted(follower, "/mon/data/followed/k?single", call -> Operation.reply(value));
+    assertThat(download.getContentLengthOption()).hasValue(1);
+    assertThat(textOf(download).join()).isEqualTo("v");
     try (Wire wire = node.connect()) {
       wire.head("GET", "/mon/data/followed?follow", "Authorization: Bearer " + follower);
       assertThat(wire.readHead().status()).isEqualTo(200);
@@ -162,6 +206,8 @@ final class TokensTest {
               })
           .isInstanceOf(UncheckedIOException.class);
     }
+    node.eventually(
+        () -> assertThatThrownBy(textOf(download)::join).hasMessageContaining("no longer valid"));
   }
 
   @Test

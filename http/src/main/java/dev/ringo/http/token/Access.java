@@ -1,6 +1,7 @@
 package dev.ringo.http.token;
 
 import akka.NotUsed;
+import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
@@ -173,18 +174,24 @@ public record Access(Tokens tokens) {
       return reply;
     } else if (length.isPresent()) {
       holder.bytes().use(length.getAsLong(), System.nanoTime());
-      return reply;
+    }
+    if (reply.entity() instanceof HttpEntity.Default body) {
+      return reply.withEntity(
+          HttpEntities.create(
+              body.getContentType(),
+              length.getAsLong(),
+              body.getDataBytes().via(metered(holder, true))));
     }
     return reply.entity() instanceof HttpEntity.Chunked
-        ? reply.transformEntityDataBytes(metered(holder))
+        ? reply.transformEntityDataBytes(metered(holder, false))
         : reply;
   }
 
-  private Flow<ByteString, ByteString, NotUsed> metered(TokenHolder holder) {
+  private Flow<ByteString, ByteString, NotUsed> metered(TokenHolder holder, boolean isCounted) {
     return Flow.<ByteString>create()
         .map(
             part -> {
-              meter(holder, part.size());
+              meter(holder, isCounted ? 0 : part.size());
               return part;
             });
   }
