@@ -860,7 +860,7 @@ components:
     bytes:
       in: query
       name: bytes
-      description: 'Most bytes a second on each node'
+      description: 'Most bytes a second on each node, on average. A running request is not slowed; later ones get 429'
       schema:
         type: integer
     keep:

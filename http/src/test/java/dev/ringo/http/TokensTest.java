@@ -242,6 +242,17 @@ final class TokensTest {
   }
 
   @Test
+  void aReadBeyondTheLimitIsCompletedAndTheNextRequestWaits() {
+    assertThat(asAdmin("POST", "/mon/data/long?create").status()).isEqualTo(200);
+    assertThat(send(admin, "POST", "/mon/data/long/k", "x".repeat(200_000)).status())
+        .isEqualTo(200);
+    String slow = create("slow", "read=long&bytes=1000");
+    node.eventually(() -> assertThat(asAdmin("GET", "/mon/tokens").text()).contains("\"slow\""));
+    assertThat(send(slow, "GET", "/mon/data/long", "").bytes()).hasSizeGreaterThan(200_000);
+    assertThat(send(slow, "GET", "/mon/data/long", "").status()).isEqualTo(429);
+  }
+
+  @Test
   void aWrongSettingStopsTheStart(@TempDir Path directory) throws IOException {
     Path withSpaces = directory.resolve("spaces");
     Files.writeString(withSpaces, "a text that no header can carry as a token");
