@@ -284,9 +284,19 @@ final class MonitoringTest {
 
   @Test
   void whatIsNotThereIsUnknown() {
+    gateway.ringo.nodes = gateway.ringo.nodes.subList(0, 1);
     isJson(gateway.get("/mon/domains/domain?name=none"), 404, "'Unknown domain'");
     isJson(
         gateway.get("/mon/domains/node?name=" + A.replace("0a@", "0c@")), 404, "'Unknown domain'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"domain?name=D", "domain?id=0xAB", "node?name=" + B})
+  void whatASilentNodeMayHaveIsUnavailable(String target) {
+    gateway.ringo.nodes = List.of(gateway.ringo.nodes.get(0), node(B, true, A, Optional.empty()));
+    Reply reply = gateway.get("/mon/domains/" + target);
+    assertThat(reply.status()).isEqualTo(503);
+    assertThat(reply.text()).startsWith("{\"code\":\"unavailable\"").contains(B).doesNotContain(A);
   }
 
   @Test
@@ -336,6 +346,7 @@ final class MonitoringTest {
       assertThat(gateway.post("/mon/domains/domain?id=" + asked, "").text())
           .isEqualTo(reply.text());
     }
+    gateway.ringo.nodes = gateway.ringo.nodes.subList(0, 1);
     isJson(gateway.get("/mon/domains/domain?id=0xAB"), 404, "'Unknown domain'");
   }
 

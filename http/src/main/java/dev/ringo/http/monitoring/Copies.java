@@ -1,10 +1,13 @@
 package dev.ringo.http.monitoring;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.client.ChunkCopies;
 import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.NodeStatus;
 import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.MissingNode;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
@@ -26,8 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 record Copies(RingoClient client) {
 
@@ -44,21 +48,20 @@ record Copies(RingoClient client) {
               parameters.latin1("id"),
               Copies::chunkId,
               "that of a chunk: 0x and up to 32 hex digits, or decimal");
-      return () -> client.copiesOf(chunk.get(), timeout).thenCompose(all -> chunk(all, timeout));
+      return list(
+          () -> client.copiesOf(chunk.get(), timeout).thenApply(Copies::chunk),
+          nodes -> noSuchDomain(nodes, timeout),
+          timeout);
     }
     Optional<DomainName> domain =
         parameters.latin1("name").flatMap(name -> call.named("domain", name));
     if (domain.isEmpty()) {
       parameters.refuse(ErrorCode.BAD_PARAMETER, Monitoring.nameMissing("a domain"));
     }
-    return () ->
-        client
-            .copiesOf(domain.get(), timeout)
-            .thenCompose(
-                rows ->
-                    rows.isEmpty()
-                        ? noSuchDomain(timeout)
-                        : CompletableFuture.completedFuture(Replies.ok(rows(rows, detail))));
+    return list(
+        () -> client.copiesOf(domain.get(), timeout).thenApply(copies -> rows(copies, detail)),
+        nodes -> noSuchDomain(nodes, timeout),
+        timeout);
   }
 
   private static Optional<ChunkId> chunkId(String text) {
@@ -73,17 +76,49 @@ record Copies(RingoClient client) {
         : Optional.of(ChunkId.parse(String.format("%032x", number)));
   }
 
-  /** Returns 503 instead of 404 if nodes are missing, as they may have the domain. */
-  private CompletionStage<HttpResponse> noSuchDomain(Duration timeout) {
-    return client
-        .health(timeout)
-        .thenApply(
-            health ->
-                health.missingNodes().isEmpty()
-                    ? Replies.UNKNOWN_DOMAIN
-                    : Replies.json(
-                        StatusCodes.SERVICE_UNAVAILABLE,
-                        "no node that answers has it; missing are " + health.missingNodes()));
+  /**
+   * Returns the reply with the rows that a request finds. Nodes that do not answer have no rows, so
+   * the nodes are asked for their state at the same time: later, they might answer again.
+   *
+   * @param request finds an empty list if there are no copies
+   * @param ifNone takes the state of the nodes
+   */
+  private Operation list(
+      Supplier<CompletionStage<List<Object>>> request,
+      Function<List<NodeStatus>, CompletionStage<HttpResponse>> ifNone,
+      Duration timeout) {
+    return () -> {
+      CompletionStage<List<Object>> found = request.get();
+      CompletionStage<List<NodeStatus>> nodes = client.nodes(timeout);
+      return found.thenCompose(
+          rows -> rows.isEmpty() ? nodes.thenCompose(ifNone) : completedFuture(Replies.ok(rows)));
+    };
+  }
+
+  /** Returns 503 instead of 404 if nodes are silent or missing, as they may have the domain. */
+  private CompletionStage<HttpResponse> noSuchDomain(List<NodeStatus> nodes, Duration timeout) {
+    List<String> silent = silent(nodes);
+    CompletionStage<List<String>> missing =
+        silent.isEmpty()
+            ? client
+                .health(timeout)
+                .thenApply(health -> health.missingNodes().stream().map(MissingNode::name).toList())
+            : completedFuture(silent);
+    return missing.thenApply(names -> unlessMissing(names, Replies.UNKNOWN_DOMAIN));
+  }
+
+  private static List<String> silent(List<NodeStatus> nodes) {
+    return nodes.stream()
+        .filter(node -> node.figures().isEmpty())
+        .map(node -> node.node().toString())
+        .toList();
+  }
+
+  private static HttpResponse unlessMissing(List<String> missing, HttpResponse reply) {
+    return missing.isEmpty()
+        ? reply
+        : ErrorCode.UNAVAILABLE.reply(
+            "These nodes do not answer, and may have copies: " + String.join(", ", missing) + ".");
   }
 
   /** Lists the copies on a node. */
@@ -95,14 +130,10 @@ record Copies(RingoClient client) {
               ErrorCode.BAD_PARAMETER,
               Monitoring.nameMissing("a node, ringo-<32 hex digits>@<host>"));
     }
-    return () ->
-        client
-            .copiesOn(node.get(), timeout)
-            .thenCompose(
-                rows ->
-                    rows.isEmpty()
-                        ? noCopies(node.get(), timeout)
-                        : CompletableFuture.completedFuture(Replies.ok(rows(rows, detail))));
+    return list(
+        () -> client.copiesOn(node.get(), timeout).thenApply(copies -> rows(copies, detail)),
+        nodes -> completedFuture(noCopies(node.get(), nodes)),
+        timeout);
   }
 
   private static Optional<NodeId> nodeId(Call call, String name) {
@@ -114,15 +145,12 @@ record Copies(RingoClient client) {
     }
   }
 
-  /** Returns an empty list for a member without copies, and 404 for an unknown node. */
-  private CompletionStage<HttpResponse> noCopies(NodeId node, Duration timeout) {
-    return client
-        .nodes(timeout)
-        .thenApply(
-            all ->
-                all.stream().anyMatch(member -> member.node().id().equals(node))
-                    ? Replies.ok(List.of())
-                    : Replies.UNKNOWN_DOMAIN);
+  /** Returns an empty list for a member without copies, 503 for a silent one, and else 404. */
+  private static HttpResponse noCopies(NodeId id, List<NodeStatus> nodes) {
+    List<NodeStatus> member = nodes.stream().filter(node -> node.node().id().equals(id)).toList();
+    return member.isEmpty()
+        ? Replies.UNKNOWN_DOMAIN
+        : unlessMissing(silent(member), Replies.ok(List.of()));
   }
 
   private static List<Object> rows(List<ChunkStatus> copies, boolean detail) {
@@ -153,13 +181,10 @@ record Copies(RingoClient client) {
         "blocked_at", state.blockedAt());
   }
 
-  private CompletionStage<HttpResponse> chunk(ChunkCopies chunk, Duration timeout) {
-    return chunk.copies().isEmpty()
-        ? noSuchDomain(timeout)
-        : CompletableFuture.completedFuture(Replies.ok(chunk(chunk)));
-  }
-
   private static List<Object> chunk(ChunkCopies chunk) {
+    if (chunk.copies().isEmpty()) {
+      return List.of();
+    }
     ChunkStatus any = chunk.copies().get(0);
     long most = chunk.copies().stream().mapToLong(ChunkStatus::entries).max().orElse(0);
     List<Object> copies = new ArrayList<>();

@@ -83,7 +83,11 @@ public final class DomainsCommand {
     Map<String, Chunk> chunks = new LinkedHashMap<>();
     long owners = 0;
     for (Map<?, ?> node : gateway.get(Paths.NODES).rows()) {
-      owners += node.get("owners") == null ? 0 : Reply.number(node, "owners");
+      if (node.get("owners") == null) {
+        // The node does not answer, so that its copies cannot be listed.
+        continue;
+      }
+      owners += Reply.number(node, "owners");
       Request copies = gateway.get(Paths.domainsOn(String.valueOf(node.get("node"))) + "&detail");
       // The node may have left after the nodes were listed.
       for (Map<?, ?> copy : copies.isFound() ? copies.rows() : List.<Map<?, ?>>of()) {

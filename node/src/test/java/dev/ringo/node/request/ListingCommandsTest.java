@@ -63,6 +63,18 @@ final class ListingCommandsTest {
   }
 
   @Test
+  void domainsAreListedWhileANodeDoesNotAnswer() {
+    gateway
+        .on("GET /mon/ring/nodes?detail", 200, NODES)
+        .on("GET /mon/domains/node?name=ringo-aa%40h&detail", 200, "[]")
+        .on("GET /mon/domains/node?name=ringo-bb%40h&detail", 503, "{\"code\":\"unavailable\"}")
+        .on("GET /mon/data", 200, DOMAINS + "{\"end\":true,\"domains\":2}\n");
+    CommandRun domains = run("domains");
+    assertThat(domains.code()).as(domains.err()).isEqualTo(ExitCode.OK);
+    assertThat(domains.out()).contains("unavailable", "in order: 0 of 2");
+  }
+
+  @Test
   void aListThatWasCutOffIsAFailure() {
     gateway.on("GET /mon/data", 200, DOMAINS);
     CommandRun ls = run("ls");
