@@ -64,7 +64,7 @@ final class RequestHandler {
     this.tables = new TableRequests(context);
     this.rules = new RuleRequests(context.client());
     this.erasures = new ErasureRequests(context.client());
-    this.proofs = new ProofRequests(system);
+    this.proofs = new ProofRequests(system, context.budgets().replies());
     Tokens known = Tokens.get(system);
     this.access = new Access(known);
     this.tokens = new TokenRequests(known);

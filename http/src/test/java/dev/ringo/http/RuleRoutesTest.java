@@ -2,11 +2,12 @@ package dev.ringo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.http.exchange.ByteBudget;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The path for the rules of a domain. */
+/** The paths for the rules and the proofs of a domain. */
 final class RuleRoutesTest {
 
   private static final String RULES = "/mon/rules/ruled";
@@ -43,6 +44,23 @@ final class RuleRoutesTest {
     assertThat(held.status()).isEqualTo(409);
     assertThat(held.text()).contains("the key 'a/b' is under a legal hold", "--release a/b");
     assertThat(post(RULES + "?release=a%2Fb").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
+  }
+
+  @Test
+  void aLongProofTakesRoomFromReplies() {
+    post("/mon/data/proven?create");
+    String items = "{\"key\":\"k\",\"text\":\"v\"}\n".repeat(100);
+    node.send("POST", "/mon/data/proven?batch", items, "Content-Type: application/json");
+    Reply proof = node.send("GET", "/mon/proofs/proven/k", "");
+    assertThat(proof.header("content-type")).contains("application/x-ndjson");
+    assertThat(proof.text()).hasSizeGreaterThan(16 * 1024).hasLineCount(1);
+    ByteBudget replies = node.budgets.replies();
+    node.eventually(() -> assertThat(replies.taken()).isZero());
+    replies.take(replies.limit());
+    Reply refused = node.send("GET", "/mon/proofs/proven/k", "");
+    replies.giveBack(replies.limit());
+    assertThat(refused.status()).isEqualTo(503);
+    assertThat(refused.text()).startsWith("{\"code\":\"busy\"");
   }
 
   @Test

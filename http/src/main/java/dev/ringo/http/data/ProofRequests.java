@@ -2,12 +2,15 @@ package dev.ringo.http.data;
 
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
+import akka.util.ByteString;
+import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.notary.Proofs;
 import dev.ringo.request.ReadException;
@@ -18,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The requests for proofs of the contents of a domain. */
-public record ProofRequests(ActorSystem<?> system) {
+public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
 
   private static final String NUMBER = "a number from an earlier proof";
 
@@ -54,13 +57,16 @@ public record ProofRequests(ActorSystem<?> system) {
     return parameters.read(name, parameters.latin1(name), Parameters::version, NUMBER);
   }
 
-  private static CompletionStage<HttpResponse> reply(CompletionStage<? extends List<?>> proofs) {
+  private CompletionStage<HttpResponse> reply(CompletionStage<? extends List<?>> proofs) {
     return proofs
-        .thenApply(
-            found ->
-                found.isEmpty()
-                    ? ErrorCode.NO_SUCH_KEY.reply("The key has no values.")
-                    : Replies.lines(found.stream()))
+        .thenApply(this::lines)
         .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
+  }
+
+  private HttpResponse lines(List<?> proofs) {
+    ByteString lines = Replies.linesOf(proofs.stream());
+    return proofs.isEmpty()
+        ? ErrorCode.NO_SUCH_KEY.reply("The key has no values.")
+        : StreamedReply.inMemory(Replies.JSON_LINES, lines, lines.size(), replies);
   }
 }

@@ -96,9 +96,11 @@ public final class Replies {
 
   /** Returns values as lines of JSON. */
   public static HttpResponse lines(Stream<?> values) {
-    ByteString lines =
-        values.map(Replies::line).reduce(ByteString.emptyByteString(), ByteString::concat);
-    return HttpResponse.create().withEntity(JSON_LINES, lines);
+    return HttpResponse.create().withEntity(JSON_LINES, linesOf(values));
+  }
+
+  public static ByteString linesOf(Stream<?> values) {
+    return values.map(Replies::line).reduce(ByteString.emptyByteString(), ByteString::concat);
   }
 
   /**
