@@ -209,8 +209,9 @@ final class BatchesTest {
       wire.lastChunk();
       assertThat(lines(wire.read()))
           .containsExactly(
-              "[\"error\",\"value-too-large\",\"A value in a batch has up to 1048576 bytes: put"
-                  + " longer ones by themselves.\"]",
+              "[\"error\",\"value-too-large\",\"A line of a batch has up to 1430868 bytes, and its"
+                  + " value up to 1048576: send a text with many escapes in base64 as value, and"
+                  + " put a longer value by itself.\"]",
               "{\"end\":false,\"items\":1,\"stored\":0}");
     }
   }

@@ -33,7 +33,7 @@ final class LineItems extends BatchBody {
       int end = rest().indexOf('\n', looked);
       int length = end < 0 ? rest().size() : end;
       if (length > maxLine) {
-        return Optional.of(tooLarge(maxValue));
+        return Optional.of(tooLong());
       } else if (end < 0) {
         looked = rest().size();
         return Optional.empty();
@@ -81,6 +81,17 @@ final class LineItems extends BatchBody {
     return item.value().length > maxValue
         ? tooLarge(maxValue)
         : new Wanted(item.key(), item.value(), item.idempotencyKey());
+  }
+
+  private BatchItem tooLong() {
+    return malformed(
+        ErrorCode.VALUE_TOO_LARGE,
+        "A line of a batch has up to "
+            + maxLine
+            + " bytes, and its value up to "
+            + maxValue
+            + ": send a text with many escapes in base64 as value, and put a longer value by"
+            + " itself.");
   }
 
   private static BatchItem bad(String message) {
