@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
+import dev.ringo.http.monitoring.Monitoring;
 import dev.ringo.http.token.Access;
 import dev.ringo.http.token.Tokens;
 import java.io.IOException;
@@ -145,6 +146,18 @@ final class TokensTest {
                 .contains("shown-1", "shown-2", "\"domains\":2}")
                 .doesNotContain("hidden"));
     assertThat(asAdmin("GET", "/mon/data").text()).doesNotContain("ringo.tokens");
+  }
+
+  @Test
+  void aLeavingNodeNamesItsChunksOnlyToThoseWhoMayReadAll() {
+    FakeRingo leaving = new FakeRingo();
+    leaving.leave();
+    Monitoring monitoring = new Monitoring(leaving, null, true, node.system.settings().config());
+    assertThat(textOf(admitted(admin, "/mon/ring/leave", monitoring::of)).join())
+        .contains("chunk 0 of a domain");
+    String curious = create("curious", "read=other");
+    assertThat(textOf(admitted(curious, "/mon/ring/leave", monitoring::of)).join())
+        .isEqualTo("{\"leaving\":true,\"copies\":2,\"waiting_for\":[]}");
   }
 
   @Test

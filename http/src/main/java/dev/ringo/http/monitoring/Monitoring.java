@@ -7,9 +7,11 @@ import com.typesafe.config.Config;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Right;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.load.LoadSpan;
@@ -70,7 +72,10 @@ public final class Monitoring {
       }
       case HEALTH -> () -> status.health(call.caller(), timeout);
       case INVITATION -> Operation.reply(invitation(call));
-      case LEAVE -> call.isGet() ? this::leaving : commanded(call, "leave", this::leave);
+      case LEAVE ->
+          call.isGet()
+              ? () -> leaving(call.caller(), StatusCodes.OK, client.leaveStatus().leaving())
+              : commanded(call, "leave", () -> leave(call.caller()));
       case SCRUB ->
           call.isGet()
               ? () -> status.scrubs(StatusCodes.OK, timeout)
@@ -134,18 +139,16 @@ public final class Monitoring {
     }
   }
 
-  private CompletionStage<HttpResponse> leave() {
+  private CompletionStage<HttpResponse> leave(Caller caller) {
     client.leave();
-    return leaving(StatusCodes.ACCEPTED, true);
+    return leaving(caller, StatusCodes.ACCEPTED, true);
   }
 
-  private CompletionStage<HttpResponse> leaving() {
-    return leaving(StatusCodes.OK, client.leaveStatus().leaving());
-  }
-
-  private CompletionStage<HttpResponse> leaving(StatusCode code, boolean leaving) {
+  /** Returns the progress, with names of domains only if the caller may read all domains. */
+  private CompletionStage<HttpResponse> leaving(Caller caller, StatusCode code, boolean leaving) {
     LeaveStatus left = client.leaveStatus();
-    List<String> waitingFor = leaving ? left.waitingFor() : List.of();
+    List<String> waitingFor =
+        leaving && caller.may(Right.READ, Optional.empty()) ? left.waitingFor() : List.of();
     return CompletableFuture.completedFuture(
         Replies.json(
             code,
