@@ -148,12 +148,12 @@ public enum Route {
     return switch (this) {
       case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredRight.NOTHING;
       case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS -> RequiredRight.TOKEN;
-      case DOMAIN -> ofDomain(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
-      case VALUES -> ofDomain(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
-      case RULES -> ofDomain(call, Call.RULES, ADMIN);
-      case STATE, PROOF -> ofDomain(call, Call.PROOFS, ADMIN);
-      case TABLE -> ofTable(call, ADMIN);
-      case ENTRY -> ofTable(call, WRITE);
+      case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
+      case VALUES -> ofName(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
+      case RULES -> ofName(call, Call.RULES, ADMIN);
+      case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
+      case TABLE -> ofName(call, Call.TABLES, ADMIN);
+      case ENTRY -> ofName(call, Call.TABLES, WRITE);
       case LEAVE, FORGET, SCRUB -> call.isGet() ? RequiredRight.TOKEN : RequiredRight.forAll(ADMIN);
       case COPIES -> copies(call);
       case COPIES_ON_NODE -> RequiredRight.forAll(READ);
@@ -165,14 +165,10 @@ public enum Route {
     return call.is(DELETE) || call.parameters().flag(Call.RESTORE);
   }
 
-  private static RequiredRight ofDomain(Call call, String prefix, Right toChange) {
+  private static RequiredRight ofName(Call call, String prefix, Right toChange) {
+    String kind = prefix.equals(Call.TABLES) ? "table" : "domain";
     String part = call.partsBehind(prefix + "/")[0];
-    return RequiredRight.of(call.isGet() ? READ : toChange, call.name("domain", part));
-  }
-
-  private static RequiredRight ofTable(Call call, Right toChange) {
-    String part = call.partsBehind(Call.TABLES + "/")[0];
-    return RequiredRight.of(call.isGet() ? READ : toChange, call.name("table", part));
+    return RequiredRight.of(call.isGet() ? READ : toChange, call.name(kind, part));
   }
 
   /** Returns the need for the right to read a domain, or all domains if the call names a chunk. */
