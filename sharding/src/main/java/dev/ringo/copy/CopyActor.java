@@ -158,7 +158,7 @@ abstract class CopyActor<S extends CopyState>
   final Effect<PersistedEvent, S> onAppend(S state, Append command) {
     Optional<Event> event =
         state.log().appended(command.append()).map(fresh -> withoutErased(state, fresh));
-    if (event.isPresent() && !hasRoomFor(event.get())) {
+    if (event.isPresent() && !hasRoomFor(state, command.append(), event.get())) {
       refuseForRoom(state, command);
       return Effect().none();
     } else if (event.isPresent() && mustWait(state, command, event.get())) {
@@ -186,8 +186,13 @@ abstract class CopyActor<S extends CopyState>
     command.replyTo().tell(new AppendReply(new Protocol.NoRoom(command.append().epoch())));
   }
 
-  private boolean hasRoomFor(Event event) {
-    return !event.needsRoom() || node.limit().hasRoomFor(sizeOf(((Appended) event).batches()));
+  private boolean hasRoomFor(S state, Protocol.Append append, Event event) {
+    if (!event.needsRoom()) {
+      return true;
+    }
+    long bytes = sizeOf(((Appended) event).batches());
+    return node.limit().hasRoomFor(bytes)
+        || (state.log().mayHoldUpTakeover(append) && node.limit().hasRoomInTakeoverFor(bytes));
   }
 
   /** Returns the bytes that batches take of the node's limit. */

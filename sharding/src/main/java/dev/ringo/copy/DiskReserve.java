@@ -39,6 +39,11 @@ public final class DiskReserve {
     return free() < bytes / 2;
   }
 
+  /** Whether there is no room even for entries that a new owner needs in order to serve. */
+  boolean isMostlyUsed() {
+    return free() < bytes / 4;
+  }
+
   private long free() {
     long now = System.nanoTime();
     if (now - lookNanos >= 0) {

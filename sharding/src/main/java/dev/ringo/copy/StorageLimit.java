@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The limit for the memory of a node's copies, and for its disk. From {@code maxBytes} on the store
  * is full, and owners take no more puts. Entries that they have accepted already still find room,
- * up to an eighth more. Thread-safe.
+ * up to an eighth more; in a takeover, which gets wait for too, up to a quarter more. Thread-safe.
  */
 public final class StorageLimit {
 
@@ -75,6 +75,11 @@ public final class StorageLimit {
   boolean hasRoomFor(long bytes) {
     return stored.get() + bytes <= maxBytes + maxBytes / 8
         && disk.filter(DiskReserve::isHalfUsed).isEmpty();
+  }
+
+  boolean hasRoomInTakeoverFor(long bytes) {
+    return stored.get() + bytes <= maxBytes + maxBytes / 4
+        && disk.filter(DiskReserve::isMostlyUsed).isEmpty();
   }
 
   void add(long bytes) {

@@ -89,8 +89,12 @@ final class OwnedChunk implements Ownership.Effects {
     return service.isReadyForPuts();
   }
 
-  /** Whether the start of the service, or a commit, takes too long. */
+  /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
   boolean isStuck() {
+    return isLate() && !ownership.waitsForRoom();
+  }
+
+  private boolean isLate() {
     long now = System.nanoTime();
     if (serves()) {
       return ownership.uncommittedBytes() > 0

@@ -209,6 +209,14 @@ abstract class OwnershipState {
     return quorum.hasRoom();
   }
 
+  /**
+   * Whether the next commit waits for room in full copies. A new claim would not help: it would
+   * elect a log with the entries that they refuse, and could not serve before they take them.
+   */
+  public boolean waitsForRoom() {
+    return quorum.waitsForRoom(Math.max(barrier, committed + 1));
+  }
+
   /** Returns the copies that hold the owner's log at least up to an index. */
   public List<ReplicaId> holding(long index) {
     return copies().members().stream().filter(copy -> matchOf(copy) >= index).toList();

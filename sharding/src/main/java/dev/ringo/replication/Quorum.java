@@ -155,6 +155,16 @@ public class Quorum {
         >= copies.majority();
   }
 
+  /** Whether some copies hold an entry, and are a majority only together with the full ones. */
+  final boolean waitsForRoom(long index) {
+    Copies list = inForce.copies();
+    List<ReplicaId> inStep = list.members().stream().filter(this::isInStep).toList();
+    long holders = inStep.stream().filter(copy -> matchOf(copy) >= index).count();
+    long withFull =
+        inStep.stream().filter(copy -> matchOf(copy) >= index || full.contains(copy)).count();
+    return holders > 0 && holders < list.majority() && withFull >= list.majority();
+  }
+
   final boolean isStranded(Copies list) {
     return list.members().stream().filter(copy -> !gone.contains(copy)).count() < list.majority();
   }

@@ -258,6 +258,14 @@ public class ReplicaLog {
     }
   }
 
+  /**
+   * Whether an owner may be unable to serve until this replica takes an append: the owner has not
+   * committed its barrier yet, and the replica has a vote.
+   */
+  public boolean mayHoldUpTakeover(Append append) {
+    return append.committed() == 0 && copies().copies().contains(self);
+  }
+
   private boolean follows(Append append) {
     return exists() && append.epoch().equals(promised);
   }

@@ -25,6 +25,7 @@ import dev.ringo.table.Table;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,6 +74,13 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts another member with copies, and returns its number. */
   int join() {
     return joinAndStart(system(true, settings));
+  }
+
+  /** Starts another member with copies and with settings of its own, and returns its number. */
+  int join(Map<String, Object> own) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.putAll(own);
+    return joinAndStart(system(true, all));
   }
 
   /** Starts another member with copies on disk, and returns its number. */

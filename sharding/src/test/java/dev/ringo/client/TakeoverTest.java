@@ -16,21 +16,27 @@ import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
 import dev.ringo.entry.IdempotencyKey;
+import dev.ringo.owner.ChunkOwner;
 import dev.ringo.owner.Owners;
 import dev.ringo.owner.PutBatch;
 import dev.ringo.owner.PutReply;
+import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.Epoch;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.store.LocalCopies;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -162,5 +168,83 @@ final class TakeoverTest {
         assertThat(found.values()).hasSize(1);
       }
     }
+  }
+
+  @Test
+  void anOwnerWaitsForRoomInACopyThatItNeedsAndGoesOnWithGets() throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "ringo.replication.stalled-after", "1 s", "ringo.replication.takeover-timeout", "1 s");
+    try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
+      putOnOneOfTwoCopies(cluster, 110_000);
+      assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
+
+      // The next owner cannot serve. Each further claim would add a barrier to the log.
+      endOwner(cluster);
+      GetOptions longerThanATakeover = GetOptions.within(Duration.ofSeconds(3));
+      Awaitility.await("the claims to end")
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                Epoch before = firstCopy(cluster).promised();
+                await(cluster.client(0).get(DOMAIN, bytes("k"), longerThanATakeover));
+                return firstCopy(cluster).promised().equals(before);
+              });
+    }
+  }
+
+  @Test
+  void aFullCopyTakesTheEntriesThatANewOwnerNeedsToServe() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      putOnOneOfTwoCopies(cluster, 91_000);
+      endOwner(cluster);
+      assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
+    }
+  }
+
+  /** Adds a node that has room for 90 kB, and for 100 kB in a takeover, and puts more than fits. */
+  private static void putOnOneOfTwoCopies(LocalCluster cluster, int bytes) throws Exception {
+    cluster.join(Map.of("ringo.memory.max-bytes", "80 kB"));
+    RingoClient client = cluster.client(0);
+    await(client.create(DOMAIN, CreateOptions.within(PATIENCE).withReplicas(1)));
+    Awaitility.await("two copies")
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> firstCopy(cluster).copies().members().size() == 2);
+    assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    PutOptions longerThanAStall = PutOptions.within(Duration.ofSeconds(2));
+    Awaitility.await("the first copy to have the value")
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              assertThat(
+                      await(client.put(DOMAIN, bytes("long"), new byte[bytes], longerThanAStall)))
+                  .isNotInstanceOf(Stored.class);
+              return firstCopy(cluster).entries().entries() > 1;
+            });
+  }
+
+  private static PublishedCopy firstCopy(LocalCluster cluster) {
+    return LocalCopies.get(cluster.system(0)).copyOf(ChunkId.of(0, DOMAIN)).orElseThrow();
+  }
+
+  /** Ends the owner, and waits until the next one has claimed the chunk. */
+  private static void endOwner(LocalCluster cluster) {
+    Epoch before = firstCopy(cluster).promised();
+    for (int member = 0; member < cluster.size(); member++) {
+      cluster
+          .system(member)
+          .classicSystem()
+          .actorSelection("/system/sharding/domain/*/*")
+          .tell(ChunkOwner.Stop.INSTANCE, ActorRef.noSender());
+    }
+    GetOptions brief = GetOptions.within(Duration.ofMillis(500));
+    Awaitility.await("another owner")
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              await(cluster.client(0).get(DOMAIN, bytes("k"), brief));
+              return !firstCopy(cluster).promised().equals(before);
+            });
   }
 }

@@ -201,6 +201,21 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
+  void itWaitsForRoomOnlyIfACopyHasTheEntryAndNoMajorityCanTakeIt() {
+    serve();
+    ownership.append(frames(2, 1), 1);
+    ownership.matched(B, 1, true);
+    assertThat(ownership.waitsForRoom()).as("no copy has the entry").isFalse();
+    ownership.matched(A, 2, false);
+    assertThat(ownership.waitsForRoom()).as("C is away").isTrue();
+    excuse(A);
+    assertThat(ownership.waitsForRoom()).as("the copy with the entry is away").isFalse();
+    excuse(C);
+    ownership.matched(B, 1, false);
+    assertThat(ownership.waitsForRoom()).as("B is only slow").isFalse();
+  }
+
+  @Test
   void aSealedChunkTakesNoMoreAndIsClosedOnceItsEndIsCommitted() {
     serve();
     happened();
