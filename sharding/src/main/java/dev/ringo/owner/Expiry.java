@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The expiry of the oldest chunks of domains, one by one, by their {@link DomainRules}.
@@ -43,8 +45,8 @@ final class Expiry {
 
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
-  /** The number of entries to search for the first one of a user, after control records. */
-  private static final int FIRST_ENTRIES = 64;
+  /** The number of entries that are read at a time in search of the first one of a user. */
+  private static final int PAGE = 64;
 
   private final ClusterView view;
   private final Catalog catalog;
@@ -90,6 +92,14 @@ final class Expiry {
     return true;
   }
 
+  /** Forgets the chunks that have no copy here any more, and measurements that are too old. */
+  void retain(Predicate<ChunkId> isHere) {
+    Stream.of(began, ahead, leaving, searched)
+        .forEach(chunks -> chunks.keySet().removeIf(isHere.negate()));
+    long now = System.nanoTime();
+    measured.values().removeIf(then -> now - then >= REST.toNanos());
+  }
+
   /** Lets a chunk expire if that is due. Returns whether the chunk has to be closed first. */
   boolean mustClose(PublishedCopy copy) {
     DomainRules rules = catalog.rules(copy.info().domain());
@@ -110,17 +120,24 @@ final class Expiry {
       return false;
     }
     ChunkId chunk = copy.info().id();
-    if (!began.containsKey(chunk)) {
-      List<Identity> first =
-          copy.stored().identities(1, 1, copy.log().last(), FIRST_ENTRIES).list();
-      long now = clock.reached().orElse(Instant.EPOCH).getEpochSecond();
-      first.stream()
-          .findFirst()
-          .filter(entry -> now > 0)
-          .ifPresent(entry -> began.put(chunk, Math.min(entry.id().seconds(), now)));
+    long now = clock.reached().orElse(Instant.EPOCH).getEpochSecond();
+    if (now > 0 && !began.containsKey(chunk)) {
+      began.put(chunk, Math.min(firstSecond(copy).orElse(now), now));
     }
     Duration longest = rules.keep().get().dividedBy(DomainRules.CHUNKS);
     return began.containsKey(chunk) && isOlder(began.get(chunk), longest);
+  }
+
+  /** Returns the second of the first entry of a user that is neither erased nor damaged. */
+  private static Optional<Long> firstSecond(PublishedCopy copy) {
+    long last = copy.log().last();
+    for (long from = 1; from <= last; from += PAGE) {
+      List<Identity> page = copy.stored().identities(from, from, last, PAGE).list();
+      if (!page.isEmpty()) {
+        return Optional.of(page.get(0).id().seconds());
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean isOlder(long second, Duration age) {

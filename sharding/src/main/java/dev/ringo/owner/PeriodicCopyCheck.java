@@ -88,6 +88,7 @@ final class PeriodicCopyCheck {
       }
     }
     last = Optional.empty();
+    expiry.retain(chunk -> local.copyOf(chunk).isPresent());
     wakeOwnersOfLost();
   }
 

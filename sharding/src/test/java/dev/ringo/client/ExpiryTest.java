@@ -203,6 +203,20 @@ final class ExpiryTest {
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void oldValuesGoAlsoFromBehindManyErasedOnes() throws Exception {
+    DomainName domain = create("erased");
+    for (int i = 0; i < 64; i++) {
+      put(1, domain, "first", "v" + i);
+    }
+    put(1, domain, "last", "v");
+    assertThat(await(cluster.client(1).erase(domain, bytes("first"), PATIENCE)))
+        .isInstanceOf(EraseResult.Erased.class);
+    change(domain, RuleChange.keep(SHORT));
+    awaitGone(domain, "last");
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void theOldestValuesGoFromADomainThatIsTooLarge() throws Exception {
     DomainName domain = create("small", RuleChange.keepSize(500_000));
     String value = "x".repeat(10_000);
