@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -12,6 +13,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -24,12 +26,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 
 /** The port that receives frames from other members. Also connects to the ports of others. */
 final class Listener {
 
   private static final int LENGTH_BYTES = 4;
   private static final int CONNECT_MILLIS = 1_000;
+  private static final int IDLE_SECONDS = 30;
+  private static final int PROBE_SECONDS = 5;
+  private static final int PROBES = 5;
 
   /** Most bytes that wait for a slow member; further messages go over Akka's remoting. */
   private static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(1 << 20, 8 << 20);
@@ -85,9 +91,23 @@ final class Listener {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
+        probeWhenIdle(channel.config());
         step.accept(channel);
       }
     };
+  }
+
+  /**
+   * Turns on TCP's keep-alive. A firewall forgets a connection that is idle, and then drops its
+   * messages unnoticed, as Akka's heartbeats use another connection. The probes prevent that, or
+   * end the connection within a minute. The operating system sends them: no thread wakes up.
+   */
+  private static void probeWhenIdle(ChannelConfig socket) {
+    socket.setOption(ChannelOption.SO_KEEPALIVE, true);
+    // A system that lacks these options ignores them.
+    socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), IDLE_SECONDS);
+    socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
+    socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);
   }
 
   private void takeFrames(Channel channel) {

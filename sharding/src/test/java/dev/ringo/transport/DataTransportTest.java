@@ -11,6 +11,11 @@ import dev.ringo.client.LocalCluster;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.TableValue;
 import dev.ringo.read.TableValues;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -19,6 +24,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import jdk.net.ExtendedSocketOptions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +99,33 @@ class DataTransportTest {
       Awaitility.await()
           .atMost(LIMIT)
           .until(() -> !DataTransport.get(here).tellDirectly(there, values(0, 0)));
+    }
+  }
+
+  /**
+   * Akka's heartbeats use another connection, so nothing else would notice the loss of this one.
+   */
+  @Test
+  void anIdleConnectionIsProbedBeforeAFirewallForgetsIt() throws Exception {
+    TransportSettings settings =
+        new TransportSettings(true, true, "127.0.0.1", 0, 1, 1_000, Optional.empty());
+    EventLoopGroup threads = EventLoops.start(1, "probed");
+    Listener listener = new Listener(settings, null, threads);
+    try {
+      CompletableFuture<Channel> opened = new CompletableFuture<>();
+      listener.connect(
+          settings.host(),
+          listener.port(),
+          listener.token(),
+          opened::complete,
+          opened::completeExceptionally);
+      ChannelConfig socket = LocalCluster.await(opened).config();
+      assertThat(socket.getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
+      assertThat(socket.getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE)))
+          .isLessThan(60);
+    } finally {
+      listener.close();
+      threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     }
   }
 
