@@ -228,9 +228,10 @@ public final class Appender {
   private void judge(Item item, PutStatus room, long now) {
     boolean asksEarlier = !item.isHandedIn;
     KnownEntries entries = chunk.known();
-    Optional<KnownEntries.Known> withKey = item.key.flatMap(key -> entries.withKey(key, now));
+    Optional<KnownEntries.Known> withKey =
+        item.key.flatMap(key -> entries.withKey(key, item.contentHash, now));
     Optional<KnownEntries.Known> before =
-        asksEarlier ? item.key.flatMap(key -> earlier(key, now)) : Optional.empty();
+        asksEarlier ? item.key.flatMap(key -> earlier(key, item, now)) : Optional.empty();
     long index = entries.indexOf(item.id, item.contentHash);
     if (index > 0) {
       item.index = index;
@@ -268,15 +269,18 @@ public final class Appender {
     }
   }
 
-  private Optional<KnownEntries.Known> earlier(IdempotencyKey key, long now) {
+  private Optional<KnownEntries.Known> earlier(IdempotencyKey key, Item item, long now) {
     forgetEarlier(now);
+    Optional<KnownEntries.Known> other = Optional.empty();
     for (KnownKeys keys : earlier.orElse(List.of())) {
-      Optional<KnownEntries.Known> found = keys.find(key);
-      if (found.isPresent()) {
+      Optional<KnownEntries.Known> found = keys.find(key, item.contentHash);
+      if (found.isPresent() && item.isRepetitionOf(found.get())) {
         return found;
+      } else if (found.isPresent()) {
+        other = found;
       }
     }
-    return Optional.empty();
+    return other;
   }
 
   private void forgetEarlier(long now) {

@@ -121,10 +121,13 @@ public final class KnownEntries {
     horizonSeconds = Math.max(horizonSeconds, newestSecond);
   }
 
-  /** Returns the entry that was put with a key in the last {@code keySeconds}. */
-  public Optional<Known> withKey(IdempotencyKey key, long nowSeconds) {
+  /**
+   * Returns an entry that was put with a key in the last {@code keySeconds}: {@link
+   * KnownKeys#find}.
+   */
+  public Optional<Known> withKey(IdempotencyKey key, int contentHash, long nowSeconds) {
     expire(nowSeconds);
-    return keys.find(key);
+    return keys.find(key, contentHash);
   }
 
   /**
@@ -184,7 +187,16 @@ public final class KnownEntries {
    * @param likelySince the time of its put, according to the entry's id
    */
   public void addKey(IdempotencyKey key, Known entry, long nowSeconds, long likelySince) {
-    keys.add(key, entry, nowSeconds, likelySince);
+    Optional<Known> before = keys.find(key, entry.contentHash());
+    if (before.isEmpty() || !isRepetition(before.get(), entry)) {
+      keys.add(key, entry, nowSeconds, likelySince);
+    }
+  }
+
+  /** Whether an entry has the content of an earlier one, within the lifetime of their key. */
+  private boolean isRepetition(Known first, Known entry) {
+    return first.contentHash() == entry.contentHash()
+        && entry.id().seconds() - first.id().seconds() < limits.keySeconds();
   }
 
   private void expire(long nowSeconds) {

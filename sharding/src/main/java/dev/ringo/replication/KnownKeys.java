@@ -75,31 +75,36 @@ public final class KnownKeys {
     return next - first;
   }
 
-  /** Returns the entry that was put with a key. */
-  public Optional<Known> find(IdempotencyKey key) {
+  /**
+   * Returns the newest entry that was put with a key and has this content, or else another entry
+   * with the key. A key has several entries if it was used again after its time, or in a part of
+   * the cluster that was cut off.
+   */
+  public Optional<Known> find(IdempotencyKey key, int contentHash) {
+    Optional<Known> found = Optional.empty();
     int number = newest[bucket(key.high())];
     while (number >= first) {
       int at = at(number);
       if (fields[at] == key.high() && fields[at + 1] == key.low()) {
         long entry = fields[at + 3];
-        int contentHash = (int) (entry >>> Integer.SIZE);
-        return Optional.of(new Known(new EntryId(fields[at + 2]), contentHash, entry & LOW));
+        int hash = (int) (entry >>> Integer.SIZE);
+        found = Optional.of(new Known(new EntryId(fields[at + 2]), hash, entry & LOW));
+        if (hash == contentHash) {
+          break;
+        }
       }
       number = older[number % older.length];
     }
-    return Optional.empty();
+    return found;
   }
 
   /**
-   * Adds a key, unless it is there already.
+   * Adds a key with an entry, also if it has another entry already.
    *
    * @param since the latest second when it may have been put
    * @param likelySince the second when it was put, if the clocks of writers and owners are right
    */
   public void add(IdempotencyKey key, Known entry, long since, long likelySince) {
-    if (find(key).isPresent()) {
-      return;
-    }
     if (size() == older.length) {
       // To double the size would waste memory.
       resize(older.length + older.length / 4 + SMALLEST, older.length);

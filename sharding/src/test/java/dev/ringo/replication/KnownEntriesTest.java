@@ -55,9 +55,9 @@ final class KnownEntriesTest {
     KnownEntries known = new KnownEntries(new KnownEntries.Limits(10, 10, 600), 0);
     known.addKey(key("a"), new KnownEntries.Known(id(1, 1), 7, 1), 1_000);
     known.addKey(key("a"), new KnownEntries.Known(id(2, 2), 7, 2), 1_001);
-    assertThat(known.withKey(key("a"), 1_600)).contains(new KnownEntries.Known(id(1, 1), 7, 1));
-    assertThat(known.withKey(key("a"), 1_601)).isEmpty();
-    assertThat(known.withKey(key("b"), 1_000)).isEmpty();
+    assertThat(known.withKey(key("a"), 7, 1_600)).contains(new KnownEntries.Known(id(1, 1), 7, 1));
+    assertThat(known.withKey(key("a"), 7, 1_601)).isEmpty();
+    assertThat(known.withKey(key("b"), 7, 1_000)).isEmpty();
   }
 
   @Test
@@ -67,7 +67,7 @@ final class KnownEntriesTest {
     known.addKey(key("b"), new KnownEntries.Known(id(1, 2), 7, 2), 1_300);
     assertThat(known.hasRoomForKey(0, 1_600)).isFalse();
     assertThat(known.hasRoomForKey(0, 1_601)).isTrue();
-    assertThat(known.withKey(key("b"), 1_601)).isPresent();
+    assertThat(known.withKey(key("b"), 7, 1_601)).isPresent();
   }
 
   @Test
@@ -92,12 +92,12 @@ final class KnownEntriesTest {
     KnownEntries known = new KnownEntries(new KnownEntries.Limits(10, 2, 600), 0);
     known.addKey(key("a"), new KnownEntries.Known(id(1, 1), 7, 1), 1_000, -200);
     known.addKey(key("b"), new KnownEntries.Known(id(1, 2), 7, 2), 1_000, 900);
-    assertThat(known.withKey(key("a"), 1_600)).isPresent();
+    assertThat(known.withKey(key("a"), 7, 1_600)).isPresent();
     assertThat(known.hasRoomForKey(0, 1_000)).isTrue();
-    assertThat(known.withKey(key("a"), 1_000)).isEmpty();
+    assertThat(known.withKey(key("a"), 7, 1_000)).isEmpty();
     known.addKey(key("c"), new KnownEntries.Known(id(1, 3), 7, 3), 1_000);
     assertThat(known.hasRoomForKey(0, 1_500)).isFalse();
-    assertThat(known.withKey(key("b"), 1_500)).isPresent();
+    assertThat(known.withKey(key("b"), 7, 1_500)).isPresent();
     assertThat(known.hasRoomForKey(0, 1_501)).isTrue();
   }
 
@@ -113,7 +113,7 @@ final class KnownEntriesTest {
     assertThat(known.indexOf(id(1_060, 2), 7)).isEqualTo(KnownEntries.FORGOTTEN);
     assertThat(known.indexOf(id(1_061, 2), 7)).isEqualTo(KnownEntries.NEW);
     assertThat(known.horizonSeconds()).isEqualTo(1_060);
-    assertThat(known.withKey(key("a"), 1_600)).isPresent();
+    assertThat(known.withKey(key("a"), 7, 1_600)).isPresent();
     assertThat(known.knowsKeys(1_600)).isFalse();
     assertThat(known.knowsKeys(1_601)).isTrue();
   }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.IdempotencyKey;
 import dev.ringo.replication.KnownEntries.Known;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import net.jqwik.api.ForAll;
@@ -27,22 +29,24 @@ final class KnownKeysTest {
   void itKnowsTheKeysThatWereNotRemoved(
       @ForAll @Size(max = 300) List<@IntRange(min = -9, max = KEYS - 1) Integer> steps) {
     KnownKeys keys = new KnownKeys();
-    Map<IdempotencyKey, Known> expected = new LinkedHashMap<>();
+    Deque<Map.Entry<IdempotencyKey, Known>> expected = new ArrayDeque<>();
     for (int i = 0; i < steps.size(); i++) {
       int step = steps.get(i);
       if (step >= 0) {
         Known entry = new Known(new EntryId(-i), -step, Integer.MAX_VALUE - i);
         keys.add(key(step), entry, i, i - 10);
-        expected.putIfAbsent(key(step), entry);
+        expected.addLast(Map.entry(key(step), entry));
       }
       for (int left = step; left < 0 && !expected.isEmpty(); left++) {
         keys.removeOldest();
-        expected.remove(expected.keySet().iterator().next());
+        expected.removeFirst();
       }
       assertThat(keys.size()).isEqualTo(expected.size());
     }
+    Map<IdempotencyKey, Known> newest = new HashMap<>();
+    expected.forEach(added -> newest.put(added.getKey(), added.getValue()));
     for (int number = 0; number < KEYS; number++) {
-      assertThat(keys.find(key(number)).orElse(null)).isEqualTo(expected.get(key(number)));
+      assertThat(keys.find(key(number), -number).orElse(null)).isEqualTo(newest.get(key(number)));
     }
   }
 }
