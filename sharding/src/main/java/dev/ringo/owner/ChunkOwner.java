@@ -111,7 +111,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final Catalog catalog;
   private final Takeover takeover;
-  private final WaitingRequests demand;
+  private final WaitingRequests waiting;
   private final NodeLimits limits;
   private final TimerScheduler<OwnerMessage> timers;
 
@@ -135,7 +135,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     this.shard = shard;
     this.catalog = Catalog.get(context.getSystem());
     this.takeover = new Takeover(new SurveyedNodes(context, chunk), HEARD_WITHIN.toNanos());
-    this.demand =
+    this.waiting =
         new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
     restAfter(settings.idleAfter());
   }
@@ -190,12 +190,12 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       owned.lookAfter(ask);
     }
     if (owned == null || !owned.serves()) {
-      demand.lookAfter();
+      waiting.lookAfter();
     }
     if (owned != null) {
       advance();
     } else {
-      takeover.survey(demand.creation());
+      takeover.survey(waiting.creation());
     }
     tickSoon();
     return this;
@@ -204,7 +204,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
     if (owned != null && owned.serves()) {
       owned.serve(message.create());
-    } else if (demand.add(message.create(), message.sure())) {
+    } else if (waiting.add(message.create(), message.sure())) {
       surveyUnlessOwned();
     }
     tickSoon();
@@ -212,14 +212,14 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private void await(Request request) {
-    if (demand.add(request)) {
+    if (waiting.add(request)) {
       surveyUnlessOwned();
     }
   }
 
   private void surveyUnlessOwned() {
     if (owned == null) {
-      takeover.survey(demand.creation());
+      takeover.survey(waiting.creation());
     }
   }
 
@@ -249,14 +249,14 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private void act(Takeover.Finding finding) {
     if (finding instanceof Takeover.Claimable claimable && catalog.isGone(claimable.info())) {
       // The chunk was deleted or has expired, but its copies are not dropped yet.
-      demand.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
-      shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
+      waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
+      passivate();
     } else if (finding instanceof Takeover.Claimable claimable) {
       owned = new OwnedChunk(getContext(), claimable, settings, limits);
     } else if (finding instanceof Takeover.Nowhere) {
-      demand.refuseAsNowhere();
+      waiting.refuseAsNowhere();
       // Clients may ask for any number of names that do not exist.
-      shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
+      passivate();
     }
   }
 
@@ -290,9 +290,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     } else if (owned.serves()) {
       owned.advance();
       restAfter(owned.ownership().isClosed() ? min(settings.idleAfter(), SOON) : idleWhileOpen());
-      if (demand.hasRequests()) {
+      if (waiting.hasRequests()) {
         catalog.publish(owned.info(), owned.info().chunksAtLeast());
-        demand.serve(owned.isReadyForPuts(), this::serve);
+        waiting.serve(owned.isReadyForPuts(), this::serve);
       }
     }
   }
@@ -332,8 +332,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     owned.close();
     takeover.claimAbove(owned.lostTo());
     owned = null;
-    if (demand.isThere()) {
-      takeover.survey(demand.creation());
+    if (waiting.needsChunk()) {
+      takeover.survey(waiting.creation());
     }
   }
 
@@ -341,13 +341,13 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (owned != null && catalog.isGone(owned.info())) {
       owned.close();
       owned = null;
-      demand.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
+      waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
     }
   }
 
   private Behavior<OwnerMessage> onTick() {
     endIfGone();
-    demand.refuseOld();
+    waiting.refuseOld();
     if (owned != null) {
       owned.tick();
       if (isOver() || owned.isStuck()) {
@@ -355,12 +355,12 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       } else if (owned.serves()) {
         owned.advance();
       }
-    } else if (!demand.isThere()) {
+    } else if (!waiting.needsChunk()) {
       takeover.stop();
     } else {
-      act(takeover.tick(demand.creation()));
+      act(takeover.tick(waiting.creation()));
     }
-    if (!demand.isThere() && (owned == null || !owned.isWaiting())) {
+    if (!waiting.needsChunk() && (owned == null || !owned.isWaiting())) {
       timers.cancel(Tick.INSTANCE);
     }
     return this;
@@ -368,12 +368,16 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onIdle() {
     if (owned == null || owned.isIdle()) {
-      shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
+      passivate();
     } else {
       // Lets go of idempotency keys that have expired.
       tickSoon();
     }
     return this;
+  }
+
+  private void passivate() {
+    shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
   }
 
   private Behavior<OwnerMessage> onEnded() {
@@ -385,7 +389,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   /** Refuses waiting requests, so that their clients ask the next owner at once. */
   private Behavior<OwnerMessage> onStop() {
-    demand.refuseAll(ReadStatus.UNAVAILABLE);
+    waiting.refuseAll(ReadStatus.UNAVAILABLE);
     return Behaviors.stopped();
   }
 }

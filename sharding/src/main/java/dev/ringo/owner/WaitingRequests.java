@@ -49,7 +49,7 @@ final class WaitingRequests {
   }
 
   /** Whether requests or a recent report need the chunk. */
-  boolean isThere() {
+  boolean needsChunk() {
     return hasRequests() || System.nanoTime() - careUntilNanos < 0;
   }
 
