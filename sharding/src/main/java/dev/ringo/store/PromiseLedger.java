@@ -10,6 +10,7 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
 import akka.persistence.typed.SnapshotAdapter;
+import akka.persistence.typed.SnapshotCompleted;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
@@ -24,11 +25,12 @@ import dev.ringo.copy.Promises.Reserved;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.LostEventsException;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.RingPosition;
 import dev.ringo.wire.ControlMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The ledger that keeps a store's promises on disk. */
 public final class PromiseLedger
@@ -41,7 +43,7 @@ public final class PromiseLedger
   /** Writes facts to the disk, and answers with a {@link Noted} for the number of each. */
   record Note(Map<Long, Fact> facts) implements Command {}
 
-  /** Writes a snapshot, so that the next start does not need the events before it. */
+  /** Writes a snapshot and deletes the events before it, which replaces their damaged file. */
   enum Renew implements Command {
     INSTANCE
   }
@@ -89,6 +91,9 @@ public final class PromiseLedger
   }
 
   private static final int EVENTS_FOR_A_SNAPSHOT = 5_000;
+
+  /** A fact without effect if there are no promises. */
+  private static final Fact NOTHING = Gone.forEnded(new ChunkId(new RingPosition(0, 0)));
 
   private final ActorContext<Command> context;
   private final ActorRef<Said> owner;
@@ -176,19 +181,22 @@ public final class PromiseLedger
 
   /** Persists a known fact again, as Akka takes snapshots only after events. */
   private Effect<Fact, Promises> onRenew(Promises promises) {
-    Optional<Fact> known = promises.facts().stream().findFirst();
-    if (known.isEmpty()) {
-      return Effect().none();
-    }
     isRenewing = true;
-    return Effect().persist(known.get());
+    return Effect().persist(promises.facts().stream().findFirst().orElse(NOTHING));
   }
 
   @Override
   public boolean shouldSnapshot(Promises promises, Fact fact, long sequenceNr) {
-    boolean renews = isRenewing;
-    isRenewing = false;
-    return renews;
+    return isRenewing;
+  }
+
+  /** Deletes all events before the next one is written: only then is a small file replaced. */
+  private void onSnapshot(Promises promises, SnapshotCompleted done) {
+    if (isRenewing) {
+      isRenewing = false;
+      // The journal reports a failure, and the scrubber finds the damage again.
+      FileJournal.deleteUpTo(context.getSystem(), ID, done.getSnapshotMetadata().sequenceNr());
+    }
   }
 
   @Override
@@ -210,6 +218,7 @@ public final class PromiseLedger
         .onSignal(
             RecoveryFailed.class,
             (promises, failed) -> owner.tell(new Unreadable(failed.getFailure())))
+        .onSignal(SnapshotCompleted.class, this::onSnapshot)
         .onSignal(PreRestart.instance(), this::onRestart)
         .build();
   }

@@ -39,6 +39,7 @@ import dev.ringo.value.LocalValues;
 import dev.ringo.value.ValueFiles;
 import dev.ringo.value.ValueHost;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -236,6 +237,14 @@ public abstract class ReplicaOnDisk {
   public void deleteCommitLog() throws IOException {
     for (String log : List.of("commit-0", "commit-1")) {
       Files.deleteIfExists(directory.resolve(log));
+    }
+  }
+
+  /** Overwrites a part of a file with zeros, as far as the file goes. */
+  public static void zero(Path file, long from, long to) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(from);
+      open.write(new byte[(int) (Math.min(to, open.length()) - from)]);
     }
   }
 }

@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,10 +48,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
 
   /** Damages more of the first event's trailer than can be repaired. */
   private void damage() throws IOException {
-    Path data = promises().resolve("data");
-    byte[] bytes = Files.readAllBytes(data);
-    Arrays.fill(bytes, 60, 90, (byte) 0);
-    Files.write(data, bytes);
+    zero(promises().resolve("data"), 60, 90);
   }
 
   private List<Path> snapshots() throws IOException {
@@ -97,6 +93,30 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     deleteCommitLog();
     start();
     assertThat(ask(Optional.empty()).promised()).isEqualTo(new Epoch(6, 1));
+  }
+
+  @Test
+  void aDamagedFirstFrameThatIsFoundInTimeIsNotThereAtTheNextStart() throws IOException {
+    promiseTwice();
+    zero(promises().resolve("data"), 0, 90);
+    ScrubSettings settings = new ScrubSettings(Duration.ofDays(7), 1_000_000);
+    Scrubber.start(testKit.system(), published, Optional.empty(), settings, host);
+    Awaitility.await().atMost(LIMIT).until(() -> Files.exists(promises().resolve("end")));
+    // A claim is answered only after its promise is on the disk.
+    claim(COPY, new Epoch(7, 1));
+    stop();
+    deleteCommitLog();
+    start();
+    assertThat(ask(Optional.empty()).promised()).isEqualTo(new Epoch(6, 1));
+  }
+
+  /** All promises in a damaged file may have been forgotten since. */
+  @Test
+  void theFileIsWrittenAnewAlsoWithoutPromises() {
+    host.tell(ReplicaHost.PromisesDamaged.INSTANCE);
+    Awaitility.await().atMost(LIMIT).ignoreExceptions().until(() -> !snapshots().isEmpty());
+    restart();
+    assertThat(ask(Optional.empty()).promised()).isEqualTo(Epoch.NONE);
   }
 
   /** Only the snapshot had the promises of the deleted events. */
