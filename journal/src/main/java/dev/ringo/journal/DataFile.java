@@ -1,7 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
 import dev.ringo.journal.EventReader.State;
 import java.io.IOException;
@@ -54,6 +52,7 @@ final class DataFile {
   /** The end of the last whole event when the file was read. */
   private long whole;
 
+  private volatile boolean hasDamagedEnds;
   private volatile long end;
   private volatile long highest;
   private volatile long deletedTo;
@@ -106,6 +105,11 @@ final class DataFile {
     return end > 0;
   }
 
+  /** Whether the recovery found the first frame damaged, or the end, and not by a crash. */
+  boolean hasDamagedEnds() {
+    return hasDamagedEnds;
+  }
+
   /** Reads the file at the first call, to find its end and its highest sequence number. */
   synchronized void recover() throws IOException {
     if (recovered) {
@@ -141,6 +145,7 @@ final class DataFile {
     } else if (isDamaged) {
       LOG.warn("{} is damaged", path());
     }
+    hasDamagedEnds = id == 0 || whole < end;
   }
 
   /** Repairs frames with one wrong byte; returns whether there were any. */
@@ -222,7 +227,7 @@ final class DataFile {
     Files.createDirectories(directory);
     InfoFile.write(directory, Map.of("persistenceId", persistenceId));
     long fresh = freshId();
-    Disk.replace(path(), firstFrame(fresh));
+    Disk.replace(path(), EventReader.firstFrame(fresh));
     Disk.forceDirectory(directory.toAbsolutePath().getParent());
     id = fresh;
     end = FIRST;
@@ -230,11 +235,6 @@ final class DataFile {
 
   private static long freshId() {
     return ThreadLocalRandom.current().nextLong() | 1;
-  }
-
-  private static byte[] firstFrame(long id) {
-    byte[] value = FieldWriter.written(out -> out.int64(id));
-    return Frame.encode(new EntryId(0), Frame.SKIP | Frame.FILE, new byte[0], value);
   }
 
   /** Writes events at {@code place}, the end of the file, which does not move after a failure. */
@@ -294,7 +294,7 @@ final class DataFile {
         recovered = false;
         id = 0;
         end = 0;
-        whole = 0;
+        hasDamagedEnds = false;
         highest = 0;
         deletedTo = 0;
         known = Optional.empty();
@@ -385,13 +385,14 @@ final class DataFile {
     Disk.write(
         fresh,
         out -> {
-          Disk.writeAll(out, 0, ByteBuffer.wrap(firstFrame(freshId)));
+          Disk.writeAll(out, 0, ByteBuffer.wrap(EventReader.firstFrame(freshId)));
           compaction.copy(file, out, FIRST, new Deletion(deletedTo, highest));
         });
     long freshEnd = Files.size(fresh);
     Files.move(fresh, path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     id = freshId;
     end = freshEnd;
+    hasDamagedEnds = false;
     Disk.forceDirectory(directory);
   }
 }

@@ -1,6 +1,8 @@
 package dev.ringo.journal;
 
+import dev.ringo.entry.EntryId;
 import dev.ringo.entry.FieldReader;
+import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
 import java.io.EOFException;
 import java.io.IOException;
@@ -66,6 +68,11 @@ public final class EventReader implements AutoCloseable {
     InfoFile.read(directory);
     FileChannel file = FileChannel.open(directory.resolve(DataFile.NAME), StandardOpenOption.READ);
     return new EventReader(file, DataFile.FIRST, file.size());
+  }
+
+  static byte[] firstFrame(long id) {
+    byte[] value = FieldWriter.written(out -> out.int64(id));
+    return Frame.encode(new EntryId(0), Frame.SKIP | Frame.FILE, new byte[0], value);
   }
 
   /** Returns the id in a file's first frame; 0 if that is damaged. */

@@ -28,8 +28,8 @@ import scala.jdk.javaapi.FutureConverters;
  * The journal for Akka Persistence with files in Ringo's format: {@code ringo.journal.file}.
  *
  * <p>An event that cannot be serialized is rejected. After any other failure, the event may or may
- * not be there after a restart, as Akka specifies. If events are lost to damage, a replay fails
- * after the last event before them.
+ * not be there after a restart, as Akka specifies. If events are lost to damage, the recovery
+ * fails.
  */
 public final class FileJournal extends AsyncWriteJournal {
 
@@ -251,10 +251,6 @@ public final class FileJournal extends AsyncWriteJournal {
     if (!data.exists()) {
       return;
     }
-    if (data.id() == 0) {
-      // The commit log may have more events of this file, but cannot recognise it without its id.
-      throw lost(data, DataFile.FIRST);
-    }
     long first = Math.max(from, data.deletedTo() + 1);
     long place = data.placeBefore(first);
     if (place == DataFile.FIRST) {
@@ -299,6 +295,11 @@ public final class FileJournal extends AsyncWriteJournal {
         () -> {
           data.recover();
           files.committer().run(() -> {}).join();
+          // Checked here, as Akka replays nothing if there seem to be no events after a snapshot.
+          if (data.hasDamagedEnds()) {
+            // Without the id in the first frame, the commit log cannot add the events that it has.
+            throw lost(data, data.id() == 0 ? DataFile.FIRST : data.end());
+          }
           return data.highest();
         });
   }

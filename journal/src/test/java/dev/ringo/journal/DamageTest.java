@@ -52,6 +52,7 @@ final class DamageTest {
 
       long cut = length;
       int expected = (int) ends.stream().filter(end -> end <= cut).count();
+      assertThat(file.hasDamagedEnds()).isFalse();
       assertThat(file.highest()).isEqualTo(expected);
       assertThat(file.end()).isEqualTo(expected == 0 ? DataFile.FIRST : ends.get(expected - 1));
       assertThat(Files.size(data)).isEqualTo(file.end());

@@ -329,7 +329,10 @@ final class LocalReplicas {
       return;
     }
     Optional<ReplicaId> made = keeper.promises().madeFor(chunk);
-    if (made.isPresent()
+    if (made.isEmpty() && keeper.promises().hadCopy(chunk)) {
+      // The file is left of a dropped copy, so it has nothing that others have to vouch for.
+      putAside(chunk);
+    } else if (made.isPresent()
         && unreadable.merge(chunk, 1, Integer::sum) % GIVES_UP_AFTER == 0
         && context.getChild(QUARANTINE + chunk).isEmpty()) {
       context.spawn(

@@ -35,6 +35,7 @@ import dev.ringo.ring.RingPosition;
 import dev.ringo.store.ReplicaHost;
 import dev.ringo.store.ReplicaHost.AskForCopy;
 import dev.ringo.store.ReplicaHost.ClaimCopy;
+import dev.ringo.store.StoreHealth;
 import dev.ringo.value.LocalValues;
 import dev.ringo.value.ValueFiles;
 import dev.ringo.value.ValueHost;
@@ -52,6 +53,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -246,5 +248,16 @@ public abstract class ReplicaOnDisk {
       open.seek(from);
       open.write(new byte[(int) (Math.min(to, open.length()) - from)]);
     }
+  }
+
+  /** Asserts that the node neither uses its only copy, nor takes it for an empty one. */
+  public void assertUnreadable() {
+    TestProbe<Boolean> answers = testKit.createTestProbe();
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllRead(answers.ref()))));
+    assertThat(published).isEmpty();
+    assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).isOne();
   }
 }

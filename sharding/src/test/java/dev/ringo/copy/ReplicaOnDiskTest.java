@@ -37,6 +37,8 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state of a node on disk after a restart. */
 @Order(3)
@@ -111,11 +113,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     // The system does not read a directory's bytes.
     Files.createDirectory(data);
     start();
-    TestProbe<Boolean> answers = testKit.createTestProbe();
-    Awaitility.await()
-        .atMost(LIMIT)
-        .until(
-            () -> awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllRead(answers.ref()))));
+    assertUnreadable();
   }
 
   @Test
@@ -242,6 +240,39 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("put aside");
     restart();
     assertThat(ask(Optional.empty()).replica()).isEqualTo(last);
+  }
+
+  private Path data() {
+    return directory.resolve(CHUNK.id().directoryName()).resolve("data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 48})
+  void aCopyWithoutAnyReadableEventIsNotTakenForAnEmptyOne(int from) throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    Path value = Files.writeString(data().resolveSibling("value-1-00000002"), "the last one");
+    stop();
+    deleteCommitLog();
+    zero(data(), from, 4096);
+    start();
+    assertUnreadable();
+    assertThat(value).exists();
+  }
+
+  /** No other copy has to vouch for it, as it has nothing to lose. */
+  @Test
+  void theDamagedFileOfADroppedCopyIsNotInTheWayOfAnotherCopy() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    String id = CHUNK.id().directoryName();
+    Awaitility.await().atMost(LIMIT).until(() -> !FileJournal.mayHaveEvents(testKit.system(), id));
+    stop();
+    deleteCommitLog();
+    zero(data(), 0, 4096);
+    start();
+    assertThat(ask(Optional.empty()).found()).isEmpty();
+    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1)).reply())
+        .isInstanceOf(Granted.class);
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,34 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     Awaitility.await().atMost(LIMIT).until(() -> snapshots().equals(List.of(newest)));
     assertThat(valueIn("a")).startsWith("value " + (WRITTEN - 1));
     assertThat(valueIn("b")).isEqualTo("last");
+  }
+
+  /** Writes one event after a snapshot. Returns the data file, which ends with that event. */
+  private Path withEventAfterSnapshot() throws IOException {
+    Path data = compacted().resolveSibling("data");
+    append(EPOCH, WRITTEN + 1, entry("c", "after the snapshot"));
+    return data;
+  }
+
+  @Test
+  void aCopyThatLostTheEventAfterItsSnapshotIsNotUsed() throws IOException {
+    Path data = withEventAfterSnapshot();
+    stop();
+    deleteCommitLog();
+    zero(data, Files.size(data) - 30, Files.size(data));
+    start();
+    assertUnreadable();
+  }
+
+  @Test
+  void anEventThatALossOfPowerLeftUnfinishedIsNoDamage() throws IOException {
+    Path data = withEventAfterSnapshot();
+    stop();
+    zero(data, Files.size(data) - 30, Files.size(data));
+    Files.write(data, new byte[100], StandardOpenOption.APPEND);
+    start();
+    ask(Optional.empty());
+    assertThat(valueIn("c")).isEqualTo("after the snapshot");
   }
 
   @Test

@@ -82,6 +82,16 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
   }
 
   @Test
+  void aNodeWithoutAnyReadablePromiseEnds() throws IOException {
+    promiseTwice();
+    stop();
+    deleteCommitLog();
+    zero(promises().resolve("data"), 0, 4096);
+    start();
+    awaitEnd();
+  }
+
+  @Test
   void damageThatIsFoundInTimeIsNotThereAtTheNextStart() throws IOException {
     promiseTwice();
     damage();
