@@ -258,10 +258,15 @@ public final class FileJournal extends AsyncWriteJournal {
     }
     try (FileChannel file = FileChannel.open(data.path(), StandardOpenOption.READ)) {
       EventReader reader = new EventReader(file, place, data.end());
+      long last = first - 1;
       for (long replayed = 0; replayed < max; ) {
         if (!reader.next()) {
           checkEnd(data, reader);
           return;
+        }
+        long written = Math.min(to, reader.deletion().map(Deletion::highest).orElse(0L));
+        if (reader.state() == State.AFTER_LOST && written > last) {
+          throw lost(data, reader.end());
         }
         Trailer event = reader.event().orElse(null);
         if (event == null || event.sequenceNumber() < first || event.sequenceNumber() > to) {
@@ -271,6 +276,7 @@ public final class FileJournal extends AsyncWriteJournal {
           throw lost(data, reader.end());
         }
         replay.accept(events.read(persistenceId, event, reader.entries()));
+        last = event.sequenceNumber();
         replayed++;
       }
     }

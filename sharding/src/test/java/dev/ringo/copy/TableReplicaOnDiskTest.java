@@ -95,6 +95,21 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
+  void aCopyThatLostTheEventBeforeADeletionIsNotUsed() throws IOException {
+    Path data = withEventAfterSnapshot();
+    long end = Files.size(data);
+    // Each start deletes the events of the snapshot again.
+    restart();
+    Awaitility.await().atMost(LIMIT).until(() -> Files.size(data) > end);
+    stop();
+    deleteCommitLog();
+    zero(data, end - 30, end);
+    start();
+    assertUnreadable();
+    assertThat(snapshots()).hasSize(1);
+  }
+
+  @Test
   void anEventThatALossOfPowerLeftUnfinishedIsNoDamage() throws IOException {
     Path data = withEventAfterSnapshot();
     stop();
