@@ -325,6 +325,7 @@ final class LocalReplicas {
   private void unreadable(ChunkId chunk, boolean isDamaged) {
     // The node's start check must not wait for this replica, which may stay unreadable.
     reading.remove(chunk);
+    health.unread(chunk, true);
     if (!isDamaged || !node.store().onDisk() || !keeper.remembers()) {
       return;
     }

@@ -276,6 +276,25 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
+  void aCopyThatCannotBeReadAfterAFailedWriteDoesNotCountUntilItCan() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    restart();
+    ask(Optional.empty());
+    StoreHealth health = StoreHealth.get(testKit.system());
+    assertThat(health.unread(published::containsKey)).isZero();
+    Path away = Files.move(data(), directory.resolve("away"));
+    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(COPY)));
+    host.tell(new ClaimCopy(new Claim(COPY, new Epoch(4, 7), CHUNK, copies), nobody()));
+    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey) == 1);
+    assertThat(published).isEmpty();
+
+    Files.move(away, data());
+    assertThat(ask(Optional.empty()).found()).isPresent();
+    assertThat(valuesOf("a")).containsExactly("1");
+    assertThat(health.unread(published::containsKey)).isZero();
+  }
+
+  @Test
   void aDamagedValueIsNotReturnedAndTheOthersAre() throws IOException {
     append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
     damage("the second");
