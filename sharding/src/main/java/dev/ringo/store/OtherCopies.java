@@ -24,6 +24,10 @@ final class OtherCopies {
     this.copies = copies;
   }
 
+  ReplicaId unreadable() {
+    return unreadable;
+  }
+
   Set<ReplicaId> others() {
     return copies.copies().members().stream()
         .filter(member -> !member.equals(unreadable))

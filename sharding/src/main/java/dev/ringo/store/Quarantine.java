@@ -16,24 +16,21 @@ import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.ring.NodeId;
 import dev.ringo.store.ReplicaHost.Answered;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The check whether a copy that cannot be read any more may be given up: only if every other copy
  * of the newest list exists, can be read, and knows of no damage. Then these copies have all
  * acknowledged entries. Copies that have been gone for so long that an owner would go on without
- * them do not count. Asks until the copy may be given up, and then ends.
+ * them do not count. Asks until the copy may be given up, or can be read again.
  *
- * <p>The file of a table's copy does not show which list is the newest. So this asks all nodes, and
- * waits for copies that are gone, as a table's owner does.
+ * <p>Asks all nodes, as a damaged file may have lost the newest list, and that of a table's copy
+ * does not show it. For a table, waits for copies that are gone, as a table's owner does.
  */
 final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
@@ -79,14 +76,8 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     return Behaviors.setup(
         context -> {
           CopiesAt alone = CopiesAt.first(Epoch.NONE, new Copies(List.of(replica)));
-          Optional<CopiesAt> copies = isTable ? Optional.of(alone) : copiesIn(context, chunk);
-          if (!isTable && copies.map(list -> list.copies().members().size()).orElse(0) < 2) {
-            String what = "The copy of {} cannot be read, and no other one is known: it is left";
-            context.getLog().error(what, chunk);
-            return Behaviors.stopped();
-          }
-          OtherCopies otherCopies = new OtherCopies(replica, copies.get());
-          return new Quarantine(context, chunk, otherCopies, isTable, host);
+          CopiesAt copies = isTable ? alone : copiesIn(context, chunk).orElse(alone);
+          return new Quarantine(context, chunk, new OtherCopies(replica, copies), isTable, host);
         });
   }
 
@@ -120,24 +111,25 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
       host.tell(new ReplicaHost.PutAside(chunk));
       return Behaviors.stopped();
     }
+    if (round == 1 && otherCopies.others().isEmpty()) {
+      String what = "The copy of {} cannot be read, and no other one is known: it is left";
+      getContext().getLog().error(what, chunk);
+    }
     otherCopies.forget();
     round++;
     getContext().scheduleOnce(AGAIN, getContext().getSelf(), Ask.INSTANCE);
     ReplicaHost.AskForCopy ask =
         new ReplicaHost.AskForCopy(chunk, round, Optional.empty(), onAnswer);
-    nodes().forEach(node -> view.tell(node, ReplicaHost.NAME, ask));
+    view.membership().addresses().keySet().forEach(node -> view.tell(node, ReplicaHost.NAME, ask));
     return this;
-  }
-
-  private Set<NodeId> nodes() {
-    return isTable
-        ? view.membership().addresses().keySet()
-        : otherCopies.others().stream().map(ReplicaId::node).collect(Collectors.toSet());
   }
 
   private Behavior<Command> onAnswer(Answer answer) {
     Answered answered = answer.answered();
     if (answered.survey() == round && answered.answer().found().isPresent()) {
+      if (otherCopies.unreadable().equals(answered.answer().replica())) {
+        return Behaviors.stopped();
+      }
       CopiesAt theirs = answered.answer().found().get().copies();
       otherCopies.answered(answered.answer().replica(), theirs, answered.damaged());
     }

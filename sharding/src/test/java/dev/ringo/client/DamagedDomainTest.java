@@ -1,0 +1,104 @@
+package dev.ringo.client;
+
+import static dev.ringo.client.LocalCluster.PATIENCE;
+import static dev.ringo.client.LocalCluster.await;
+import static dev.ringo.client.LocalCluster.bytes;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorRef;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.copy.ReplicaOnDisk;
+import dev.ringo.log.ChunkFile;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.store.LocalCopies;
+import dev.ringo.store.NodeDirectory;
+import dev.ringo.store.ReplicaHost;
+import dev.ringo.store.StoreHealth;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A sealed chunk with two copies on disk, one of which loses a block of its file. */
+@Tag("system")
+final class DamagedDomainTest {
+
+  private static final int BLOCK = 4096;
+  private static final DomainName NAME = DomainName.of("archive");
+  private static final ChunkId CHUNK = ChunkId.of(0, NAME);
+  private static final Pattern VALUE = Pattern.compile("value \\d+-{600}");
+
+  private LocalCluster cluster;
+  private int member;
+  private Path data;
+  private List<String> values;
+
+  @BeforeEach
+  void seal(@TempDir Path root) throws Exception {
+    cluster = LocalCluster.start(0, 1, Map.of("ringo.domain.chunk-size", 4 * BLOCK));
+    cluster.join(NodeDirectory.create(root, NodeId.random()));
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    member = cluster.join(node);
+    cluster.create(NAME.toString(), CreateOptions.within(PATIENCE).withReplicas(1));
+    PutOptions options = PutOptions.within(PATIENCE);
+    for (int i = 0; i < 40; i++) {
+      byte[] value = bytes("value " + i + "-".repeat(600));
+      assertThat(await(cluster.client(0).put(NAME, bytes("k"), value, options)))
+          .isInstanceOf(Stored.class);
+    }
+    data = ChunkFile.of(node.path(), NAME, 0).resolve("data");
+    Awaitility.await().atMost(PATIENCE).until(() -> Files.exists(data.resolveSibling("index")));
+    values = valuesInFile();
+    assertThat(values).hasSizeGreaterThan(15);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private List<String> valuesInFile() throws IOException {
+    String text = Files.readString(data, ISO_8859_1);
+    return VALUE.matcher(text).results().map(MatchResult::group).toList();
+  }
+
+  private StoreHealth.Report health() {
+    return StoreHealth.get(cluster.system(member)).report(LocalCopies.get(cluster.system(member)));
+  }
+
+  private void awaitAllValues() {
+    Awaitility.await("the file to have all values")
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> valuesInFile().equals(values));
+  }
+
+  /** Lets the copy read its events, as at a start, and waits until another one is in its place. */
+  private void awaitReplacement() {
+    cluster
+        .system(member)
+        .classicSystem()
+        .actorSelection("/system/" + ReplicaHost.NAME)
+        .tell(new ReplicaHost.ReadAnew(CHUNK), ActorRef.noSender());
+    Awaitility.await("the quarantine").atMost(PATIENCE).until(() -> health().quarantined() == 1);
+    awaitAllValues();
+  }
+
+  @Test
+  void aCopyThatLostItsListOfCopiesIsReplaced() throws IOException {
+    ReplicaOnDisk.zero(data, 0, BLOCK);
+    awaitReplacement();
+  }
+}
