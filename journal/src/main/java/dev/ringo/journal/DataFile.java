@@ -197,14 +197,11 @@ final class DataFile {
         .orElse((long) FIRST);
   }
 
-  /** Repairs the part before the known end, which the start did not read. */
-  synchronized void recoverFromTheBeginning() throws IOException {
-    if (known.isPresent()) {
-      try (FileChannel file =
-          FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-        correct(file, 0, end);
-      }
-      known = Optional.empty();
+  /** Repairs a part that the start did not read, or that was damaged since; whether it could. */
+  synchronized boolean correct(long from, long to) throws IOException {
+    try (FileChannel file =
+        FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      return correct(file, from, to);
     }
   }
 

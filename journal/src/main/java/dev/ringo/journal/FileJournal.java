@@ -252,17 +252,20 @@ public final class FileJournal extends AsyncWriteJournal {
       return;
     }
     long first = Math.max(from, data.deletedTo() + 1);
-    long place = data.placeBefore(first);
-    if (place == DataFile.FIRST) {
-      data.recoverFromTheBeginning();
-    }
+    long end = data.end();
     try (FileChannel file = FileChannel.open(data.path(), StandardOpenOption.READ)) {
-      EventReader reader = new EventReader(file, place, data.end());
+      EventReader reader = new EventReader(file, data.placeBefore(first), end);
       long last = first - 1;
-      for (long replayed = 0; replayed < max; ) {
-        if (!reader.next()) {
-          checkEnd(data, reader);
-          return;
+      for (long replayed = 0; replayed < max && reader.end() < end; ) {
+        long place = reader.end();
+        boolean isFound = reader.next();
+        boolean isWhole = isFound && reader.state() == State.WHOLE;
+        if (!isWhole && data.correct(place, isFound ? reader.end() : end)) {
+          reader = new EventReader(file, place, end);
+          isFound = reader.next();
+        }
+        if (!isFound) {
+          throw lost(data, end);
         }
         long written = Math.min(to, reader.deletion().map(Deletion::highest).orElse(0L));
         if (reader.state() == State.AFTER_LOST && written > last) {
@@ -279,12 +282,6 @@ public final class FileJournal extends AsyncWriteJournal {
         last = event.sequenceNumber();
         replayed++;
       }
-    }
-  }
-
-  private static void checkEnd(DataFile data, EventReader reader) throws IOException {
-    if (reader.end() < data.end()) {
-      throw lost(data, data.end());
     }
   }
 

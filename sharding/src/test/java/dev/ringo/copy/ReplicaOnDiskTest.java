@@ -295,6 +295,24 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
+  void aWrongByteInATrailerIsMendedWhenARunningNodeReadsTheFileAgain() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    int first = (int) Files.size(data());
+    append(EPOCH, 1, entry("a", "2"), entry("a", "3"));
+    byte[] whole = Files.readAllBytes(data());
+    // The last bytes of two trailers.
+    zero(data(), first - 1, first);
+    zero(data(), whole.length - 1, whole.length);
+    StoredLog before = published.get(CHUNK.id()).stored();
+    host.tell(new ReplicaHost.ReadAnew(CHUNK.id()));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));
+    assertThat(valuesOf("a")).containsExactly("1", "2", "3");
+    assertThat(data()).hasBinaryContent(whole);
+  }
+
+  @Test
   void aDamagedValueIsNotReturnedAndTheOthersAre() throws IOException {
     append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
     damage("the second");
