@@ -168,12 +168,11 @@ final class Mender {
     byte[] after = repair.bytes();
     long place = repair.damage().place();
     try (EntryFile data = EntryFile.of(system, id)) {
-      byte[] before = data.read(place, after.length);
-      byte[] behind = data.read(place + after.length, Frame.OVERHEAD);
-      boolean ends = repair.fitsExactly() || behind.length == 0 || isFrame(behind);
-      if (before.length != after.length || !ends) {
-        return Optional.of("it would not end where a frame begins");
+      byte[] there = data.read(place, after.length + Frame.OVERHEAD);
+      if (!repair.mayOverwrite(there)) {
+        return Optional.of("it would overwrite another frame, or pass the end of the file");
       }
+      byte[] before = Arrays.copyOf(there, after.length);
       // Equal bytes were just repaired, or could not be read for a moment.
       if (!Arrays.equals(before, after)) {
         Patch patch = new Patch(file, place, before, after);
@@ -204,9 +203,5 @@ final class Mender {
     }
     copy.stored().check(repair.damage().first(), repair.damage().last());
     return !copy.stored().damage().has(repair.damage().first());
-  }
-
-  private static boolean isFrame(byte[] bytes) {
-    return bytes.length == Frame.OVERHEAD && Frame.lengthAt(bytes, 0) > 0;
   }
 }

@@ -1,11 +1,13 @@
 package dev.ringo.mend;
 
+import dev.ringo.entry.Frame;
 import dev.ringo.log.Damage;
 import dev.ringo.log.StoredLog;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.Batch;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The repair of consecutive damaged entries in a copy's file, with the entries fetched so far. For
@@ -83,9 +85,25 @@ final class Repair {
     return isGap;
   }
 
-  /** Whether the fetched entries fill the damaged place exactly. */
-  boolean fitsExactly() {
-    return bytes.size() == damage.bytes();
+  /**
+   * Whether the fetched entries may be written: they end where the next frame begins or, if its
+   * head is damaged too, cover no head of another frame.
+   *
+   * @param there the bytes at their place, and {@link Frame#OVERHEAD} more if the file has them
+   */
+  boolean mayOverwrite(byte[] there) {
+    int end = bytes.size();
+    if (there.length < end) {
+      return false;
+    } else if (end == damage.bytes() || there.length == end || hasHead(there, end)) {
+      return true;
+    }
+    byte[] fetched = bytes();
+    return IntStream.range(0, end).allMatch(at -> !hasHead(there, at) || hasHead(fetched, at));
+  }
+
+  private static boolean hasHead(byte[] bytes, int at) {
+    return bytes.length - at >= Frame.OVERHEAD && Frame.lengthAt(bytes, at) > 0;
   }
 
   byte[] bytes() {

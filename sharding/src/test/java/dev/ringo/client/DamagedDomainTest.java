@@ -101,4 +101,16 @@ final class DamagedDomainTest {
     ReplicaOnDisk.zero(data, 0, BLOCK);
     awaitReplacement();
   }
+
+  @Test
+  void entriesAreMendedThoughTheirTrailersAreLost() throws IOException {
+    ReplicaOnDisk.zero(data, BLOCK, 2 * BLOCK);
+    cluster.client(0).scrub();
+    awaitAllValues();
+    assertThat(health().quarantined()).isZero();
+
+    // The remedy for the trailers, in docs/run/damaged-data.md.
+    Files.delete(data.resolveSibling("index"));
+    awaitReplacement();
+  }
 }

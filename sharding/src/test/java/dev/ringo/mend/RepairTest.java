@@ -172,4 +172,19 @@ final class RepairTest {
     assertThat(repair.take(List.of())).isFalse();
     assertThat(repair.take(List.of(first))).isTrue();
   }
+
+  @Test
+  void anEntryMayEndBeforeALostTrailerButNotCoverAnIntactOne() {
+    byte[] entry = Frame.encode(new EntryId(1), 0, new byte[2], new byte[100]);
+    List<Batch> batches = List.of(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, entry));
+    Repair repair = Repair.entry(copy(read(batches, fileOf(batches)), 1), 1);
+    assertThat(repair.take(batches)).isTrue();
+    byte[] there = new byte[entry.length + Frame.OVERHEAD];
+    assertThat(repair.mayOverwrite(there)).isTrue();
+    assertThat(repair.mayOverwrite(new byte[entry.length - 1])).isFalse();
+
+    byte[] trailer = Frame.encode(new EntryId(0), Frame.TRAILER, new byte[0], new byte[0]);
+    System.arraycopy(trailer, 0, there, entry.length - 1, trailer.length);
+    assertThat(repair.mayOverwrite(there)).isFalse();
+  }
 }
