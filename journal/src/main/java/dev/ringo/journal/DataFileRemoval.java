@@ -62,7 +62,7 @@ final class DataFileRemoval {
    */
   private static int turnOf(Path file, Set<String> derived) {
     String name = file.getFileName().toString();
-    if (derived.contains(name)) {
+    if (derived.contains(name) || name.equals(Erasure.NAME)) {
       return 0;
     } else if (name.equals(KnownEnd.NAME) || name.startsWith(FileSnapshots.PREFIX)) {
       return 1;

@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.ErasedEntry;
 import dev.ringo.entry.FieldReader;
@@ -13,7 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The erasure of entries in a data file. A file beside it names their places until all of them are
@@ -27,6 +31,7 @@ final class Erasure {
 
   static final String NAME = "erasing";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Erasure.class);
   private static final int NONE = -1;
 
   private Erasure() {}
@@ -82,8 +87,8 @@ final class Erasure {
     if (Files.notExists(list)) {
       return;
     }
-    FieldReader in = new FieldReader(Frame.at(Files.readAllBytes(list), 0).value());
-    if (in.int64() == id) {
+    FieldReader in = read(list).orElse(null);
+    if (in != null && in.int64() == id) {
       try (FileChannel file = FileChannel.open(data, StandardOpenOption.WRITE)) {
         for (int left = in.int32(); left > 0; left--) {
           long place = in.int64();
@@ -98,5 +103,15 @@ final class Erasure {
     }
     Files.delete(list);
     Disk.forceDirectory(list.toAbsolutePath().getParent());
+  }
+
+  /** Reads a list; empty if it is damaged. Its erasure was not done, so it will be repeated. */
+  private static Optional<FieldReader> read(Path list) throws IOException {
+    try {
+      return Optional.of(new FieldReader(Frame.at(Files.readAllBytes(list), 0).value()));
+    } catch (DamagedEntryException e) {
+      LOG.warn("{} is damaged, and is deleted: {}", list, e.getMessage());
+      return Optional.empty();
+    }
   }
 }

@@ -124,11 +124,15 @@ public final class FileJournal extends AsyncWriteJournal {
       Path directory, Predicate<Frame> isErased, Consumer<List<ErasedPlace>> first)
       throws IOException {
     Path data = directory.resolve(DataFile.NAME);
-    Erasure.complete(data, 0);
+    long id;
+    try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
+      id = EventReader.idOf(file);
+    }
+    Erasure.complete(data, id);
     List<ErasedPlace> found = Erasure.find(data, Files.size(data), isErased);
     if (!found.isEmpty()) {
       first.accept(found);
-      Erasure.run(data, 0, found);
+      Erasure.run(data, id, found);
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,41 @@ final class ErasureTest {
     Erasure.writeList(data, file.id(), places.subList(0, 1));
 
     file.erase(file.id(), places.subList(1, 2));
+    assertThat(isSecretInAnyFile()).isFalse();
+  }
+
+  private DataFile withUnfinishedErasure() throws IOException {
+    try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER))) {
+      write(files);
+    }
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    file.recover();
+    Path data = file.path();
+    Erasure.writeList(data, file.id(), Erasure.find(data, file.end(), ErasureTest::isErased));
+    return file;
+  }
+
+  /** The erasure is not reported as done, so it is repeated, and finds its entries again. */
+  @Test
+  void aDamagedListOfPlacesDoesNotKeepAFileFromBeingRead() throws IOException {
+    Path list = withUnfinishedErasure().path().resolveSibling(Erasure.NAME);
+    Files.write(list, new byte[100]);
+
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    file.recover();
+
+    assertThat(list).doesNotExist();
+    assertThat(Erasure.find(file.path(), file.end(), ErasureTest::isErased)).hasSize(2);
+  }
+
+  @Test
+  void anErasureIsCompletedInAFileThatWasPutAside() throws IOException {
+    Path copy = withUnfinishedErasure().path().getParent();
+    Path aside = directory.resolve(FileJournal.ASIDE + "copy");
+    DataFileRemoval.move(copy, aside, Set.of());
+    assertThat(copy).doesNotExist();
+
+    FileJournal.eraseAside(aside, frame -> false, places -> {});
     assertThat(isSecretInAnyFile()).isFalse();
   }
 }
