@@ -3,7 +3,6 @@ package dev.ringo.backup;
 import dev.ringo.entry.Digests;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
-import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -182,7 +181,7 @@ public final class Encryption {
   /** Returns the decrypted contents of a file, given from after {@link #MAGIC}. */
   InputStream decrypting(InputStream from) throws IOException {
     Blocks blocks = new Blocks(from.readNBytes(SALT_BYTES));
-    return new FilterInputStream(from) {
+    return new InputStream() {
       private byte[] following = from.readNBytes(BLOCK_BYTES + TAG_BYTES);
       private ByteBuffer block = ByteBuffer.allocate(0);
       private boolean isEnded;
@@ -212,6 +211,11 @@ public final class Encryption {
       @Override
       public int available() {
         return block.remaining();
+      }
+
+      @Override
+      public void close() throws IOException {
+        from.close();
       }
     };
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,16 @@ final class EncryptionTest {
     byte[] file = encrypted(bytes);
     assertThat(decrypted(encryption, file)).isEqualTo(bytes);
     assertThat(encrypted(bytes)).isNotEqualTo(file);
+  }
+
+  @Test
+  void decryptedBytesCanBeSkipped() throws IOException {
+    byte[] bytes = new byte[10 * BLOCK];
+    new Random(1).nextBytes(bytes);
+    InputStream file = new ByteArrayInputStream(encrypted(bytes));
+    InputStream in = Encryption.decoded(file, () -> encryption);
+    in.skipNBytes(7 * BLOCK);
+    assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(bytes, 7 * BLOCK, bytes.length));
   }
 
   @Test
