@@ -62,7 +62,7 @@ final class LocalReplicas {
   private final StoreHealth health;
   private final Map<ChunkId, ActorRef<Replica.Command>> replicas = new HashMap<>();
 
-  /** Chunks that have or had a replica here and are partitions of tables. */
+  /** Chunks that are partitions of tables, until their copy here is dropped and erased. */
   private final Set<ChunkId> tables = new HashSet<>();
 
   /** Chunks whose replica stopped after it had published its copy, so that it has events. */
@@ -313,6 +313,7 @@ final class LocalReplicas {
     ChunkId chunk = info.id();
     if (failure == null) {
       erasing.remove(chunk);
+      tables.remove(chunk);
       keeper.forget(info, any -> hasEnded.test(any) && !erasing.contains(any.id()));
       return;
     }
