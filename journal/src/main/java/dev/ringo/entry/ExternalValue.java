@@ -147,8 +147,7 @@ public final class ExternalValue {
 
   /** Returns the note frame that comes before the user's frame. */
   public byte[] note() {
-    return Frame.encode(
-        new EntryId(0), Frame.SKIP | Frame.NOTE | Frame.BLOCKS, new byte[0], blocks);
+    return Frame.control(Frame.NOTE | Frame.BLOCKS, blocks);
   }
 
   public byte[] frame(EntryId id, byte[] key) {

@@ -98,6 +98,11 @@ public final class Frame {
     return frame;
   }
 
+  /** Returns a frame that is not user data: with {@link #SKIP}, and without id and key. */
+  public static byte[] control(int flags, byte[] value) {
+    return encode(new EntryId(0), SKIP | flags, new byte[0], value);
+  }
+
   /** Returns the bytes of a frame before its value. */
   public static byte[] beforeValue(EntryId id, int flags, byte[] key, int valueLength, int crc) {
     byte[] before = new byte[BODY_AT + key.length];

@@ -11,7 +11,7 @@ public record IdempotencyKey(long high, long low) {
 
   public byte[] note() {
     byte[] value = ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
-    return Frame.encode(new EntryId(0), Frame.SKIP | Frame.NOTE, new byte[0], value);
+    return Frame.control(Frame.NOTE, value);
   }
 
   static IdempotencyKey of(Frame note) {

@@ -1,6 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.FieldReader;
 import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
@@ -24,7 +23,7 @@ record Deletion(long to, long highest) {
               out.int64(to);
               out.int64(highest);
             });
-    return Frame.encode(new EntryId(0), Frame.SKIP | Frame.DELETION, new byte[0], fields);
+    return Frame.control(Frame.DELETION, fields);
   }
 
   /** Reads the frame of a deletion; empty if it does not belong at this place. */

@@ -1,7 +1,6 @@
 package dev.ringo.journal;
 
 import dev.ringo.entry.DamagedEntryException;
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.ErasedEntry;
 import dev.ringo.entry.FieldReader;
 import dev.ringo.entry.FieldWriter;
@@ -77,7 +76,7 @@ final class Erasure {
                 out.bytes(erased.hash());
               }
             });
-    byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | Frame.ERASED, new byte[0], list);
+    byte[] frame = Frame.control(Frame.ERASED, list);
     Disk.replace(data.resolveSibling(NAME), frame);
   }
 

@@ -1,6 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.FieldReader;
 import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
@@ -72,7 +71,7 @@ public final class EventReader implements AutoCloseable {
 
   static byte[] firstFrame(long id) {
     byte[] value = FieldWriter.written(out -> out.int64(id));
-    return Frame.encode(new EntryId(0), Frame.SKIP | Frame.FILE, new byte[0], value);
+    return Frame.control(Frame.FILE, value);
   }
 
   /** Returns the id in a file's first frame; 0 if that is damaged. */

@@ -1,7 +1,6 @@
 package dev.ringo.journal;
 
 import dev.ringo.entry.DamagedEntryException;
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.FieldReader;
 import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
@@ -33,7 +32,7 @@ record KnownEnd(long id, long place, long highest, long deletedTo) {
               out.int64(highest);
               out.int64(deletedTo);
             });
-    byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | Frame.END, new byte[0], value);
+    byte[] frame = Frame.control(Frame.END, value);
     Disk.replace(directory.resolve(NAME), frame);
   }
 

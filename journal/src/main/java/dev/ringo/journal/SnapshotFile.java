@@ -1,6 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.FieldReader;
 import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
@@ -66,7 +65,7 @@ final class SnapshotFile {
   }
 
   private static long append(FileChannel out, long place, byte[] value) throws IOException {
-    byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | Frame.SNAPSHOT, new byte[0], value);
+    byte[] frame = Frame.control(Frame.SNAPSHOT, value);
     Disk.writeAll(out, place, ByteBuffer.wrap(frame));
     return place + frame.length;
   }

@@ -1,6 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.FieldReader;
 import dev.ringo.entry.FieldWriter;
 import dev.ringo.entry.Frame;
@@ -51,7 +50,7 @@ record Trailer(
               metadata.ifPresent(some -> some.writeTo(out));
               event.writeLastTo(out);
             });
-    return Frame.encode(new EntryId(0), Frame.SKIP | Frame.TRAILER, new byte[0], value);
+    return Frame.control(Frame.TRAILER, value);
   }
 
   /** Writes a text. Most often it is a UUID, which takes 16 bytes. */

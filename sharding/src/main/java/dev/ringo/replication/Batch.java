@@ -1,6 +1,5 @@
 package dev.ringo.replication;
 
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.EntryScan;
 import dev.ringo.entry.Frame;
 import dev.ringo.ring.NodeId;
@@ -57,7 +56,7 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   }
 
   private static Batch mark(Kind kind, int flag, LogPosition at) {
-    byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | flag, new byte[0], new byte[0]);
+    byte[] frame = Frame.control(flag, new byte[0]);
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
   }
 
@@ -73,7 +72,7 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
       list.putLong(member.store());
       list.putLong(member.copy());
     }
-    byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | flag, new byte[0], list.array());
+    byte[] frame = Frame.control(flag, list.array());
     LogPosition at = copies.position();
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
   }

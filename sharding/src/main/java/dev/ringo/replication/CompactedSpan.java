@@ -1,6 +1,5 @@
 package dev.ringo.replication;
 
-import dev.ringo.entry.EntryId;
 import dev.ringo.entry.EntryScan;
 import dev.ringo.entry.Frame;
 import java.nio.ByteBuffer;
@@ -37,8 +36,7 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<Left> ent
     int bytes = HEAD_BYTES + entries.stream().mapToInt(left -> bytesOf(left.entry())).sum();
     ByteBuffer value = ByteBuffer.allocate(bytes).putLong(completeFrom).putLong(newestSecond);
     entries.forEach(left -> value.putLong(left.index()).put(left.entry()));
-    byte[] frame =
-        Frame.encode(new EntryId(0), Frame.SKIP | Frame.COMPACTED, new byte[0], value.array());
+    byte[] frame = Frame.control(Frame.COMPACTED, value.array());
     return new Batch(epoch, first, Math.toIntExact(last - first + 1), Batch.Kind.COMPACTED, frame);
   }
 
