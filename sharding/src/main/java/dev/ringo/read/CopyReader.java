@@ -25,8 +25,8 @@ import dev.ringo.transport.DataTransport;
 import dev.ringo.wire.DataMessage;
 import dev.ringo.wire.Reply;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The actor that answers all requests to a node's copies that do not change them: reads, fetches,
@@ -180,7 +180,7 @@ public final class CopyReader {
   private static final DispatcherSelector SLOW =
       DispatcherSelector.fromConfig("ringo.store.dispatcher");
 
-  private final Map<ChunkId, PublishedCopy> published;
+  private final Function<ChunkId, PublishedCopy> published;
   private final ActorSystem<?> system;
 
   private final ActorRef<TableScans.Message> scans;
@@ -188,7 +188,7 @@ public final class CopyReader {
   /** Answers watchers whose changes come from a table's map, which has to be sorted first. */
   private final ActorRef<TableWatchRequest> listings;
 
-  private CopyReader(Map<ChunkId, PublishedCopy> published, ActorContext<Command> context) {
+  private CopyReader(Function<ChunkId, PublishedCopy> published, ActorContext<Command> context) {
     this.published = published;
     this.system = context.getSystem();
     this.scans = context.spawn(TableScans.create(published), "scans");
@@ -200,10 +200,10 @@ public final class CopyReader {
    * Creates the reader of a node's copies. It confirms the epochs of all owners, so it must not be
    * held up: workers take the requests that may take long.
    *
-   * @param published the published states of the node's copies; thread-safe
+   * @param published returns the state of a chunk's copy, or null; thread-safe
    * @param workers number of workers; 0 for a single one, if the copies are in memory
    */
-  public static Behavior<Command> create(Map<ChunkId, PublishedCopy> published, int workers) {
+  public static Behavior<Command> create(Function<ChunkId, PublishedCopy> published, int workers) {
     return Behaviors.setup(
         context -> {
           CopyReader reader = new CopyReader(published, context);
@@ -250,7 +250,7 @@ public final class CopyReader {
   }
 
   private Behavior<Command> onConfirm(ConfirmEpoch command) {
-    PublishedCopy copy = published.get(command.chunk());
+    PublishedCopy copy = published.apply(command.chunk());
     if (copy != null && command.replica().equals(copy.replica())) {
       Confirmed confirmed = new Confirmed(copy.promised(), command.confirm().round());
       tell(command.replyTo(), new EpochConfirmed(copy.replica(), confirmed));
@@ -269,7 +269,7 @@ public final class CopyReader {
 
   /** Returns this node's copy of a chunk, if it is the copy that is asked, or any may answer. */
   private Optional<PublishedCopy> copyOf(ChunkId chunk, Optional<ReplicaId> asked) {
-    return Optional.ofNullable(published.get(chunk))
+    return Optional.ofNullable(published.apply(chunk))
         .filter(copy -> asked.isEmpty() || asked.get().equals(copy.replica()));
   }
 
@@ -338,7 +338,7 @@ public final class CopyReader {
   }
 
   private Behavior<Command> onWatchTable(TableWatchRequest ask) {
-    if (ask.isLong(published.get(ask.chunk()))) {
+    if (ask.isLong(published.apply(ask.chunk()))) {
       listings.tell(ask);
     } else {
       tellNews(ask);
@@ -347,12 +347,12 @@ public final class CopyReader {
   }
 
   private Behavior<TableWatchRequest> tellNews(TableWatchRequest ask) {
-    ask.replyTo().tell(ask.answer(published.get(ask.chunk())));
+    ask.replyTo().tell(ask.answer(published.apply(ask.chunk())));
     return Behaviors.same();
   }
 
   private Behavior<Command> onFetch(Fetch fetch) {
-    PublishedCopy copy = published.get(fetch.chunk());
+    PublishedCopy copy = published.apply(fetch.chunk());
     if (copy != null && fetch.replica().equals(copy.replica())) {
       fetch.replyTo().tell(new Fetched(fetch.request(), batches(copy, fetch)));
     }
@@ -380,7 +380,7 @@ public final class CopyReader {
   }
 
   private Behavior<Command> onIdentify(IdentitiesRequest identify) {
-    PublishedCopy copy = published.get(identify.chunk());
+    PublishedCopy copy = published.apply(identify.chunk());
     if (copy != null) {
       identify.answer(copy, ClusterClock.get(system).now());
     }

@@ -9,9 +9,9 @@ import dev.ringo.log.ErasedKeys;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.transport.DataTransport;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** The actors that answer reads for a node's owners, if the client confirms the epoch itself. */
 public final class OwnedReader {
@@ -34,7 +34,7 @@ public final class OwnedReader {
    */
   public static void start(
       ActorSystem<?> system,
-      Map<ChunkId, PublishedCopy> published,
+      Function<ChunkId, PublishedCopy> published,
       OwnedLogs owned,
       Executor disk) {
     for (int i = 0; i < READERS; i++) {
@@ -43,18 +43,18 @@ public final class OwnedReader {
   }
 
   private static Behavior<OwnedReadRequest> create(
-      Map<ChunkId, PublishedCopy> published, OwnedLogs owned, Executor disk) {
+      Function<ChunkId, PublishedCopy> published, OwnedLogs owned, Executor disk) {
     Behavior<OwnedReadRequest> behavior =
         Behaviors.receive(
             (context, read) -> {
               ActorSystem<?> system = context.getSystem();
-              PublishedCopy copy = published.get(read.chunk());
+              PublishedCopy copy = published.apply(read.chunk());
               Executor reader = copy == null || copy.info().isTable() ? Runnable::run : disk;
               reader.execute(
                   () -> {
                     // The log has to be looked up first, or the copy may lack the newest entries.
                     Optional<OwnedLog> log = owned.read(read.chunk());
-                    PublishedCopy newest = published.get(read.chunk());
+                    PublishedCopy newest = published.apply(read.chunk());
                     OwnedReadReply answer = read.answer(log, newest, ErasedKeys.get(system));
                     DataTransport.get(system).tell(read.replyTo(), answer);
                   });

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /**
  * The scans of a node's copies of tables that are under way. All pages of a scan show the state of
@@ -83,22 +84,22 @@ final class TableScans {
     }
   }
 
-  private final Map<ChunkId, PublishedCopy> published;
+  private final Function<ChunkId, PublishedCopy> published;
   private final long mostKept;
   private final Map<Long, Scan> scans = new LinkedHashMap<>();
 
   /**
    * Creates the scans of a node, none at first.
    *
-   * @param published the published states of the node's copies; thread-safe
+   * @param published returns the state of a chunk's copy, or null; thread-safe
    * @param mostKept approximate size in bytes of the overwritten entries that scans may keep
    */
-  TableScans(Map<ChunkId, PublishedCopy> published, long mostKept) {
+  TableScans(Function<ChunkId, PublishedCopy> published, long mostKept) {
     this.published = published;
     this.mostKept = mostKept;
   }
 
-  static Behavior<Message> create(Map<ChunkId, PublishedCopy> published) {
+  static Behavior<Message> create(Function<ChunkId, PublishedCopy> published) {
     TableScans scans = new TableScans(published, MOST_KEPT);
     Behavior<Message> behavior =
         Behaviors.withTimers(
@@ -125,7 +126,7 @@ final class TableScans {
 
   /** Returns the next page of a scan, or the first page of a new one. */
   TablePage page(TableScanRequest ask, long nowNanos) {
-    PublishedCopy copy = published.get(ask.chunk());
+    PublishedCopy copy = published.apply(ask.chunk());
     if (copy == null
         || !copy.info().isTable()
         || !ask.replica().equals(Optional.of(copy.replica()))) {
@@ -223,7 +224,7 @@ final class TableScans {
 
   /** Returns about the size of the entries that were overwritten since the scan began. */
   private long kept(Scan scan) {
-    PublishedCopy copy = published.get(scan.chunk);
+    PublishedCopy copy = published.apply(scan.chunk);
     boolean isThere = copy != null && copy.replica().equals(scan.replica);
     long since = isThere ? copy.table().map().written() - scan.map.written() : -1;
     return since < 0 ? scan.map.bytes() : Math.min(since, scan.map.bytes());

@@ -22,16 +22,18 @@ import dev.ringo.read.OwnedLogs;
 import dev.ringo.read.OwnedReader;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import dev.ringo.value.LocalValues;
 import dev.ringo.value.ValueFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The copies that this actor system stores; none if its member does not have the role for it. */
 public final class LocalCopies implements Extension {
@@ -85,7 +87,8 @@ public final class LocalCopies implements Extension {
                 Catalog.get(system)::hasEnded),
             ReplicaHost.NAME,
             Props.empty());
-    Map<ChunkId, PublishedCopy> readable = published.readable(Catalog.get(system)::isDeleted);
+    Predicate<DomainName> isDeleted = Catalog.get(system)::isDeleted;
+    Function<ChunkId, PublishedCopy> readable = chunk -> published.readable(chunk, isDeleted);
     system.systemActorOf(
         CopyReader.create(readable, store.onDisk() ? DISK_READERS : 0),
         CopyReader.NAME,

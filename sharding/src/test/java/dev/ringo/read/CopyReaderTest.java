@@ -62,7 +62,7 @@ final class CopyReaderTest {
 
   // The reader confirms the ownership of all partitions, so that no request may block it.
   private final BehaviorTestKit<CopyReader.Command> reader =
-      BehaviorTestKit.create(CopyReader.create(Map.of(INFO.id(), copy()), 0));
+      BehaviorTestKit.create(CopyReader.create(Map.of(INFO.id(), copy())::get, 0));
 
   @Test
   void aCopyOfATableIsNotFedByTheReaderItself() {

@@ -85,7 +85,7 @@ final class OwnedReaderTest {
 
   @Test
   void aReadThatWaitedForTheDiskIsAnsweredThoughMoreWasCommittedMeanwhile() throws Exception {
-    OwnedReader.start(testKit.system(), published, owned, disk::add);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
     commit(1);
     Runnable read = ask(1);
     commit(2);
@@ -100,7 +100,7 @@ final class OwnedReaderTest {
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     commit(40);
-    OwnedReader.start(testKit.system(), published, owned, disk::add);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
     for (int most : List.of(Integer.MAX_VALUE, 1)) {
       ask(most).run();
       ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
@@ -119,7 +119,7 @@ final class OwnedReaderTest {
     String key = Erasure.hash(INFO.creation(), new byte[] {1});
     ErasedKeys.get(testKit.system()).add(new Erasure(INFO.domain(), key, 2, 1));
     commit(3);
-    OwnedReader.start(testKit.system(), published, owned, disk::add);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
     ask(1).run();
     ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
     assertThat(found.frames()).hasSize(1);

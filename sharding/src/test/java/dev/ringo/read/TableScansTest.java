@@ -34,7 +34,7 @@ final class TableScansTest {
   private static final int VALUE = 1000;
 
   private final Map<ChunkId, PublishedCopy> published = new HashMap<>();
-  private final TableScans scans = new TableScans(published, 10L * VALUE);
+  private final TableScans scans = new TableScans(published::get, 10L * VALUE);
   private TableLog log = new TableLog(10);
 
   TableScansTest() {
