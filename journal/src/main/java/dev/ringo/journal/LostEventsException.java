@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.entry.DamagedEntryException;
 import java.io.IOException;
 
 /** The failure to read a file from which events are lost to damage; the message says where. */
@@ -9,5 +10,15 @@ public final class LostEventsException extends IOException {
 
   LostEventsException(String message) {
     super(message);
+  }
+
+  /** Whether damaged or lost data caused a failure, and not a disk that cannot be read. */
+  public static boolean isDamage(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof LostEventsException || cause instanceof DamagedEntryException) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -23,7 +23,6 @@ import dev.ringo.copy.Replica.Dropping;
 import dev.ringo.copy.Replica.ReadAnew;
 import dev.ringo.copy.Replica.Reread;
 import dev.ringo.copy.Replica.SayWho;
-import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.journal.LostEventsException;
 import dev.ringo.log.PersistedEvent;
 import dev.ringo.replication.Batch;
@@ -237,17 +236,7 @@ abstract class CopyActor<S extends CopyState>
     context.getLog().error("The copy of {} cannot be read: {}", chunk, failure.toString());
     // The copy is still published if the actor was restarted after a failed write.
     node.published().remove(chunk);
-    onUnreadable.accept(isDamage(failure));
-  }
-
-  /** Whether damaged or lost data caused a failure, and not a disk that cannot be read. */
-  private static boolean isDamage(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof LostEventsException || cause instanceof DamagedEntryException) {
-        return true;
-      }
-    }
-    return false;
+    onUnreadable.accept(LostEventsException.isDamage(failure));
   }
 
   void onStopped(S state) {

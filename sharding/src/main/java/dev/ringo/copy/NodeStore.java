@@ -74,7 +74,7 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
   private CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
     return CompletableFuture.runAsync(
         () -> {
-          try (EntryFile data = file(system, persistenceId)) {
+          try (EntryFile data = EntryFile.of(system, persistenceId)) {
             IndexKeeper.delete(data);
           } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -85,11 +85,6 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
 
   /** Returns the store of a replica's entries, which the replica has to close. */
   EntryStore entries(ActorSystem<?> system, String persistenceId) {
-    return onDisk ? new FileEntries(file(system, persistenceId)) : new MemoryEntries();
-  }
-
-  /** Returns the journal's file with the entries of a replica; only on disk. */
-  EntryFile file(ActorSystem<?> system, String persistenceId) {
-    return EntryFile.of(system, persistenceId);
+    return onDisk ? new FileEntries(EntryFile.of(system, persistenceId)) : new MemoryEntries();
   }
 }

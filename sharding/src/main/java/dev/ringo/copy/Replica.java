@@ -13,6 +13,7 @@ import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.Recovery;
 import akka.persistence.typed.javadsl.SignalHandler;
+import dev.ringo.journal.EntryFile;
 import dev.ringo.log.EntryStore;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.IndexFile;
@@ -144,7 +145,7 @@ public final class Replica extends CopyActor<ReplicaState> {
   private IndexKeeper indexKeeper() {
     ActorSystem<?> system = context.getSystem();
     return new IndexKeeper(
-        node.store().file(system, persistenceIdOf(chunk).id()),
+        EntryFile.of(system, persistenceIdOf(chunk).id()),
         system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher")),
         () -> context.getSelf().tell(IndexDamaged.INSTANCE));
   }

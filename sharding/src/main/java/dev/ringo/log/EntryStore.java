@@ -33,10 +33,5 @@ public interface EntryStore {
     return Optional.empty();
   }
 
-  /** Whether the entries survive the end of the process. */
-  default boolean isOnDisk() {
-    return true;
-  }
-
   void close();
 }

@@ -28,11 +28,6 @@ public final class MemoryEntries implements EntryStore {
   }
 
   @Override
-  public boolean isOnDisk() {
-    return false;
-  }
-
-  @Override
   public void close() {
     // The garbage collector frees the memory.
   }

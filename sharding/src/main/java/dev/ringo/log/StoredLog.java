@@ -306,7 +306,7 @@ public final class StoredLog implements CopyLog {
 
   /** Whether the entries survive the end of the process. */
   public boolean isOnDisk() {
-    return store.isOnDisk();
+    return store.journalFile().isPresent();
   }
 
   /** Whether there is an entry with a key and an id up to an index. */

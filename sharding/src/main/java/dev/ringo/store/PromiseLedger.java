@@ -119,12 +119,7 @@ public final class PromiseLedger
 
   /** Whether a failure means that data is lost, so that it cannot be read later either. */
   static boolean isLost(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof LostEventsException || cause instanceof SnapshotLostException) {
-        return true;
-      }
-    }
-    return false;
+    return failure instanceof SnapshotLostException || LostEventsException.isDamage(failure);
   }
 
   @Override
