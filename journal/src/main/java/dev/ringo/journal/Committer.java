@@ -61,7 +61,7 @@ final class Committer implements AutoCloseable {
 
   private final Optional<CommitLog> log;
   private final int openFiles;
-  private final WriteFailures troubles;
+  private final WriteFailures writeFailures;
   private final BlockingQueue<Request> queue = new LinkedBlockingQueue<>();
   private final Thread thread = new Thread(this::run, "ringo-journal");
 
@@ -71,10 +71,10 @@ final class Committer implements AutoCloseable {
   private boolean stopped;
 
   /** Starts the thread; without a log, writes are acknowledged before they are synced. */
-  Committer(Optional<CommitLog> log, int openFiles, WriteFailures troubles) {
+  Committer(Optional<CommitLog> log, int openFiles, WriteFailures writeFailures) {
     this.log = log;
     this.openFiles = openFiles;
-    this.troubles = troubles;
+    this.writeFailures = writeFailures;
     thread.start();
   }
 
@@ -124,7 +124,7 @@ final class Committer implements AutoCloseable {
         continue;
       }
       addWaiting(requests);
-      troubles.begin(System.nanoTime());
+      writeFailures.begin(System.nanoTime());
       try {
         round(requests);
       } catch (Throwable e) {
@@ -132,7 +132,7 @@ final class Committer implements AutoCloseable {
         LOG.error("a write to the journal failed", e);
         requests.forEach(request -> request.done().completeExceptionally(e));
       } finally {
-        troubles.end();
+        writeFailures.end();
       }
     }
   }
@@ -243,10 +243,10 @@ final class Committer implements AutoCloseable {
               placed.stream()
                   .map(one -> new CommitRecord(one.request().file(), one.place(), one.bytes()))
                   .toList());
-      troubles.succeeded(THE_LOG);
+      writeFailures.succeeded(THE_LOG);
       return true;
     } catch (IOException e) {
-      troubles.failed(THE_LOG, e);
+      writeFailures.failed(THE_LOG, e);
       placed.forEach(one -> one.request().done().completeExceptionally(e));
       return false;
     }
@@ -269,7 +269,7 @@ final class Committer implements AutoCloseable {
           file.append(one.place(), one.bytes(), deletion((Delete) request));
           file.compact();
         }
-        troubles.succeeded(file.path().toString());
+        writeFailures.succeeded(file.path().toString());
       } catch (IOException e) {
         failed.add(file);
         fail(request, e);
@@ -278,7 +278,7 @@ final class Committer implements AutoCloseable {
   }
 
   private void fail(Request request, IOException cause) {
-    troubles.failed(request.file().path().toString(), cause);
+    writeFailures.failed(request.file().path().toString(), cause);
     request.done().completeExceptionally(cause);
   }
 

@@ -54,7 +54,7 @@ public final class FileJournal extends AsyncWriteJournal {
 
   /** Returns the problem that keeps the journal from writing some files; empty if there is none. */
   public static Optional<String> trouble(ClassicActorSystemProvider system) {
-    return JournalFiles.get(system).troubles().now(System.nanoTime());
+    return JournalFiles.get(system).writeFailures().now(System.nanoTime());
   }
 
   public static Path directory(ClassicActorSystemProvider system) {
@@ -187,7 +187,7 @@ public final class FileJournal extends AsyncWriteJournal {
                 file.leave(() -> DataFileRemoval.delete(directory));
               }
               if (!file.exists()) {
-                files.troubles().succeeded(file.path().toString());
+                files.writeFailures().succeeded(file.path().toString());
               }
             });
   }

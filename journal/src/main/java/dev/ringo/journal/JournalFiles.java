@@ -55,7 +55,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   private final Committer committer;
   private final Optional<ScheduledFuture<?>> forcing;
   private final OpenFiles openToRead;
-  private final WriteFailures troubles = new WriteFailures();
+  private final WriteFailures writeFailures = new WriteFailures();
   private final Map<String, DataFile> files = new ConcurrentHashMap<>();
 
   JournalFiles(JournalSettings settings) {
@@ -81,7 +81,7 @@ final class JournalFiles implements Extension, AutoCloseable {
       throw new JournalException(e.getMessage(), e);
     }
     openToRead = new OpenFiles(settings.openFiles());
-    committer = new Committer(log, settings.openFiles(), troubles);
+    committer = new Committer(log, settings.openFiles(), writeFailures);
     long millis = settings.fsyncInterval().toMillis();
     forcing =
         settings.fsync() == Fsync.INTERVAL
@@ -146,8 +146,8 @@ final class JournalFiles implements Extension, AutoCloseable {
     return openToRead;
   }
 
-  WriteFailures troubles() {
-    return troubles;
+  WriteFailures writeFailures() {
+    return writeFailures;
   }
 
   List<String> persistenceIds() {

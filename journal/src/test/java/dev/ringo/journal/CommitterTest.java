@@ -99,8 +99,8 @@ final class CommitterTest {
                   });
       begins.join();
       long now = System.nanoTime();
-      assertThat(files.troubles().now(now)).isEmpty();
-      assertThat(files.troubles().now(now + TimeUnit.SECONDS.toNanos(11))).isPresent();
+      assertThat(files.writeFailures().now(now)).isEmpty();
+      assertThat(files.writeFailures().now(now + TimeUnit.SECONDS.toNanos(11))).isPresent();
       goesOn.complete(null);
       write.join();
     }
