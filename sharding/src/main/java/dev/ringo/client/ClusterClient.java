@@ -13,7 +13,6 @@ import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.cluster.Contact;
-import dev.ringo.cluster.MissingNode;
 import dev.ringo.codec.Codec;
 import dev.ringo.entry.Frame;
 import dev.ringo.extension.OnePerSystem;
@@ -26,6 +25,7 @@ import dev.ringo.request.FailedResult;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
+import dev.ringo.request.NodesWithMore;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.ValueLimits;
 import dev.ringo.request.ValueResult;
@@ -94,7 +94,7 @@ final class ClusterClient extends StatusClient implements Extension {
     puts = new Puts(system, chunks, limits);
     ChunkReads reads = new ChunkReads(system, chunks);
     KeyCache keys = new KeyCache(ringo.getInt("client.keycache-keys"));
-    gets = new Gets(chunks, keys, reads, this);
+    gets = new Gets(chunks, keys, reads, new NodesWithMore(view), this);
     scans = new Scans(chunks, reads);
     valueReader = new ValueReader(system, ValueNodes.of(view));
     tables = new TableClient(system);
@@ -103,12 +103,6 @@ final class ClusterClient extends StatusClient implements Extension {
 
   public static ClusterClient get(ActorSystem<?> system) {
     return ID.apply(system);
-  }
-
-  /** Asks all nodes which nodes are missing. */
-  CompletionStage<List<String>> missingNodes(Duration timeout) {
-    return health(timeout)
-        .thenApply(health -> health.missingNodes().stream().map(MissingNode::name).toList());
   }
 
   @Override

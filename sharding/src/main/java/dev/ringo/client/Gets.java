@@ -9,6 +9,7 @@ import dev.ringo.read.KeyPage;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
+import dev.ringo.request.NodesWithMore;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -25,7 +26,12 @@ import java.util.stream.Stream;
  * The gets of a domain, which ask all its chunks at once. The newest chunk is read through its
  * owner; earlier ones are sealed, and any closed copy of them answers.
  */
-record Gets(KnownChunks chunks, KeyCache keys, ChunkReads reads, ClusterClient client) {
+record Gets(
+    KnownChunks chunks,
+    KeyCache keys,
+    ChunkReads reads,
+    NodesWithMore withMore,
+    ClusterClient client) {
 
   /** Bytes of a first answer. Most values are small; a get that finds a larger one asks again. */
   private static final int FIRST_BYTES = 16 * 1024;
@@ -40,12 +46,7 @@ record Gets(KnownChunks chunks, KeyCache keys, ChunkReads reads, ClusterClient c
   private static final ChunkRead NOTHING = new Some(List.of(), 0, 0, 0, false);
 
   private static final Failure KEYS_NOT_SURE =
-      new Failure(Reason.UNAVAILABLE, "missing nodes may have more keys");
-
-  private static final Failure NOT_SURE =
-      new Failure(
-          Reason.UNAVAILABLE,
-          "the nodes that answer have no value of the key, and missing ones may have some");
+      new Failure(Reason.UNAVAILABLE, "nodes that are missing or just back may have more keys");
 
   /** The request of a get to one chunk, and its outcome; empty if the chunk was not asked yet. */
   private record Read(ReadRequest request, Optional<ChunkRead> outcome) {}
@@ -102,6 +103,7 @@ record Gets(KnownChunks chunks, KeyCache keys, ChunkReads reads, ClusterClient c
               KeysResult found = new KeysResult.Keys(KeyPage.merged(pages, most));
               return reads.stream().anyMatch(Gets::mayLack)
                   ? unlessMissing(
+                      domain,
                       budget,
                       found,
                       missing -> new KeysResult.SearchFailed(KEYS_NOT_SURE.withMissing(missing)))
@@ -216,7 +218,7 @@ record Gets(KnownChunks chunks, KeyCache keys, ChunkReads reads, ClusterClient c
       return next(rest, budget);
     }
     return values.isEmpty() && reads.stream().anyMatch(Gets::mayLack)
-        ? nothingFound(budget)
+        ? nothingFound(reads.get(0).request().domain(), budget)
         : found(values, rest);
   }
 
@@ -226,18 +228,19 @@ record Gets(KnownChunks chunks, KeyCache keys, ChunkReads reads, ClusterClient c
   }
 
   /** Returns an empty result, or a failure if missing nodes may have values. */
-  private CompletionStage<ValuesResult<Value>> nothingFound(ReplyBudget budget) {
+  private CompletionStage<ValuesResult<Value>> nothingFound(DomainName domain, ReplyBudget budget) {
     return unlessMissing(
+        domain,
         budget,
         new Found<>(List.of(), Optional.empty()),
-        missing -> new ValuesResult.Failed<>(NOT_SURE.withMissing(missing)));
+        missing -> new ValuesResult.Failed<>(NodesWithMore.NOT_SURE.withMissing(missing)));
   }
 
-  /** Returns the result, or a failure with the names of missing nodes if there are any. */
+  /** Returns the result, or a failure with the names of the nodes that may have more. */
   private <T> CompletionStage<T> unlessMissing(
-      ReplyBudget budget, T result, Function<List<String>, T> failure) {
-    return client
-        .missingNodes(Duration.ofNanos(Math.max(1, budget.deadlineNanos() - System.nanoTime())))
+      DomainName domain, ReplyBudget budget, T result, Function<List<String>, T> failure) {
+    return withMore
+        .of(domain, Duration.ofNanos(Math.max(1, budget.deadlineNanos() - System.nanoTime())))
         .thenApply(missing -> missing.isEmpty() ? result : failure.apply(missing));
   }
 

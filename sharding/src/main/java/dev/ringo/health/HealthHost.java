@@ -163,7 +163,16 @@ public final class HealthHost {
     sum.addUnread(store.unread(chunk -> local.copyOf(chunk).isPresent()));
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
     NodeHealth now = sum.toHealth(known, view.missingNodes(), disk.orTrouble(local.fullness()));
-    return now.withBadSince(badSince.note(now.badStates(), Instant.now()));
+    return now.with(badSince.note(now.badStates(), Instant.now()), outdated());
+  }
+
+  private OutdatedCopies outdated() {
+    return local.newer().isComplete()
+        ? OutdatedCopies.of(
+            local.ofDomains().values().stream()
+                .filter(copy -> local.newer().isMissedBy(copy) && !catalog.isGone(copy.info()))
+                .map(copy -> copy.info().domain()))
+        : OutdatedCopies.UNKNOWN;
   }
 
   private List<DomainSize> sumSizes() {

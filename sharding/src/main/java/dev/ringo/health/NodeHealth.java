@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -27,6 +28,7 @@ import java.util.Set;
  * @param behind entries that the copies on this node lack
  * @param moving the incomplete copies that lack most entries, the worst first
  * @param badSince the bad states of this node's copies and disk, and the time when each began
+ * @param outdated missing in the reports of nodes of the last release
  */
 public record NodeHealth(
     long known,
@@ -42,10 +44,49 @@ public record NodeHealth(
     List<Filling> moving,
     List<MissingNode> missingNodes,
     StoreHealth.Report disk,
-    Map<State, Instant> badSince)
+    Map<State, Instant> badSince,
+    OutdatedCopies outdated)
     implements ControlMessage {
 
   public static final int MOST_MOVING = 20;
+
+  public NodeHealth {
+    outdated = Objects.requireNonNullElse(outdated, OutdatedCopies.NONE);
+  }
+
+  /** Creates the state of a node without outdated copies. */
+  public NodeHealth(
+      long known,
+      int chunks,
+      int incomplete,
+      int unavailable,
+      int forced,
+      int copiesWanted,
+      int filling,
+      int leaving,
+      int ownersElsewhere,
+      long behind,
+      List<Filling> moving,
+      List<MissingNode> missingNodes,
+      StoreHealth.Report disk,
+      Map<State, Instant> badSince) {
+    this(
+        known,
+        chunks,
+        incomplete,
+        unavailable,
+        forced,
+        copiesWanted,
+        filling,
+        leaving,
+        ownersElsewhere,
+        behind,
+        moving,
+        missingNodes,
+        disk,
+        badSince,
+        OutdatedCopies.NONE);
+  }
 
   /** Returns the bad states that the copies and the disk are in. */
   Set<State> badStates() {
@@ -62,7 +103,7 @@ public record NodeHealth(
     return states;
   }
 
-  NodeHealth withBadSince(Map<State, Instant> times) {
+  NodeHealth with(Map<State, Instant> times, OutdatedCopies copies) {
     return new NodeHealth(
         known,
         chunks,
@@ -77,7 +118,8 @@ public record NodeHealth(
         moving,
         missingNodes,
         disk,
-        times);
+        times,
+        copies);
   }
 
   /** An incomplete copy, and the numbers of its entries and of the missing ones. */

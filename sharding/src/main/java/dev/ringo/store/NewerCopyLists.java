@@ -32,6 +32,11 @@ public final class NewerCopyLists {
     areAllCompared = true;
   }
 
+  /** Whether the copies here were compared with those of the other nodes since the start. */
+  public boolean isComplete() {
+    return areAllCompared;
+  }
+
   /** Whether a copy here lacks a known list. */
   public boolean isMissedBy(PublishedCopy copy) {
     CopiesAt newest = lists.get(copy.info().id());

@@ -3,6 +3,7 @@ package dev.ringo.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
+import akka.actor.InternalActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
@@ -164,6 +165,15 @@ public final class LocalCluster implements AutoCloseable {
                 crashed.stream()
                     .allMatch(system -> system.getWhenTerminated().toCompletableFuture().isDone()));
     addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
+  }
+
+  /** Halts a system actor of a member and its children, and returns what lets them go on. */
+  Runnable suspend(int i, String name) throws Exception {
+    InternalActorRef actor =
+        (InternalActorRef)
+            await(system(i).classicSystem().actorSelection("/system/" + name).resolveOne(PATIENCE));
+    actor.suspend();
+    return () -> actor.resume(null);
   }
 
   /** Waits until a member that is leaving has ended. */

@@ -14,7 +14,9 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MissingNode;
 import dev.ringo.erase.Eraser;
+import dev.ringo.read.CopyReader;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.ChunkId;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -41,57 +44,79 @@ final class MissingNodesTest {
   private static final DomainName DOMAIN = DomainName.of("single");
   private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
 
+  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final Map<String, Object> SOON =
+      Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.settle-after", "1 s");
+
   @TempDir private Path root;
+
+  /**
+   * Lets a domain go on from one of its three copies, which lacks the key {@code two}. Member 1 has
+   * this copy. Returns the directory of a missing node that has the key.
+   */
+  private NodeDirectory loseMostCopies(LocalCluster cluster, CreateOptions options)
+      throws Exception {
+    List<NodeDirectory> directories = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      directories.add(NodeDirectory.create(root, NodeId.random()));
+    }
+    directories.forEach(cluster::join);
+    RingoClient client = cluster.client(0);
+    await(client.create(DOMAIN, options));
+    assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
+        .isInstanceOf(Stored.class);
+    cluster.crash(1);
+    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    cluster.crash(1, 1);
+    cluster.join(directories.get(0));
+    assertThat(await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    return directories.get(1);
+  }
+
+  private static ValuesResult<Value> get(RingoClient client, String key) throws Exception {
+    return await(client.get(DOMAIN, bytes(key), GetOptions.within(ONE_GET)));
+  }
 
   @Test
   void aValueThatOnlyMissingNodesHaveIsNotSaidToBeAbsent() throws Exception {
-    Map<String, Object> soon =
-        Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.settle-after", "1 s");
-    try (LocalCluster cluster = LocalCluster.start(0, 1, soon)) {
-      List<NodeDirectory> directories = new ArrayList<>();
-      for (int i = 0; i < 3; i++) {
-        directories.add(NodeDirectory.create(root, NodeId.random()));
-      }
-      directories.forEach(cluster::join);
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
+      NodeDirectory missing = loseMostCopies(cluster, CreateOptions.within(PATIENCE));
       RingoClient client = cluster.client(0);
-      PutOptions put = PutOptions.within(PATIENCE);
       GetOptions get = GetOptions.within(PATIENCE);
-      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
-      assertThat(
-              await(client.put(DOMAIN, bytes("all"), bytes("v"), put.withAck(PutOptions.Ack.ALL))))
-          .isInstanceOf(Stored.class);
-      cluster.crash(1);
-      assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), put)))
-          .isInstanceOf(Stored.class);
-      cluster.crash(1, 1);
-      cluster.join(directories.get(0));
-      assertThat(await(client.put(DOMAIN, bytes("one"), bytes("v"), put)))
-          .isInstanceOf(Stored.class);
-
       assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("all"), get))).values()).hasSize(1);
-      Failed<Value> absent =
-          (Failed<Value>) await(client.get(DOMAIN, bytes("two"), GetOptions.within(ONE_GET)));
+      Failed<Value> absent = (Failed<Value>) get(client, "two");
       assertThat(absent.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
-      assertThat(absent.failure().message()).contains(directories.get(1).node().toString());
+      assertThat(absent.failure().message()).contains(missing.node().toString());
       assertThat(await(client.health(PATIENCE)).doubtful()).isEqualTo(1);
 
-      cluster.join(directories.get(1));
-      Awaitility.await("the value to be back")
+      for (MissingNode node : await(client.health(PATIENCE)).missingNodes()) {
+        if (!node.name().contains(missing.node().toString())) {
+          assertThat(await(client.forget(node.name(), PATIENCE))).isTrue();
+        }
+      }
+      // The node that is back cannot hand in its values while its copies cannot be read.
+      Runnable handIn = cluster.suspend(cluster.join(missing), CopyReader.NAME);
+      Awaitility.await("no node to be missing")
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  await(client.get(DOMAIN, bytes("two"), GetOptions.within(ONE_GET)))
-                          instanceof Found<Value> found
-                      && found.values().size() == 1);
+          .until(() -> await(client.health(PATIENCE)).missingNodes().isEmpty());
+      ValuesResult<Value> none = new Found<>(List.of(), Optional.empty());
+      assertThat(get(client, "two")).isNotEqualTo(none);
+      handIn.run();
+      ValuesResult<Value> first =
+          Awaitility.await("the value to be back")
+              .atMost(PATIENCE)
+              .until(() -> get(client, "two"), Found.class::isInstance);
+      assertThat(((Found<Value>) first).values()).hasSize(1);
+      Awaitility.await("a key that nobody has to be absent")
+          .atMost(PATIENCE)
+          .until(() -> get(client, "none"), none::equals);
     }
   }
 
   /** A table is never continued without most of its copies, as domains are. */
   @Test
   void keysAreErasedAgainOnceTheLostTableOfErasuresIsDeleted() throws Exception {
-    Map<String, Object> soon =
-        Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.settle-after", "1 s");
-    try (LocalCluster cluster = LocalCluster.start(3, 0, soon)) {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, SOON)) {
       RingoClient client = cluster.client(0);
       await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
       assertThat(await(client.erase(DOMAIN, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);

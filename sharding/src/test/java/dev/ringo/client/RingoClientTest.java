@@ -7,14 +7,21 @@ import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ringo.client.CreateResult.AlreadyExists;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
+import dev.ringo.health.HealthHost;
+import dev.ringo.health.HealthHost.AskForHealth;
+import dev.ringo.health.NodeHealth;
 import dev.ringo.owner.Owners;
 import dev.ringo.owner.PutBatch;
 import dev.ringo.owner.PutReply;
@@ -29,6 +36,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -240,5 +248,23 @@ final class RingoClientTest {
     Owners.get(cluster.system(0))
         .tell(new PutBatch(1, ChunkId.of(0, domain), false, origin, entry, probe.ref()));
     return probe.receiveMessage(PATIENCE).statuses();
+  }
+
+  @Test
+  void aReportOfHealthIsReadThoughItsNodeHasAnotherRelease() throws Exception {
+    ClusterView view = ClusterView.get(cluster.system(0));
+    NodeHealth health =
+        view.<AskForHealth, NodeHealth>await(
+                view.self().orElseThrow().id(),
+                HealthHost.NAME,
+                replyTo -> new AskForHealth(false, replyTo),
+                PATIENCE)
+            .orElseThrow();
+    ObjectMapper mapper =
+        JacksonObjectMapperProvider.get(cluster.system(0))
+            .getOrCreate("jackson-cbor", Optional.empty());
+    ObjectNode report = mapper.valueToTree(health);
+    report.set("unknown", report.remove("outdated"));
+    assertThat(mapper.treeToValue(report, NodeHealth.class).outdated().mayBeOfAny()).isFalse();
   }
 }

@@ -186,7 +186,8 @@ final class ClusterHealthTest {
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,
-        "Data is moving: 2 copies and 1 owner are on their way to other nodes, with 4 entries to go.");
+        "Data is moving: 2 copies and 1 owner are on their way to other nodes, with 4 entries to"
+            + " go.");
     assertThat(health(moves, of(9, 0, 0, 0)).missing()).isEqualTo(1);
   }
 
@@ -218,8 +219,8 @@ final class ClusterHealthTest {
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
     return ClusterHealth.of(
         List.of(
-            member(0, true, Optional.of(of(1, 1, 1, 0).withBadSince(one))),
-            member(1, true, Optional.of(of(1, 0, 0, 0).withBadSince(other)))),
+            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedCopies.NONE))),
+            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedCopies.NONE)))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 
