@@ -123,7 +123,7 @@ record Gets(
     List<Read> sealed = reads.subList(0, reads.size() - 1);
     long[] with =
         sealed.stream()
-            .filter(read -> !isEmpty((Some) read.outcome().get()))
+            .filter(read -> !isEmpty((Some) read.outcome().get()) || mayLack(read))
             .mapToLong(read -> read.request().number())
             .toArray();
     long newest = reads.get(reads.size() - 1).request().number();

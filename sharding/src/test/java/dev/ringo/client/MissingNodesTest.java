@@ -27,6 +27,7 @@ import dev.ringo.store.NodeDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +111,33 @@ final class MissingNodesTest {
       Awaitility.await("a key that nobody has to be absent")
           .atMost(PATIENCE)
           .until(() -> get(client, "none"), none::equals);
+    }
+  }
+
+  @Test
+  void theKeyCacheDoesNotMakeSuchAValueAbsent() throws Exception {
+    Map<String, Object> small = new HashMap<>(SOON);
+    small.put("ringo.domain.chunk-size", 20_000);
+    try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {
+      loseMostCopies(cluster, new CreateOptions(OptionalInt.empty(), true, false, PATIENCE));
+      // A node that restarts expects the members that it knew, as its directory lists them.
+      ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
+      RingoClient client = cluster.client(1);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> !await(client.health(PATIENCE)).missingNodes().isEmpty());
+      Awaitility.await("the chunk to be sealed")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  await(client.put(DOMAIN, bytes("filler"), new byte[15_000], PUT))
+                          instanceof Stored stored
+                      && !stored.chunk().equals(CHUNK));
+      for (int i = 0; i < 3; i++) {
+        assertThat(await(client.get(DOMAIN, bytes("two"), GetOptions.within(PATIENCE))))
+            .as("get " + i)
+            .isInstanceOf(Failed.class);
+      }
     }
   }
 
