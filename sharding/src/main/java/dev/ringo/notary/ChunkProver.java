@@ -64,6 +64,7 @@ final class ChunkProver {
    * @param created the random number of the domain's creation
    * @param entries in the chunk, up to its seal; 0 if the node cannot answer now
    * @param earlierRoot the root over the earlier entries; empty for none
+   * @param mayLack whether a copy that was given up may come back with more entries
    */
   record Proven(
       long created,
@@ -71,11 +72,13 @@ final class ChunkProver {
       byte[] root,
       byte[] earlierRoot,
       List<byte[]> consistency,
-      List<ProvenEntry> values)
+      List<ProvenEntry> values,
+      boolean mayLack)
       implements ControlMessage {
 
     private static final byte[] NOTHING = {};
-    private static final Proven NONE = new Proven(0, 0, NOTHING, NOTHING, List.of(), List.of());
+    private static final Proven NONE =
+        new Proven(0, 0, NOTHING, NOTHING, List.of(), List.of(), false);
 
     ChunkRoot root(long chunk, String before) {
       return ChunkRoot.of(chunk, entries, root, before);
@@ -158,7 +161,8 @@ final class ChunkProver {
         hashes.over(0, entries),
         hasGrown ? hashes.over(0, ask.earlier()) : Proven.NOTHING,
         hasGrown ? MerkleTree.consistency(hashes, ask.earlier(), entries) : List.of(),
-        ask.key().length == 0 ? List.of() : valuesOf(ask.key(), copy, entries, hashes));
+        ask.key().length == 0 ? List.of() : valuesOf(ask.key(), copy, entries, hashes),
+        copy.mayLack());
   }
 
   private List<ProvenEntry> valuesOf(

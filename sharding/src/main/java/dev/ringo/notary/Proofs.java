@@ -24,6 +24,7 @@ import dev.ringo.read.CopyReader.ReadReply;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.NodesWithMore;
 import dev.ringo.request.ReadException;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
@@ -76,6 +77,9 @@ public final class Proofs implements Extension {
     }
   }
 
+  /** The proof of a key's values in one chunk; empty if the chunk has none. */
+  private record OfChunk(Optional<ValuesProof> proof, boolean mayLack) {}
+
   private final ActorSystem<?> system;
   private final RequestSender requests;
   private final Catalog catalog;
@@ -104,25 +108,44 @@ public final class Proofs implements Extension {
             newest ->
                 Source.from(chunksUpTo(newest))
                     .mapAsync(AT_ONCE, chunk -> ofKey(newest, chunk, key, deadline))
-                    .filter(Optional::isPresent)
-                    .map(Optional::get)
-                    .runWith(Sink.seq(), system));
+                    .runWith(Sink.seq(), system)
+                    .thenCompose(chunks -> proofsIn(chunks, newest.domain(), deadline)));
+  }
+
+  /**
+   * Returns the proofs of all chunks, or fails if there are none and other nodes may have values.
+   */
+  private CompletionStage<List<ValuesProof>> proofsIn(
+      List<OfChunk> chunks, DomainName kept, long deadline) {
+    List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
+    if (!proofs.isEmpty() || chunks.stream().noneMatch(OfChunk::mayLack)) {
+      return CompletableFuture.completedFuture(proofs);
+    }
+    return new NodesWithMore(view)
+        .of(kept, left(deadline).plusMillis(1))
+        .thenApply(
+            nodes -> {
+              if (!nodes.isEmpty()) {
+                throw new ReadException(NodesWithMore.NOT_SURE.withMissing(nodes));
+              }
+              return proofs;
+            });
   }
 
   private List<Long> chunksUpTo(Newest newest) {
     return catalog.rules(newest.domain()).live(0, newest.chunk() + 1).boxed().toList();
   }
 
-  private CompletionStage<Optional<ValuesProof>> ofKey(
-      Newest newest, long chunk, byte[] key, long deadline) {
+  private CompletionStage<OfChunk> ofKey(Newest newest, long chunk, byte[] key, long deadline) {
     return prove(newest, chunk, 0, key, deadline)
         .thenCompose(
             proven ->
                 proven.values().isEmpty()
-                    ? CompletableFuture.completedFuture(Optional.empty())
+                    ? CompletableFuture.completedFuture(
+                        new OfChunk(Optional.empty(), proven.mayLack()))
                     : sign(newest, chunk, proven, deadline)
-                        .thenApply(
-                            signed -> Optional.of(new ValuesProof(signed, proven.values()))));
+                        .thenApply(signed -> new ValuesProof(signed, proven.values()))
+                        .thenApply(proof -> new OfChunk(Optional.of(proof), proven.mayLack())));
   }
 
   /** Returns the present state of a domain, from which a later proof can start. */

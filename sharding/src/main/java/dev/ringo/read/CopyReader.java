@@ -317,7 +317,7 @@ public final class CopyReader {
           found.next(),
           upTo,
           isTable ? 0 : read.replica().isPresent() ? read.chunks() : copy.chunks(),
-          !isTable && copy.wentOnFromFew() && copy.stored().isOnDisk());
+          copy.mayLack());
     } catch (DamagedEntryException e) {
       return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
     }

@@ -72,6 +72,11 @@ public record PublishedCopy(
     return !copiesAt.forced().equals(LogPosition.ORIGIN);
   }
 
+  /** Whether a copy that was given up may come back from its disk with more entries. */
+  public boolean mayLack() {
+    return !info.isTable() && wentOnFromFew() && stored().isOnDisk();
+  }
+
   public StoredLog stored() {
     return (StoredLog) entries;
   }

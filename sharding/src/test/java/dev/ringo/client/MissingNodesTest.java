@@ -4,6 +4,7 @@ import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateResult.Created;
@@ -16,9 +17,11 @@ import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.erase.Eraser;
+import dev.ringo.notary.Proofs;
 import dev.ringo.read.CopyReader;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
+import dev.ringo.request.ReadException;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -138,6 +141,18 @@ final class MissingNodesTest {
             .as("get " + i)
             .isInstanceOf(Failed.class);
       }
+    }
+  }
+
+  @Test
+  void aProofDoesNotSayThatSuchAValueIsAbsent() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
+      NodeDirectory missing = loseMostCopies(cluster, CreateOptions.within(PATIENCE));
+      Proofs proofs = Proofs.get(cluster.system(0));
+      assertThat(await(proofs.ofKey(DOMAIN, bytes("all"), PATIENCE))).hasSize(1);
+      assertThatThrownBy(() -> await(proofs.ofKey(DOMAIN, bytes("two"), PATIENCE)))
+          .hasCauseInstanceOf(ReadException.class)
+          .hasMessageContaining(missing.node().toString());
     }
   }
 
