@@ -16,11 +16,8 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -116,7 +113,7 @@ public final class Catalog extends CatalogView implements Extension {
     return isKept()
         ? done(page(after, most))
         : this.<List<CatalogEntry>>askAny(
-                replyTo -> new CatalogHost.ListDomains(after, most, replyTo), timeout)
+                replyTo -> new CatalogHost.ListDomains(after, most, replyTo), timeout, ATTEMPT)
             .thenApply(
                 list ->
                     list.orElseThrow(
@@ -205,19 +202,24 @@ public final class Catalog extends CatalogView implements Extension {
    * {@link #rules} know it. Never fails.
    */
   public CompletionStage<DomainName> askForName(DomainName given) {
-    CompletionStage<?> answered =
-        isKept()
-            ? refreshName(given, majorityTimeout)
-            : this.<CatalogHost.KeptName>askAny(
-                    replyTo -> new CatalogHost.AskForName(given, replyTo), DECIDE_TIMEOUT)
-                .thenAccept(
-                    kept ->
-                        kept.ifPresent(
-                            known -> {
-                              deleteUpTo(known.name());
-                              learn(known.name(), known.rules());
-                            }));
-    return answered.thenApply(done -> current(given));
+    return askForName(given, DECIDE_TIMEOUT).thenApply(told -> current(given));
+  }
+
+  /** Does the same; empty if this member has no list, and no node answers in time. */
+  public CompletionStage<Optional<DomainName>> askForName(DomainName given, Duration timeout) {
+    return isKept()
+        ? refreshName(given, majorityTimeout).thenApply(isSure -> Optional.of(current(given)))
+        : this.<CatalogHost.KeptName>askAny(
+                replyTo -> new CatalogHost.AskForName(given, replyTo),
+                timeout,
+                majorityTimeout.plusSeconds(1))
+            .thenApply(kept -> kept.map(this::learnName));
+  }
+
+  private DomainName learnName(CatalogHost.KeptName kept) {
+    deleteUpTo(kept.name());
+    learn(kept.name(), kept.rules());
+    return current(kept.name().given());
   }
 
   /** Looks a domain or table of this kind up at a majority of the nodes. */
@@ -282,7 +284,8 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<Decision> delete(DomainName given, boolean isTable, Duration timeout) {
     return isKept()
         ? deleteHere(given, isTable)
-        : this.<Decision>askAny(replyTo -> new CatalogHost.Delete(given, isTable, replyTo), timeout)
+        : this.<Decision>askAny(
+                replyTo -> new CatalogHost.Delete(given, isTable, replyTo), timeout, ATTEMPT)
             .thenCompose(outcome -> afterLearning(given, outcome));
   }
 
@@ -324,7 +327,7 @@ public final class Catalog extends CatalogView implements Extension {
     return isKept()
         ? changeHere(given, changes)
         : this.<Decision>askAny(
-                replyTo -> new CatalogHost.ChangeRules(given, changes, replyTo), timeout)
+                replyTo -> new CatalogHost.ChangeRules(given, changes, replyTo), timeout, ATTEMPT)
             .thenCompose(outcome -> afterLearning(given, outcome));
   }
 
@@ -348,20 +351,12 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Asks a node, and another one if it does not answer; empty if none does in time. */
   private <T> CompletionStage<Optional<T>> askAny(
-      Function<ActorRef<CatalogHost.Answer<T>>, CatalogHost.Command> question, Duration timeout) {
-    List<NodeId> reachable = new ArrayList<>(nodes.membership().reachable());
-    Collections.shuffle(reachable);
-    Duration attempt = timeout.compareTo(ATTEMPT) < 0 ? timeout : ATTEMPT;
-    if (reachable.isEmpty() || attempt.isZero()) {
-      return done(Optional.empty());
-    }
+      Function<ActorRef<CatalogHost.Answer<T>>, CatalogHost.Command> question,
+      Duration timeout,
+      Duration attempt) {
     return nodes
-        .ask(reachable.get(0), NAME, question, attempt)
-        .thenCompose(
-            answer ->
-                answer.isPresent()
-                    ? done(answer.map(CatalogHost.Answer::value))
-                    : askAny(question, timeout.minus(attempt)));
+        .askInTurn(NAME, question, timeout, attempt)
+        .thenApply(answer -> answer.map(CatalogHost.Answer::value));
   }
 
   /** Announces a deletion to all reachable nodes, so that none uses the old name any more. */

@@ -21,11 +21,11 @@ import dev.ringo.log.Selection;
 import dev.ringo.owner.CreateChunk.CreateReply;
 import dev.ringo.owner.CreateChunk.CreateStatus;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.request.FailedResult;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.NodesWithMore;
+import dev.ringo.request.ReadException;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.ValueLimits;
 import dev.ringo.request.ValueResult;
@@ -72,6 +72,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private final int mostOfOneGet;
 
   private final KnownChunks chunks;
+  private final RequestsByName byName;
   private final RequestSender requests;
   private final Puts puts;
   private final Gets gets;
@@ -90,6 +91,7 @@ final class ClusterClient extends StatusClient implements Extension {
     ValueLimits limits = ValueLimits.from(ringo);
     mostOfOneGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
     chunks = new KnownChunks(catalog::find, catalog::rules);
+    byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
     puts = new Puts(system, chunks, limits);
     ChunkReads reads = new ChunkReads(system, chunks);
@@ -120,29 +122,6 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<Boolean> isReady(Duration timeout) {
     return Contact.get(system).reachMajority(timeout);
-  }
-
-  /**
-   * Sends a request to a domain, and resends it if this member's knowledge was outdated: the domain
-   * was deleted and now has another internal name, or its first chunks have expired.
-   */
-  private <T> CompletionStage<T> inDomain(
-      DomainName given, Function<DomainName, CompletionStage<T>> request) {
-    DomainName kept = catalog.current(given);
-    long first = chunks.first(kept);
-    return request
-        .apply(kept)
-        .thenCompose(
-            result ->
-                FailedResult.isNoSuchDomain(result)
-                    ? catalog
-                        .askForName(given)
-                        .thenCompose(
-                            now ->
-                                now.equals(kept) && chunks.first(now) == first
-                                    ? done(result)
-                                    : request.apply(now))
-                    : done(result));
   }
 
   @Override
@@ -184,7 +163,8 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
     return catalog
-        .askForName(domain)
+        .askForName(domain, timeout)
+        .thenApply(ReadException::unlessTold)
         .thenCompose(kept -> tables.infoOf(ChunkId.of(chunks.of(kept) - 1, kept), timeout));
   }
 
@@ -202,13 +182,23 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<PutResult> put(
       DomainName domain, byte[] key, byte[] value, PutOptions options) {
-    return inDomain(domain, kept -> puts.put(kept, key, value, options));
+    return byName.send(
+        domain,
+        options.timeout(),
+        PutResult.NotStored::new,
+        kept -> puts.put(kept, key, value, options));
   }
 
   @Override
   public CompletionStage<PutResult> put(
       DomainName domain, byte[] key, SpooledValue value, PutOptions options) {
-    return puts.deleteAfter(inDomain(domain, kept -> puts.put(kept, key, value, options)), value);
+    return puts.deleteAfter(
+        byName.send(
+            domain,
+            options.timeout(),
+            PutResult.NotStored::new,
+            kept -> puts.put(kept, key, value, options)),
+        value);
   }
 
   @Override
@@ -280,13 +270,18 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, GetOptions options) {
-    return inDomain(domain, kept -> get(kept, key, Integer.MAX_VALUE, options));
+    return byName.send(
+        domain,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        kept -> get(kept, key, Integer.MAX_VALUE, options));
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
-    return inDomain(domain, kept -> get(kept, key, 1, options));
+    return byName.send(
+        domain, options.timeout(), ValuesResult.Failed::new, kept -> get(kept, key, 1, options));
   }
 
   private CompletionStage<ValuesResult<Value>> get(
@@ -329,7 +324,11 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<KeysResult> keys(
       DomainName domain, byte[] prefix, byte[] after, int most, GetOptions options) {
-    return inDomain(domain, kept -> keys(kept, Selection.keys(prefix, after), most, options));
+    return byName.send(
+        domain,
+        options.timeout(),
+        KeysResult.SearchFailed::new,
+        kept -> keys(kept, Selection.keys(prefix, after), most, options));
   }
 
   private CompletionStage<KeysResult> keys(
@@ -346,7 +345,8 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ScanResult> entries(
       DomainName domain, Scan scan, int most, GetOptions options) {
-    return inDomain(domain, kept -> page(kept, scan, most, options));
+    return byName.send(
+        domain, options.timeout(), ScanFailed::new, kept -> page(kept, scan, most, options));
   }
 
   private CompletionStage<ScanResult> page(

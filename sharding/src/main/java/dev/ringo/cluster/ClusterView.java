@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -337,6 +338,31 @@ public final class ClusterView implements Extension {
             .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
             .handleAsync(
                 (answer, failure) -> Optional.ofNullable(answer), system.executionContext());
+  }
+
+  /**
+   * Asks the reachable nodes in turn, from a random one on; empty if none answers in time.
+   *
+   * @param attempt time for the answer of one node
+   */
+  public <Q, A> CompletionStage<Optional<A>> askInTurn(
+      String name, Function<ActorRef<A>, Q> question, Duration timeout, Duration attempt) {
+    return askInTurn(ThreadLocalRandom.current().nextInt(), name, question, timeout, attempt);
+  }
+
+  private <Q, A> CompletionStage<Optional<A>> askInTurn(
+      int turn, String name, Function<ActorRef<A>, Q> question, Duration left, Duration attempt) {
+    List<NodeId> nodes = membership.reachable().stream().sorted().toList();
+    if (nodes.isEmpty() || left.isNegative() || left.isZero()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    Duration patience = left.compareTo(attempt) < 0 ? left : attempt;
+    return ask(nodes.get(Math.floorMod(turn, nodes.size())), name, question, patience)
+        .thenCompose(
+            answer ->
+                answer.isPresent()
+                    ? CompletableFuture.completedFuture(answer)
+                    : askInTurn(turn + 1, name, question, left.minus(patience), attempt));
   }
 
   /** Does the same as {@link #ask}, but blocks the thread until the answer. */

@@ -240,7 +240,8 @@ public final class Proofs implements Extension {
   /** Asks the owner of the newest chunk for its last committed entry. */
   private CompletionStage<Newest> newest(DomainName domain, long deadline) {
     return catalog
-        .askForName(domain)
+        .askForName(domain, left(deadline))
+        .thenApply(ReadException::unlessTold)
         .thenCompose(
             kept -> {
               Optional<CatalogEntry> listed = catalog.find(kept);

@@ -1,5 +1,7 @@
 package dev.ringo.request;
 
+import dev.ringo.ring.DomainName;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -19,6 +21,11 @@ public final class ReadException extends RuntimeException {
 
   public Failure failure() {
     return new Failure(reason, getMessage());
+  }
+
+  /** Returns the name under which a domain or table is kept, or throws if no node told it. */
+  public static DomainName unlessTold(Optional<DomainName> kept) {
+    return kept.orElseThrow(() -> new ReadException(Failure.NAME_NOT_TOLD));
   }
 
   public static Failure failureOf(Throwable thrown) {

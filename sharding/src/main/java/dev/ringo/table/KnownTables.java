@@ -64,7 +64,8 @@ final class KnownTables {
             first.inTime() && first.info().isEmpty()
                 // The table may have been deleted, and have another internal name now.
                 ? catalog
-                    .askForName(given)
+                    .askForName(given, timeout)
+                    .thenApply(ReadException::unlessTold)
                     .thenCompose(
                         now ->
                             now.equals(table)

@@ -5,6 +5,7 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.RuleChange;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.DeleteResult.Deleted;
@@ -121,6 +122,35 @@ final class DeletedTest {
         assertThat(await(last.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
       }
       awaitFilesWithOld(0);
+    }
+  }
+
+  @Test
+  void aNameThatWasTakenAgainIsNotSaidToBeFreeWhileNoNodeTellsOfIt() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
+      RingoClient node = cluster.client(0);
+      await(node.create(NAME, CREATE));
+      await(cluster.table(0, TABLE).create());
+      assertThat(await(node.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+      assertThat(await(node.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
+      await(node.create(NAME, CREATE));
+      await(cluster.table(0, TABLE).create());
+      put(node, "new");
+
+      cluster.suspend(0, Catalog.NAME);
+      Runnable resume = cluster.suspend(1, Catalog.NAME);
+      RingoClient member = cluster.client(2);
+      GetOptions brief = GetOptions.within(Duration.ofSeconds(2));
+      List<CompletionStage<?>> reads =
+          List.of(
+              member.get(NAME, bytes("k"), brief),
+              member.table(TABLE).withGets(brief).fetch(bytes("k")));
+      for (CompletionStage<?> read : reads) {
+        assertThat(((FailedResult) await(read)).failure().reason())
+            .isIn(Reason.UNAVAILABLE, Reason.TIMEOUT);
+      }
+      resume.run();
+      assertOnlyValue(get(member), "new");
     }
   }
 
