@@ -154,7 +154,7 @@ public final class HealthHost {
             membership.ring(),
             member -> isThere(membership, member),
             local.owned().chunks(),
-            copy -> late.isLate(copy, System.nanoTime()),
+            copy -> late.isLate(copy, System.nanoTime()) || local.longer().areAheadOf(copy),
             local.newer()::mayBeMissedBy);
     local.after(Optional.empty()).stream()
         // Copies of expired chunks count until all nodes know that these have expired.

@@ -2,14 +2,17 @@ package dev.ringo.owner;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.read.PublishedCopy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.LocalCopies;
 import dev.ringo.store.ReplicaHost;
 import dev.ringo.store.ReplicaHost.CopyList;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,7 +21,8 @@ import java.util.Set;
  * directory may come from a backup or a snapshot of its machine: then its copies lack entries that
  * they acknowledged, which no owner would notice. Or the others went on without this node, and its
  * copies may hold entries that no other copy has. In both cases, the {@link PeriodicCopyCheck}
- * wakes the owners.
+ * wakes the owners. A node with longer copies is asked again until the copies here have reached
+ * them: their last entries may never be committed, and then they are cut off.
  *
  * <p>One thread at a time, which is blocked until the other nodes have answered.
  */
@@ -26,12 +30,17 @@ final class StartCheck {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+  /** The number of calls of {@link #look} after which nodes with longer copies are asked again. */
+  private static final int AGAIN_AFTER = 5;
+
   private final ClusterView view;
   private final LocalCopies local;
   private final Set<NodeId> checked = new HashSet<>();
 
   /** Whether all copies of this node were read from the disk. */
   private boolean isRead;
+
+  private long looks;
 
   StartCheck(ActorSystem<?> system) {
     view = ClusterView.get(system);
@@ -49,13 +58,24 @@ final class StartCheck {
               .filter(node -> !node.equals(self))
               .filter(view.membership().reachable()::contains)
               .toList();
+      if (++looks % AGAIN_AFTER == 0) {
+        doubtLonger(others);
+      }
       others.stream()
-          .filter(node -> !checked.contains(node) && isCompared(node, Optional.empty()))
+          .filter(
+              node ->
+                  !checked.contains(node) && isCompared(node, Optional.empty(), new HashMap<>()))
           .forEach(checked::add);
       if (checked.containsAll(others)) {
         local.newer().areAllCompared();
       }
     }
+  }
+
+  /** Lets nodes with longer copies be asked again; forgets these copies while a node is away. */
+  private void doubtLonger(List<NodeId> reachable) {
+    checked.removeIf(local.longer()::areOn);
+    local.longer().keepOnly(reachable);
   }
 
   private boolean areAllRead(NodeId self) {
@@ -64,28 +84,40 @@ final class StartCheck {
         .orElse(false);
   }
 
-  /** Compares the chunks after one with a node's copies. Returns false if the node is silent. */
-  private boolean isCompared(NodeId node, Optional<ChunkId> after) {
+  /**
+   * Compares the chunks after one with a node's copies. Returns false if the node is silent.
+   *
+   * @param longer collects the last indexes of the node's longer copies
+   */
+  private boolean isCompared(NodeId node, Optional<ChunkId> after, Map<ChunkId, Long> longer) {
     Optional<CopyList> page =
         view.await(
             node,
             ReplicaHost.NAME,
             replyTo -> new ReplicaHost.ListCopies(Optional.empty(), after, replyTo),
             PATIENCE);
-    List<CopyList.Copy> copies = page.map(CopyList::copies).orElse(List.of());
-    copies.forEach(this::compare);
-    return page.isPresent()
-        && (!page.get().more()
-            || isCompared(node, Optional.of(copies.get(copies.size() - 1).info().id())));
+    if (page.isEmpty()) {
+      return false;
+    }
+    List<CopyList.Copy> copies = page.get().copies();
+    copies.forEach(
+        other -> local.copyOf(other.info().id()).ifPresent(copy -> compare(copy, other, longer)));
+    if (page.get().more()) {
+      return isCompared(node, Optional.of(copies.get(copies.size() - 1).info().id()), longer);
+    }
+    local.longer().note(node, longer);
+    return true;
   }
 
-  private void compare(CopyList.Copy other) {
-    ChunkId chunk = other.info().id();
-    local
-        .copyOf(chunk)
-        .filter(
-            copy ->
-                local.newer().isMissedBy(copy, other.list()) || copy.log().last() < other.last())
-        .ifPresent(copy -> local.doubted().add(chunk));
+  private void compare(PublishedCopy copy, CopyList.Copy other, Map<ChunkId, Long> longer) {
+    ChunkId chunk = copy.info().id();
+    boolean isShorter = copy.log().last() < other.last();
+    if (local.newer().isMissedBy(copy, other.list()) || isShorter) {
+      local.doubted().add(chunk);
+    }
+    // The last entries of a copy with an older list do not belong to the log any more.
+    if (isShorter && other.list().compareTo(copy.copiesAt()) >= 0) {
+      longer.put(chunk, other.last());
+    }
   }
 }

@@ -47,6 +47,7 @@ public final class LocalCopies implements Extension {
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
   private final NewerCopyLists newer = new NewerCopyLists();
+  private final LongerCopies longer = new LongerCopies(this::copyOf);
   private final Optional<NodeStore> self;
   private volatile Optional<LocalValues> values = Optional.empty();
 
@@ -154,6 +155,10 @@ public final class LocalCopies implements Extension {
   /** Returns the lists of copies that are newer than those of the copies here. */
   public NewerCopyLists newer() {
     return newer;
+  }
+
+  public LongerCopies longer() {
+    return longer;
   }
 
   public Optional<PublishedCopy> ofTable(ChunkId chunk) {

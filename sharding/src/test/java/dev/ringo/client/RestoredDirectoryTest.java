@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.health.ClusterHealth;
+import dev.ringo.health.ClusterHealth.State;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.store.LocalCopies;
 import dev.ringo.store.NodeDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +39,11 @@ final class RestoredDirectoryTest {
   @TempDir private Path root;
 
   private final LocalCluster cluster =
-      LocalCluster.start(0, 0, Map.of("ringo.ring.settle-after", "1 s"));
+      LocalCluster.start(
+          0,
+          0,
+          Map.of(
+              "ringo.ring.settle-after", "1 s", "ringo.replication.replace-after", "10 minutes"));
 
   private void put(String key) throws Exception {
     assertThat(
@@ -54,6 +61,10 @@ final class RestoredDirectoryTest {
                         .filter(copy -> copy.entries() == entries)
                         .count()
                     == 3);
+  }
+
+  private ClusterHealth health() throws Exception {
+    return await(cluster.client(0).health(ONE_QUERY));
   }
 
   private static void copy(Path from, Path to) throws IOException {
@@ -101,8 +112,20 @@ final class RestoredDirectoryTest {
       cluster.crash(2);
       delete(directory);
       copy(old, directory);
-      cluster.join(nodes.get(2));
+      List<Runnable> owners =
+          List.of(cluster.suspend(0, "sharding"), cluster.suspend(1, "sharding"));
+      LocalCopies restored = LocalCopies.get(cluster.system(cluster.join(nodes.get(2))));
+      Awaitility.await("the copy to be compared with the others")
+          .atMost(PATIENCE)
+          .until(() -> restored.newer().isComplete());
+      Awaitility.await("the health to tell of the copy that no owner fills")
+          .atMost(PATIENCE)
+          .until(
+              this::health,
+              health -> health.filling() == 1 && health.state() == State.COPIES_MISSING);
+      owners.forEach(Runnable::run);
       awaitCopies(2);
+      Awaitility.await().atMost(PATIENCE).until(() -> health().state() == State.OK);
     }
   }
 }
