@@ -98,7 +98,7 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
     boolean isChunkLeft = some.next() > 0;
     boolean isConfirmed = walk.options().read() == GetOptions.Read.CONFIRMED;
     // The requested end may be after the domain's end.
-    boolean isOpen = isConfirmed && some.chunks() <= from.chunk() + 1;
+    boolean isOpen = some.chunks() <= from.chunk() + 1;
     boolean isLast = isOpen || from.chunk() == end.chunk();
     if (!isLast && from.index() > some.upTo() + 1 && isConfirmed) {
       String message = "its chunk ends at " + some.upTo() + ", before " + from;

@@ -268,6 +268,17 @@ final class ScansTest {
     // Later entries follow the end of the newest chunk.
     put(60, domain, "k", 10);
     assertThat(all(2, domain, Scan.of(end.next()), MANY)).hasSize(1);
+    long open = all(2, domain, Scan.of(end.next()), MANY).get(0).next().chunk();
+    Scan ofOpen = new Scan(new ScanCursor(open, 1), Optional.of(new ScanCursor(open + 1, 1)));
+    for (int member = 0; member < MEMBERS; member++) {
+      Page any =
+          (Page)
+              await(
+                  cluster
+                      .client(member)
+                      .entries(domain, ofOpen, MANY, GET.withRead(GetOptions.Read.ANY)));
+      assertThat(any.next().chunk()).isEqualTo(open);
+    }
   }
 
   @Test
