@@ -20,6 +20,7 @@ import dev.ringo.table.TableItem;
 import dev.ringo.table.UpdateResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ record Erasures(StatusClient client, TableClient tables) {
 
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
   private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final int PAGE = 1000;
 
   /** The number of a key's values, and the newest second in their ids. */
   private record Existing(long values, long newestSecond) {}
@@ -54,7 +56,10 @@ record Erasures(StatusClient client, TableClient tables) {
             values ->
                 client
                     .newestChunk(domain, left(deadline))
-                    .thenCompose(newest -> decideAll(newest, key, values, deadline))
+                    .thenCompose(
+                        newest ->
+                            withUnindexed(newest, key, values, deadline)
+                                .thenCompose(all -> decideAll(newest, key, all, deadline)))
                     .thenCompose(erasure -> await(erasure, deadline))
                     .<EraseResult>thenApply(report -> new Erased(report, values.values())))
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
@@ -96,6 +101,47 @@ record Erasures(StatusClient client, TableClient tables) {
         });
   }
 
+  /** Gets find nothing in a domain without an index, so its entries from now on are scanned. */
+  private CompletionStage<Existing> withUnindexed(
+      ChunkInfo chunk, byte[] key, Existing found, long deadline) {
+    if (!chunk.noindex()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    long halfway = deadline - left(deadline).toNanos() / 2;
+    return newestSecond(chunk.domain(), key, Scan.of(ScanCursor.START), now(), halfway)
+        .thenApply(second -> new Existing(found.values(), second));
+  }
+
+  /**
+   * Returns the newest second in the ids of a key's values that can be read, at least {@code
+   * least}.
+   */
+  private CompletionStage<Long> newestSecond(
+      DomainName kept, byte[] key, Scan scan, long least, long deadline) {
+    GetOptions later = GetOptions.within(left(deadline)).since(Instant.ofEpochSecond(least + 1));
+    return client
+        .entries(kept, scan, PAGE, later)
+        .thenCompose(
+            result -> {
+              if (result instanceof ScanResult.ScanFailed failed && areAway(failed.failure())) {
+                return CompletableFuture.completedFuture(least);
+              }
+              ScanResult.Page page = (ScanResult.Page) FailedResult.succeeded(result);
+              long newest =
+                  page.entries().stream()
+                      .filter(entry -> Arrays.equals(entry.key(), key))
+                      .mapToLong(entry -> entry.value().entry().seconds())
+                      .reduce(least, Math::max);
+              return page.more()
+                  .map(rest -> newestSecond(kept, key, rest, newest, deadline))
+                  .orElse(CompletableFuture.completedFuture(newest));
+            });
+  }
+
+  private long now() {
+    return ClusterClock.get(client.system).now().getEpochSecond();
+  }
+
   private static boolean areAway(Failure failure) {
     return switch (failure.reason()) {
       case TIMEOUT, UNAVAILABLE, DAMAGED -> true;
@@ -129,7 +175,7 @@ record Erasures(StatusClient client, TableClient tables) {
 
   private CompletionStage<TableItem<String, ErasedKey>> decide(
       ChunkInfo chunk, byte[] key, Existing values, long deadline) {
-    long now = ClusterClock.get(client.system).now().getEpochSecond();
+    long now = now();
     String domain = chunk.domain().latin1();
     ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
     String hash = Erasure.hash(chunk.creation(), key);

@@ -10,6 +10,7 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ScanResult.Entry;
 import dev.ringo.client.ScanResult.Page;
 import dev.ringo.client.ScanResult.ScanFailed;
+import dev.ringo.entry.EntryId;
 import dev.ringo.read.KeyPage;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
@@ -184,6 +185,21 @@ final class ScansTest {
     }
     assertThat(all(1, domain, Scan.of(ScanCursor.START), MANY)).hasSize(5);
     assertThat(keys(1, domain, "", MANY)).containsExactly("k");
+  }
+
+  @Test
+  void aValueFromTheFutureIsErasedFromADomainWithoutAnIndex() throws Exception {
+    DomainName domain = created("ahead", true);
+    RingoClient client = cluster.client(0);
+    PutOptions ahead = PUT.withId(EntryId.at(Instant.now().getEpochSecond() + 3600));
+    assertThat(await(client.put(domain, bytes("k"), bytes("0:"), ahead)))
+        .isInstanceOf(Stored.class);
+    put(1, domain, "other", 10);
+    assertThat(await(client.erase(domain, bytes("k"), PATIENCE)))
+        .isInstanceOf(EraseResult.Erased.class);
+    assertThat(all(0, domain, Scan.of(ScanCursor.START), MANY))
+        .extracting(ScansTest::numberOf)
+        .containsExactly("other1");
   }
 
   /** All members share the clock of this machine. */
