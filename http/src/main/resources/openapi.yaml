@@ -258,7 +258,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/proofs/{domain}/{key}:
     get:
-      summary: 'Proofs of the values of a key, a line of JSON for each chunk that has some'
+      summary: 'Proofs of the values of a key, a line of JSON for each chunk that has some, with its first 1,000 at most'
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'

@@ -7,11 +7,11 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
 import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.HashTree;
 import dev.ringo.log.LeafHashes;
-import dev.ringo.log.StoredLog;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.MerkleTree;
 import dev.ringo.proof.ProvenEntry;
@@ -20,6 +20,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.store.LocalCopies;
 import dev.ringo.wire.ControlMessage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +35,18 @@ final class ChunkProver {
   /** The name of the actor, the same on every node. */
   static final String NAME = "ringo-prover";
 
-  /** The number of values of a key that are proven. */
+  /** The largest number of values of a key that are proven. */
   static final int MOST = 1000;
+
+  /** The bytes of a message besides its proven entries: roots, addresses. */
+  private static final int AROUND_ENTRIES = 16 * 1024;
+
+  /**
+   * The bytes of a message that a proven entry takes besides its texts, and a text besides its own.
+   */
+  private static final int AROUND_ENTRY = 48;
+
+  private static final int AROUND_TEXT = 4;
 
   /** The bytes to read before another request has its turn. */
   private static final int AT_ONCE = 32 * 1024 * 1024;
@@ -90,12 +101,18 @@ final class ChunkProver {
   private final ActorRef<Prove> self;
   private final LocalCopies copies;
   private final ErasedKeys erased;
+
+  /** The bytes of proven entries in an answer, which has to fit into one message. */
+  private final long mostBytes;
+
   private final Map<ChunkId, Read> read = new HashMap<>();
 
   private ChunkProver(ActorContext<Prove> context) {
     self = context.getSelf();
     copies = LocalCopies.get(context.getSystem());
     erased = ErasedKeys.get(context.getSystem());
+    Config config = context.getSystem().settings().config();
+    mostBytes = config.getBytes("akka.remote.artery.advanced.maximum-frame-size") - AROUND_ENTRIES;
   }
 
   static void start(ActorSystem<?> system) {
@@ -167,15 +184,24 @@ final class ChunkProver {
 
   private List<ProvenEntry> valuesOf(
       byte[] key, PublishedCopy copy, long entries, MerkleTree.Hashes hashes) {
-    StoredLog log = copy.stored();
-    return log.entriesOf(key, entries, MOST).entrySet().stream()
-        .filter(found -> !erased.without(copy.info(), List.of(found.getValue()), false).isEmpty())
-        .map(
-            found ->
-                ProvenEntry.of(
-                    found.getKey(),
-                    found.getValue(),
-                    MerkleTree.inclusion(hashes, found.getKey() - 1, entries)))
-        .toList();
+    List<ProvenEntry> values = new ArrayList<>();
+    long bytes = 0;
+    for (Map.Entry<Long, byte[]> found : copy.stored().entriesOf(key, entries, MOST).entrySet()) {
+      if (!erased.without(copy.info(), List.of(found.getValue()), false).isEmpty()) {
+        List<byte[]> path = MerkleTree.inclusion(hashes, found.getKey() - 1, entries);
+        ProvenEntry value = ProvenEntry.of(found.getKey(), found.getValue(), path);
+        bytes += bytesOf(value);
+        if (bytes > mostBytes) {
+          break;
+        }
+        values.add(value);
+      }
+    }
+    return values;
+  }
+
+  private static int bytesOf(ProvenEntry value) {
+    int path = value.path().stream().mapToInt(hash -> hash.length() + AROUND_TEXT).sum();
+    return AROUND_ENTRY + value.entry().length() + path;
   }
 }

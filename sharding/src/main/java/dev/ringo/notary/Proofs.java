@@ -100,7 +100,10 @@ public final class Proofs implements Extension {
     return ID.apply(system);
   }
 
-  /** Proves the first 1,000 values of a key in each chunk; empty if the key has no values. */
+  /**
+   * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message. Empty
+   * if the key has no values.
+   */
   public CompletionStage<List<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     return newest(domain, deadline)

@@ -22,6 +22,7 @@ import dev.ringo.entry.Frame;
 import dev.ringo.health.HealthHost;
 import dev.ringo.health.HealthHost.AskForHealth;
 import dev.ringo.health.NodeHealth;
+import dev.ringo.notary.Proofs;
 import dev.ringo.owner.Owners;
 import dev.ringo.owner.PutBatch;
 import dev.ringo.owner.PutReply;
@@ -29,6 +30,7 @@ import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
+import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
@@ -266,5 +268,19 @@ final class RingoClientTest {
     ObjectNode report = mapper.valueToTree(health);
     report.set("unknown", report.remove("outdated"));
     assertThat(mapper.treeToValue(report, NodeHealth.class).outdated().mayBeOfAny()).isFalse();
+  }
+
+  @Test
+  void theFirstValuesOfAKeyAreProvenIfAllDoNotFitIntoAMessage() throws Exception {
+    DomainName domain = cluster.create("proven", CREATE);
+    byte[] key = new byte[Frame.MAX_KEY_BYTES];
+    List<CompletionStage<PutResult>> puts =
+        IntStream.range(0, 200)
+            .mapToObj(i -> cluster.client(0).put(domain, key, bytes("v" + i), PUT))
+            .toList();
+    assertThat(await(RequestSender.all(puts))).allMatch(Stored.class::isInstance);
+    assertThat(await(Proofs.get(cluster.system(3)).ofKey(domain, key, PATIENCE)))
+        .singleElement()
+        .satisfies(proof -> assertThat(proof.values()).hasSizeBetween(100, 199));
   }
 }
