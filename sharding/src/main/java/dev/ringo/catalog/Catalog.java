@@ -13,6 +13,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -69,7 +70,8 @@ public final class Catalog extends CatalogView implements Extension {
     this.shared = nodes.self().map(node -> new SharedData(system, settings));
     shared.ifPresent(
         data ->
-            system.systemActorOf(CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
+            LastingActor.start(
+                system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
   }
 
   public static Catalog get(ActorSystem<?> system) {
@@ -110,6 +112,9 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public CompletionStage<List<CatalogEntry>> list(
       Optional<DomainName> after, int most, Duration timeout) {
+    if (most < 0) {
+      throw new IllegalArgumentException("a page has at least 1 domain, not " + most);
+    }
     return isKept()
         ? done(page(after, most))
         : this.<List<CatalogEntry>>askAny(

@@ -11,6 +11,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.cluster.Contact;
 import dev.ringo.erase.Eraser;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.health.HealthHost;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.mend.Mending;
@@ -53,7 +54,7 @@ public final class RingoStore {
     Owners.get(system);
     Eraser.start(system, host);
     RootRecorder.start(system);
-    system.systemActorOf(HealthHost.create(), HealthHost.NAME, Props.empty());
+    LastingActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
     HealthLog.start(system);
   }
 

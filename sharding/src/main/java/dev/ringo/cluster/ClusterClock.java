@@ -8,6 +8,7 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.NodeId;
 import dev.ringo.wire.ControlMessage;
@@ -101,7 +102,7 @@ public final class ClusterClock implements Extension {
 
   private ClusterClock(ActorSystem<?> system) {
     view = ClusterView.get(system);
-    system.systemActorOf(Behaviors.withTimers(this::run), NAME, Props.empty());
+    LastingActor.start(system, Behaviors.withTimers(this::run), NAME, Props.empty());
   }
 
   public static ClusterClock get(ActorSystem<?> system) {

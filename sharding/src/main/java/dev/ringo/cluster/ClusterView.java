@@ -16,6 +16,7 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ringo.death.ProvenDead;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
@@ -100,8 +101,8 @@ public final class ClusterView implements Extension {
     this.membership =
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
     this.provenDead = ProvenDead.get(system);
-    this.listener = system.systemActorOf(listener(), NAME, Props.empty());
-    system.systemActorOf(MembershipPace.create(), "ringo-membership-pace", Props.empty());
+    this.listener = LastingActor.start(system, listener(), NAME, Props.empty());
+    LastingActor.start(system, MembershipPace.create(), "ringo-membership-pace", Props.empty());
     RemotingEnd.limit(system);
   }
 
@@ -121,9 +122,9 @@ public final class ClusterView implements Extension {
                   return Behaviors.receiveMessage(
                       event -> {
                         if (!isOfUnseen(event)) {
-                          onChange(event);
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
+                          onChange(event);
                         }
                         return Behaviors.same();
                       });

@@ -9,6 +9,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.NodeId;
 import dev.ringo.wire.ControlMessage;
@@ -54,7 +55,7 @@ public final class Contact implements Extension {
 
   private Contact(ActorSystem<?> system) {
     view = ClusterView.get(system);
-    asker = system.systemActorOf(asker(), NAME, Props.empty());
+    asker = LastingActor.start(system, asker(), NAME, Props.empty());
   }
 
   public static Contact get(ActorSystem<?> system) {

@@ -6,6 +6,7 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.UniqueAddress;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 
 /**
@@ -24,8 +25,8 @@ public final class ProvenDead implements Extension {
     this.proofs = DeathProofs.of(Adapter.toClassic(system).eventStream());
     DeathSettings settings = DeathSettings.from(system.settings().config());
     if (settings.isOn()) {
-      system.systemActorOf(
-          ProcessWatch.create(proofs, settings), "ringo-death-watch", Props.empty());
+      LastingActor.start(
+          system, ProcessWatch.create(proofs, settings), "ringo-death-watch", Props.empty());
     }
   }
 

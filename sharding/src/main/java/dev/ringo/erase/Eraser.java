@@ -12,6 +12,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.codec.Codec;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.Erasure;
 import dev.ringo.request.FailedResult;
@@ -90,7 +91,8 @@ public final class Eraser {
   /** Starts the eraser of a node that stores copies. */
   public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
     Eraser eraser = new Eraser(system, host);
-    system.systemActorOf(
+    LastingActor.start(
+        system,
         Behaviors.<AskForProgress>receiveMessage(
             ask -> {
               ask.replyTo().tell(new Progress(eraser.erased.done()));

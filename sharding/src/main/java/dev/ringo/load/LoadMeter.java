@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,7 +33,7 @@ public final class LoadMeter implements Extension {
 
   private static LoadMeter start(ActorSystem<?> system) {
     LoadMeter meter = new LoadMeter(System::currentTimeMillis);
-    system.systemActorOf(LoadHost.create(meter), LoadHost.NAME, Props.empty());
+    LastingActor.start(system, LoadHost.create(meter), LoadHost.NAME, Props.empty());
     return meter;
   }
 

@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.copy.Replica;
 import dev.ringo.copy.TableReplica;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
@@ -143,7 +144,8 @@ public final class Scrubber {
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
     Scrubber scrubber = new Scrubber(system, published, values, settings, host);
-    system.systemActorOf(
+    LastingActor.start(
+        system,
         Behaviors.<Command>receiveMessage(scrubber::answer),
         NAME,
         DispatcherSelector.fromConfig("ringo.store.dispatcher"));

@@ -10,6 +10,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.ClusterActorRefProvider;
 import akka.cluster.UniqueAddress;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.wire.DataMessage;
 import io.netty.buffer.ByteBuf;
@@ -56,8 +57,11 @@ public final class DataTransport implements Extension {
       Listener listener = new Listener(settings, frames, EventLoops.of(system));
       system.getWhenTerminated().thenRun(listener::close);
       return Optional.of(
-          system.systemActorOf(
-              Connector.create(listener, frames, connections), Connector.NAME, Props.empty()));
+          LastingActor.start(
+              system,
+              Connector.create(listener, frames, connections),
+              Connector.NAME,
+              Props.empty()));
     } catch (IOException e) {
       system
           .log()

@@ -4,6 +4,7 @@ import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -11,6 +12,10 @@ import dev.ringo.client.CreateResult.AlreadyExists;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.ValuesResult.Failed;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.health.HealthHost;
+import dev.ringo.load.LoadHost;
+import dev.ringo.load.LoadSpan;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.DomainName;
@@ -118,6 +123,23 @@ final class CatalogTest {
       }
       // The owner may have been on a node without a copy, and a lost copy is soon replaced.
       assertThat(await(cluster.client(0).copiesOf(DOMAIN, PATIENCE))).hasSizeBetween(2, 3);
+    }
+  }
+
+  @Test
+  void aNodeStillAnswersAfterMessagesThatItCouldNotHandle() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      cluster.create("events", CREATE);
+      ClusterView node = ClusterView.get(cluster.system(0));
+      for (String actor : List.of(Catalog.NAME, HealthHost.NAME, LoadHost.NAME)) {
+        node.tell(node.self().orElseThrow().id(), actor, "no request");
+      }
+      RingoClient member = cluster.client(1);
+      assertThat(await(member.health(PATIENCE)).away()).isEmpty();
+      assertThat(await(member.load(LoadSpan.SHORT, 1, PATIENCE)).get(0).report()).isPresent();
+      assertThat(names(member)).containsExactly("events");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> member.domains(Optional.empty(), -1, PATIENCE));
     }
   }
 }

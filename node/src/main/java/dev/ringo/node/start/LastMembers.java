@@ -12,6 +12,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.cluster.Membership;
+import dev.ringo.extension.LastingActor;
 import dev.ringo.journal.Disk;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class LastMembers {
 
   /** Updates the list while the node is a member. Removes former members after a time. */
   void keep(ActorSystem<?> system, Duration forgetAfter) {
-    system.systemActorOf(keeper(forgetAfter), "ringo-last-members", Props.empty());
+    LastingActor.start(system, keeper(forgetAfter), "ringo-last-members", Props.empty());
   }
 
   private Behavior<Object> keeper(Duration forgetAfter) {
