@@ -101,7 +101,8 @@ public final class Subscription<K, V> {
    * failure, up to some thousand entries are repeated.
    *
    * @param work fails the stream if it fails, or if it emits a failed result such as {@link
-   *     PutResult.NotStored}
+   *     PutResult.NotStored}. Must keep the order, and emit at most one result for each entry: the
+   *     place after an entry may be saved as soon as its first result is there
    * @return the places that were saved
    */
   public <T, M> Source<ScanCursor, NotUsed> atLeastOnce(
