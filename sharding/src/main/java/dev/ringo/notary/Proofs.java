@@ -261,22 +261,13 @@ public final class Proofs implements Extension {
 
   private CompletionStage<Newest> newest(DomainName kept, long chunks, long deadline) {
     Newest guess = new Newest(kept, chunks - 1, 0);
+    Selection any = Selection.ofKey(new byte[1], TimeSpan.ALWAYS);
     return requests
         .<ReadReply>ask(
             deadline,
             (number, messenger) ->
                 messenger.toOwner(
-                    new Read(
-                        Optional.empty(),
-                        guess.id(),
-                        Selection.ofKey(new byte[1], TimeSpan.ALWAYS),
-                        1,
-                        0,
-                        1,
-                        1024,
-                        0,
-                        number,
-                        messenger.replyTo())),
+                    Read.first(guess.id(), any, 1, 1024, number, messenger.replyTo())),
             reply -> reply.status() == ReadStatus.OK || reply.status() == ReadStatus.NO_SUCH_DOMAIN)
         .thenCompose(
             answer -> {

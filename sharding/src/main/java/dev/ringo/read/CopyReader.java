@@ -78,6 +78,17 @@ public final class CopyReader {
       ActorRef<ReadReply> replyTo)
       implements Command, OwnerMessage.Request {
 
+    /** Creates a request to the owner for the first of all acknowledged entries. */
+    public static Read first(
+        ChunkId chunk,
+        Selection wanted,
+        int most,
+        int bytes,
+        long request,
+        ActorRef<ReadReply> replyTo) {
+      return new Read(Optional.empty(), chunk, wanted, 1, 0, most, bytes, 0, request, replyTo);
+    }
+
     /**
      * Returns the same request to one copy.
      *

@@ -224,17 +224,8 @@ public final class TableClient {
             deadline(timeout),
             (number, messenger) ->
                 messenger.toOwner(
-                    new CopyReader.Read(
-                        Optional.empty(),
-                        chunk,
-                        wanted,
-                        1,
-                        0,
-                        most,
-                        CopyLog.MAX_READ_BYTES,
-                        0,
-                        number,
-                        messenger.replyTo())),
+                    CopyReader.Read.first(
+                        chunk, wanted, most, CopyLog.MAX_READ_BYTES, number, messenger.replyTo())),
             reply -> reply.status() == ReadStatus.OK)
         .thenApply(
             reply ->
