@@ -3,6 +3,7 @@ package dev.ringo.table;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
@@ -106,6 +107,11 @@ final class KnownTables {
               }
               return found.info().orElseThrow(() -> new ReadException(Failure.NO_SUCH_DOMAIN));
             });
+  }
+
+  /** Whether a partition's answer means that its table was deleted. */
+  boolean isDeleted(ReadStatus status, DomainName kept) {
+    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeletedOrAsk(kept);
   }
 
   /** Returns the failure of a read, with the missing nodes. */

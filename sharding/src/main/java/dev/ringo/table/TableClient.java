@@ -180,12 +180,8 @@ public final class TableClient {
                         before.isPresent()
                             || page.status() == ReadStatus.OK
                             || page.status() == ReadStatus.BUSY
-                            || isDeleted(page.status(), table.table()))
+                            || tables.isDeleted(page.status(), table.table()))
                 .thenApply(this::checked));
-  }
-
-  private boolean isDeleted(ReadStatus status, DomainName kept) {
-    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeletedOrAsk(kept);
   }
 
   private TablePage checked(Optional<TablePage> page) {
@@ -212,13 +208,13 @@ public final class TableClient {
             known ->
                 RequestSender.all(
                     known.chunks().stream()
-                        .map(chunk -> keys(chunk, wanted, most, timeout))
+                        .map(chunk -> keys(known.table(), chunk, wanted, most, timeout))
                         .toList()))
         .thenApply(pages -> KeyPage.merged(pages, most));
   }
 
   private CompletionStage<KeyPage> keys(
-      ChunkId chunk, Selection wanted, int most, Duration timeout) {
+      DomainName kept, ChunkId chunk, Selection wanted, int most, Duration timeout) {
     return requests
         .<ReadReply>ask(
             deadline(timeout),
@@ -226,12 +222,17 @@ public final class TableClient {
                 messenger.toOwner(
                     CopyReader.Read.first(
                         chunk, wanted, most, CopyLog.MAX_READ_BYTES, number, messenger.replyTo())),
-            reply -> reply.status() == ReadStatus.OK)
+            reply -> reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), kept))
         .thenApply(
-            reply ->
-                KeyPage.of(
-                    reply.orElseThrow(
-                        () -> failed(Reason.TIMEOUT, "no answer from a partition in time"))));
+            answer -> {
+              ReadReply reply =
+                  answer.orElseThrow(
+                      () -> failed(Reason.TIMEOUT, "no answer from a partition in time"));
+              if (reply.status() != ReadStatus.OK) {
+                throw failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+              }
+              return KeyPage.of(reply);
+            });
   }
 
   /** Returns the next changes of a partition; empty if it does not answer in time. */
@@ -256,7 +257,7 @@ public final class TableClient {
                     0,
                     number,
                     messenger.replyTo())),
-        news -> news.status() == ReadStatus.OK || isDeleted(news.status(), table.table()));
+        news -> news.status() == ReadStatus.OK || tables.isDeleted(news.status(), table.table()));
   }
 
   /** Sets or deletes a key on a condition of {@link TableWrite}. */

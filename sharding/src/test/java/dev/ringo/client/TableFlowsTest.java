@@ -3,6 +3,7 @@ package dev.ringo.client;
 import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
@@ -10,7 +11,10 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.codec.Codec;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.ReadException;
 import dev.ringo.request.ValueResult;
+import dev.ringo.ring.DomainName;
+import dev.ringo.store.LocalCopies;
 import dev.ringo.table.CreateTableResult.TableCreated;
 import dev.ringo.table.FetchResult;
 import dev.ringo.table.FetchResult.Absent;
@@ -20,9 +24,13 @@ import dev.ringo.table.WriteResult;
 import dev.ringo.table.WriteResult.NotWritten;
 import dev.ringo.table.WriteResult.Written;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -131,5 +139,37 @@ final class TableFlowsTest {
     assertThat(outcomes)
         .extracting(outcome -> outcome.first() instanceof Written)
         .containsExactly(true, true, false, true, true);
+  }
+
+  @Test
+  void aSearchForKeysSaysThatItsTableWasDeletedMeanwhile() throws Exception {
+    DomainName name = texts("searched").name();
+    Table<byte[], byte[]> table = cluster.table(0, name);
+    await(table.fetch(new byte[1]));
+    List<Runnable> senders = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      senders.add(cluster.suspend(0, "ringo-requests-" + i));
+    }
+    CompletionStage<?> search =
+        table.keys(new byte[0], Optional.empty(), 10).runWith(Sink.ignore(), cluster.system(0));
+    try {
+      await(cluster.client(1).deleteTable(name, PATIENCE));
+      Awaitility.await("the copies to be dropped")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  IntStream.range(0, 3)
+                      .boxed()
+                      .flatMap(
+                          i -> LocalCopies.get(cluster.system(i)).after(Optional.empty()).stream())
+                      .noneMatch(copy -> copy.info().domain().equals(name)));
+    } finally {
+      senders.forEach(Runnable::run);
+    }
+    assertThatThrownBy(() -> await(search))
+        .cause()
+        .isInstanceOfSatisfying(
+            ReadException.class,
+            failed -> assertThat(failed.failure().reason()).isEqualTo(Reason.NO_SUCH_DOMAIN));
   }
 }
