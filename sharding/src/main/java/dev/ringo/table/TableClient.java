@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** The client for all tables of one actor system. */
@@ -73,6 +74,7 @@ public final class TableClient {
   private final int partitions;
   private final ActorSystem<?> system;
   private final KnownTables tables;
+  private final ObjLongConsumer<FetchResult<byte[]>> countGet;
   private final KeyUpdates updates = new KeyUpdates(this);
 
   public TableClient(ActorSystem<?> system) {
@@ -83,6 +85,9 @@ public final class TableClient {
     catalog = Catalog.get(system);
     requests = RequestSender.get(system);
     tables = new KnownTables(requests, catalog, view);
+    countGet =
+        requests.gets(
+            true, found -> found instanceof Present<byte[]> some ? some.value().length : 0);
     maxValue = ValueLimits.from(ringo).inline();
     replicas = ringo.getInt("domain.replicas");
     partitions = ringo.getInt("table.partitions");
@@ -298,6 +303,8 @@ public final class TableClient {
     Optional<FetchResult<byte[]>> here =
         ofAny && wrong.isEmpty() ? readHere(table, key) : Optional.empty();
     if (here.isPresent()) {
+      // Not timed, as it waits for nothing.
+      countGet.accept(here.get(), 0);
       return CompletableFuture.completedFuture(here.get());
     }
     return requests.admit(
@@ -315,8 +322,7 @@ public final class TableClient {
               ofAny ? AnyReadLane::new : ReadLane::new,
               NotFetched::new);
         },
-        requests.gets(
-            true, found -> found instanceof Present<byte[]> some ? some.value().length : 0));
+        countGet);
   }
 
   /** Reads this node's own copy, if it has one. */

@@ -13,6 +13,7 @@ import akka.stream.javadsl.Sink;
 import dev.ringo.codec.Codec;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
+import dev.ringo.load.LoadMeter;
 import dev.ringo.owner.Owners;
 import dev.ringo.owner.TableStatus;
 import dev.ringo.owner.TableWrite;
@@ -51,6 +52,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -314,6 +316,10 @@ final class TablesTest {
       Awaitility.await()
           .atMost(PATIENCE)
           .until(() -> await(there.fetch(bytes("any"))) instanceof Present);
+      LongAdder gets = LoadMeter.get(cluster.system(member)).totals().gets();
+      long before = gets.sum();
+      await(there.fetch(bytes("any")));
+      assertThat(gets.sum()).isGreaterThan(before);
     }
   }
 
