@@ -1,5 +1,6 @@
 package dev.ringo.table;
 
+import dev.ringo.request.FailedResult;
 import dev.ringo.request.Failure;
 
 public sealed interface SizeResult {
@@ -7,5 +8,5 @@ public sealed interface SizeResult {
   /** The sum of the partitions, each counted at one moment. */
   record Size(long keys) implements SizeResult {}
 
-  record NotCounted(Failure failure) implements SizeResult {}
+  record NotCounted(Failure failure) implements SizeResult, FailedResult {}
 }

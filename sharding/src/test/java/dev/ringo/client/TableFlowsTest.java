@@ -10,6 +10,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.codec.Codec;
+import dev.ringo.request.FailedResult;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.ReadException;
 import dev.ringo.request.ValueResult;
@@ -171,5 +172,11 @@ final class TableFlowsTest {
         .isInstanceOfSatisfying(
             ReadException.class,
             failed -> assertThat(failed.failure().reason()).isEqualTo(Reason.NO_SUCH_DOMAIN));
+  }
+
+  @Test
+  void aSizeThatIsNotKnownIsAFailedResult() throws Exception {
+    assertThat(await(cluster.table(0, DomainName.of("none")).size()))
+        .matches(FailedResult::isNoSuchDomain);
   }
 }
