@@ -85,8 +85,17 @@ final class Puts {
   CompletionStage<PutResult> put(DomainName domain, byte[] key, byte[] value, PutOptions options) {
     Optional<Failure> wrong = check(domain, key, options).or(() -> check(value));
     if (wrong.isEmpty() && value.length > limits.inline()) {
-      return CompletableFuture.supplyAsync(() -> spool(domain, key, value, options), disk)
-          .thenCompose(put -> put);
+      long deadline = System.nanoTime() + options.timeout().toNanos();
+      // With its whole length, one large value would leave no room for any other put.
+      return requests.admit(
+          limits.inline(),
+          wrong,
+          NotStored::new,
+          () ->
+              CompletableFuture.supplyAsync(
+                      () -> spool(domain, key, value, options, deadline), disk)
+                  .thenCompose(put -> put),
+          requests.puts(Stored.class, (long) key.length + value.length));
     }
     int bytes = key.length + value.length;
     return requests.admit(
@@ -99,13 +108,19 @@ final class Puts {
   }
 
   private CompletionStage<PutResult> spool(
-      DomainName domain, byte[] key, byte[] value, PutOptions options) {
+      DomainName domain, byte[] key, byte[] value, PutOptions options, long deadlineNanos) {
+    if (deadlineNanos - System.nanoTime() <= 0) {
+      return CompletableFuture.completedFuture(
+          new NotStored(
+              new Failure(Reason.TIMEOUT, "this node's disk did not take the value in time")));
+    }
     try {
       IncomingValue incoming = receive();
       try {
         incoming.add(ByteBuffer.wrap(value));
         SpooledValue spooled = incoming.finish();
-        return deleteAfter(put(domain, key, spooled, options), spooled);
+        PutOptions rest = options.withTimeout(Erasures.left(deadlineNanos));
+        return deleteAfter(bring(domain, key, spooled, rest), spooled);
       } catch (IOException e) {
         incoming.drop();
         throw e;

@@ -6,13 +6,17 @@ import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.typed.DispatcherSelector;
 import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.request.FailedResult;
+import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.ReadException;
+import dev.ringo.request.RequestSender;
 import dev.ringo.request.ValueLimits;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -20,9 +24,14 @@ import dev.ringo.store.NodeDirectory;
 import dev.ringo.value.IncomingValue;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -98,6 +107,29 @@ final class LongValuesTest {
             .runWith(Sink.ignore(), cluster.system(1)));
     assertThat(await(domain.values(bytes("k")).runWith(Sink.seq(), cluster.system(1))))
         .containsExactlyElementsOf(values);
+  }
+
+  @Test
+  void longValuesWaitForASlowDiskWithinTheLimitsOfTheClientAndOfTheirTime() throws Exception {
+    DomainName name = cluster.create("queued", CreateOptions.within(PATIENCE));
+    Executor disk =
+        cluster
+            .system(1)
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
+    CompletableFuture<Void> isFast = new CompletableFuture<>();
+    IntStream.range(0, 100).forEach(thread -> disk.execute(isFast::join));
+    byte[] value = value(300_000);
+    PutOptions brief = PutOptions.within(Duration.ofNanos(1));
+    List<CompletionStage<PutResult>> puts =
+        IntStream.range(0, 100)
+            .mapToObj(i -> cluster.client(1).put(name, bytes("k"), value, brief))
+            .toList();
+    isFast.complete(null);
+    assertThat(await(RequestSender.all(puts)))
+        .extracting(result -> ((FailedResult) result).failure().reason())
+        .startsWith(Reason.TIMEOUT)
+        .endsWith(Reason.BUSY);
   }
 
   /** It does not know yet under which name the new domain is kept. */
