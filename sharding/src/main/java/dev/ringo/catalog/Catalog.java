@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
@@ -116,7 +118,7 @@ public final class Catalog extends CatalogView implements Extension {
       throw new IllegalArgumentException("a page has at least 1 domain, not " + most);
     }
     return isKept()
-        ? done(page(after, most))
+        ? completedFuture(page(after, most))
         : this.<List<CatalogEntry>>askAny(
                 replyTo -> new CatalogHost.ListDomains(after, most, replyTo), timeout, ATTEMPT)
             .thenApply(
@@ -143,7 +145,7 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<Boolean> publishAndAwait(ChunkInfo info, long chunks) {
     CatalogEntry entry = CatalogEntry.of(info, chunks);
     if (!isListed(info) || !isKept() || isDeleted(info.domain())) {
-      return done(true);
+      return completedFuture(true);
     }
     // Even if this node knows the domain already, the others may not.
     learn(entry);
@@ -249,13 +251,15 @@ public final class Catalog extends CatalogView implements Extension {
   CompletionStage<Decision> deleteHere(DomainName given, boolean isTable) {
     return lookUp(given, isTable)
         .thenCompose(
-            found -> found == Decision.DONE ? deleteIfAllowed(current(given)) : done(found));
+            found ->
+                found == Decision.DONE ? deleteIfAllowed(current(given)) : completedFuture(found));
   }
 
   private CompletionStage<Decision> deleteIfAllowed(DomainName kept) {
     return timeFor(kept, DECIDE_TIMEOUT)
         .thenApply(now -> rules(kept).removal(Optional.empty(), now))
-        .thenCompose(allowed -> allowed == Decision.DONE ? markDeleted(kept) : done(allowed));
+        .thenCompose(
+            allowed -> allowed == Decision.DONE ? markDeleted(kept) : completedFuture(allowed));
   }
 
   /** Returns the time that most clocks have reached. Waits for it only if the domain has a lock. */
@@ -278,7 +282,7 @@ public final class Catalog extends CatalogView implements Extension {
               delete(kept);
               return isWritten
                   ? tellAll(kept).thenApply(told -> Decision.DONE)
-                  : done(Decision.UNKNOWN);
+                  : completedFuture(Decision.UNKNOWN);
             });
   }
 
@@ -305,7 +309,7 @@ public final class Catalog extends CatalogView implements Extension {
               DomainName kept = current(given);
               Decision allowed = found == Decision.DONE ? rules(kept).check(changes) : found;
               return changes.isEmpty() || allowed != Decision.DONE
-                  ? done(allowed)
+                  ? completedFuture(allowed)
                   : update(kept, changes)
                       .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
             });
@@ -349,7 +353,10 @@ public final class Catalog extends CatalogView implements Extension {
           .orElseThrow()
           .read(SharedKeys.RULES.of(kept.given()), DECIDE_TIMEOUT, this::learn)
           .thenCompose(
-              isSure -> isSure && rules(kept).equals(seen) ? update(kept, changes) : done(false))
+              isSure ->
+                  isSure && rules(kept).equals(seen)
+                      ? update(kept, changes)
+                      : completedFuture(false))
           .whenComplete((isDone, failure) -> expiring.remove(kept));
     }
   }
@@ -378,9 +385,5 @@ public final class Catalog extends CatalogView implements Extension {
                             TELL)
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
-  }
-
-  private static <T> CompletionStage<T> done(T result) {
-    return CompletableFuture.completedFuture(result);
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.NotUsed;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
@@ -44,7 +46,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
@@ -115,7 +116,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private CompletionStage<Boolean> awaitNodes(long deadlineNanos) {
     boolean areThere = !view.membership().ring().isEmpty();
     return areThere || deadlineNanos - System.nanoTime() <= 0
-        ? done(areThere)
+        ? completedFuture(areThere)
         : view.after(LOOK_AGAIN, () -> awaitNodes(deadlineNanos));
   }
 
@@ -232,10 +233,10 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValueResult<byte[]>> bytes(Value value, GetOptions options) {
     if (value.isHere()) {
-      return done(new ValueResult.Found<>(value.bytes()));
+      return completedFuture(new ValueResult.Found<>(value.bytes()));
     }
     if (value.length() > maxReplyBytes) {
-      return done(
+      return completedFuture(
           failed(
               Reason.INVALID,
               "a value of "
@@ -245,7 +246,7 @@ final class ClusterClient extends StatusClient implements Extension {
     int length = (int) value.length();
     ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, length, options.timeout());
     if (!budget.growTo(length)) {
-      return done(new ValueResult.Failed<>(ReplyBudget.EXHAUSTED));
+      return completedFuture(new ValueResult.Failed<>(ReplyBudget.EXHAUSTED));
     }
     ByteBuffer bytes = ByteBuffer.allocate(length);
     return stream(value, 0, length)
@@ -382,9 +383,5 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public void leave() {
     CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
-  }
-
-  private static <T> CompletionStage<T> done(T result) {
-    return CompletableFuture.completedFuture(result);
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
@@ -83,7 +85,7 @@ record DomainReader<K, V>(
   /** Decodes the values before the second large one, to have only one large value in memory. */
   private CompletionStage<ValuesResult<V>> values(ValuesResult<Value> result) {
     if (result instanceof Failed<Value> failed) {
-      return done(new Failed<>(failed.failure()));
+      return completedFuture(new Failed<>(failed.failure()));
     }
     List<Value> found = ((Found<Value>) result).values();
     Optional<Cursor> more = ((Found<Value>) result).more();
@@ -91,11 +93,13 @@ record DomainReader<K, V>(
     int end = first == found.size() ? first : longValue(found, first + 1);
     List<Value> left = found.subList(end, found.size());
     Optional<Cursor> rest =
-        left.isEmpty() ? more : Optional.of(new Cursor(() -> done(new Found<>(left, more))));
+        left.isEmpty()
+            ? more
+            : Optional.of(new Cursor(() -> completedFuture(new Found<>(left, more))));
     CompletionStage<ValueResult<byte[]>> bytesOfLong =
         first < found.size()
             ? client.bytes(found.get(first), options)
-            : done(new ValueResult.Missing<>());
+            : completedFuture(new ValueResult.Missing<>());
     return bytesOfLong.thenApply(bytes -> values(found.subList(0, end), bytes, rest));
   }
 
@@ -124,11 +128,11 @@ record DomainReader<K, V>(
 
   private CompletionStage<ValueResult<V>> first(ValuesResult<Value> result) {
     if (result instanceof Failed<Value> failed) {
-      return done(new ValueResult.Failed<>(failed.failure()));
+      return completedFuture(new ValueResult.Failed<>(failed.failure()));
     }
     List<Value> found = ((Found<Value>) result).values();
     return found.isEmpty()
-        ? done(new ValueResult.Missing<>())
+        ? completedFuture(new ValueResult.Missing<>())
         : client.bytes(found.get(0), options).thenApply(this::decode);
   }
 
@@ -242,14 +246,14 @@ record DomainReader<K, V>(
               if (skipped.isEmpty()
                   || !(result instanceof ScanFailed failed)
                   || failed.failure().reason() != Reason.DAMAGED) {
-                return done(result);
+                return completedFuture(result);
               }
               return client
                   .behindLost(name, scan.from(), options.timeout())
                   .thenCompose(
                       behind -> {
                         if (behind.isEmpty()) {
-                          return done(result);
+                          return completedFuture(result);
                         }
                         skip(new ReadException(failed.failure()));
                         return page(new Scan(behind.get(), scan.end(), scan.domain()));
@@ -274,7 +278,7 @@ record DomainReader<K, V>(
             result ->
                 FailedResult.isPassing(result) && deadlineNanos - System.nanoTime() > 0
                     ? after(WHEN_REFUSED, () -> repeat(request, deadlineNanos))
-                    : done(result));
+                    : completedFuture(result));
   }
 
   private static <R> CompletionStage<R> after(
@@ -313,9 +317,5 @@ record DomainReader<K, V>(
             why.reason(),
             "the %s of entry %s: %s; %s is behind it"
                 .formatted(what, entry.value().entry(), why.message(), entry.next())));
-  }
-
-  private static <T> CompletionStage<T> done(T result) {
-    return CompletableFuture.completedFuture(result);
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.ringo.client.ChunkRead.Failed;
 import dev.ringo.client.ChunkRead.Some;
 import dev.ringo.client.ValuesResult.Found;
@@ -16,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -92,11 +93,11 @@ record Gets(
               List<KeyPage> pages = new ArrayList<>();
               for (Read read : reads) {
                 if (read.outcome().orElseThrow() instanceof Failed failed) {
-                  return done(new KeysResult.SearchFailed(failed.failure()));
+                  return completedFuture(new KeysResult.SearchFailed(failed.failure()));
                 }
                 ChunkRead.Keys answer = (ChunkRead.Keys) read.outcome().get();
                 if (answer.chunks() == 0) {
-                  return done(new KeysResult.SearchFailed(KnownChunks.IS_TABLE));
+                  return completedFuture(new KeysResult.SearchFailed(KnownChunks.IS_TABLE));
                 }
                 pages.add(answer.page());
               }
@@ -107,7 +108,7 @@ record Gets(
                       budget,
                       found,
                       missing -> new KeysResult.SearchFailed(KEYS_NOT_SURE.withMissing(missing)))
-                  : done(found);
+                  : completedFuture(found);
             });
   }
 
@@ -138,7 +139,7 @@ record Gets(
   CompletionStage<ValuesResult<Value>> next(List<ReadRequest> rest, ReplyBudget budget) {
     ReadRequest next = rest.get(0);
     if (!budget.growTo(next.maxBytes())) {
-      return CompletableFuture.completedFuture(new ValuesResult.Failed<>(ReplyBudget.EXHAUSTED));
+      return completedFuture(new ValuesResult.Failed<>(ReplyBudget.EXHAUSTED));
     }
     boolean isSealed = next.number() < chunks.of(next.domain()) - 1;
     return reads
@@ -174,7 +175,7 @@ record Gets(
               for (ReadRequest one : requests) {
                 asked.add(
                     isWithout.test(one)
-                        ? CompletableFuture.completedFuture(new Read(one, Optional.of(NOTHING)))
+                        ? completedFuture(new Read(one, Optional.of(NOTHING)))
                         : reads
                             .read(one, one.number() < to - 1, here, budget)
                             .thenApply(outcome -> new Read(one, Optional.of(outcome))));
@@ -186,7 +187,7 @@ record Gets(
               long number = reads.stream().mapToLong(Gets::chunksToldBy).max().orElse(0);
               chunks.learn(any.domain(), number);
               return number <= to
-                  ? CompletableFuture.completedFuture(reads)
+                  ? completedFuture(reads)
                   : readAll(
                           any.probing(bytesOfEach(number, any.wanted().kind())), to, number, budget)
                       .thenApply(more -> Stream.concat(reads.stream(), more.stream()).toList());
@@ -206,7 +207,7 @@ record Gets(
       if (read.outcome().isEmpty()) {
         rest.add(read.request());
       } else if (read.outcome().get() instanceof Failed failed) {
-        return CompletableFuture.completedFuture(new ValuesResult.Failed<>(failed.failure()));
+        return completedFuture(new ValuesResult.Failed<>(failed.failure()));
       } else if (read.outcome().get() instanceof Some some) {
         take(read.request(), some, values, rest);
       }
@@ -244,10 +245,6 @@ record Gets(
         .thenApply(missing -> missing.isEmpty() ? result : failure.apply(missing));
   }
 
-  private static <T> CompletionStage<T> done(T result) {
-    return CompletableFuture.completedFuture(result);
-  }
-
   private static void take(
       ReadRequest request, Some some, List<Value> values, List<ReadRequest> rest) {
     if (rest.isEmpty()) {
@@ -261,7 +258,7 @@ record Gets(
   }
 
   private CompletionStage<ValuesResult<Value>> found(List<Value> values, List<ReadRequest> rest) {
-    return done(
+    return completedFuture(
         new Found<>(
             values,
             rest.isEmpty()

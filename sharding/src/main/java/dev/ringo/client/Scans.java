@@ -1,5 +1,7 @@
 package dev.ringo.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.ringo.client.ChunkRead.Failed;
 import dev.ringo.client.ChunkRead.Scanned;
 import dev.ringo.client.ScanResult.Page;
@@ -12,7 +14,6 @@ import dev.ringo.request.GetOptions;
 import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -57,7 +58,7 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
         .thenCompose(
             outcome -> {
               if (outcome instanceof Failed failed) {
-                return done(new ScanFailed(failed.failure()));
+                return completedFuture(new ScanFailed(failed.failure()));
               }
               Scanned last = (Scanned) outcome;
               chunks.learn(walk.domain(), last.chunks());
@@ -74,10 +75,10 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
         && from.compareTo(end) > 0
         && walk.options().read() == GetOptions.Read.CONFIRMED) {
       String message = "the domain ends at " + end + ", before " + from;
-      return done(new ScanFailed(new Failure(Reason.INVALID, message)));
+      return completedFuture(new ScanFailed(new Failure(Reason.INVALID, message)));
     }
     if (from.compareTo(end) >= 0) {
-      return done(walk.page(List.of(), from, Optional.empty()));
+      return completedFuture(walk.page(List.of(), from, Optional.empty()));
     }
     boolean isLast = from.chunk() == end.chunk();
     boolean isSealed = from.chunk() < chunks.of(walk.domain()) - 1;
@@ -115,9 +116,5 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
         some.entries(),
         next,
         isAtEnd || next.compareTo(end) >= 0 ? Optional.empty() : Optional.of(end));
-  }
-
-  private static CompletionStage<ScanResult> done(ScanResult result) {
-    return CompletableFuture.completedFuture(result);
   }
 }

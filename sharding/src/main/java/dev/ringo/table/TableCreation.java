@@ -1,5 +1,7 @@
 package dev.ringo.table;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.ringo.owner.AskForTable;
 import dev.ringo.owner.AskForTable.TableFound;
 import dev.ringo.owner.CreateChunk.CreateStatus;
@@ -14,7 +16,6 @@ import dev.ringo.table.CreateTableResult.TableCreated;
 import dev.ringo.table.CreateTableResult.TableExists;
 import dev.ringo.table.CreateTableResult.TableNotCreated;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -55,7 +56,7 @@ record TableCreation(
         .thenCompose(
             found ->
                 found.info().isPresent() || !found.inTime()
-                    ? done(notMade(found))
+                    ? completedFuture(notMade(found))
                     : make(Math.min(1, partitions - 1)));
   }
 
@@ -67,10 +68,10 @@ record TableCreation(
             made -> {
               Optional<Found> wrong = made.stream().filter(one -> !isOurs(one)).findAny();
               if (wrong.isPresent()) {
-                return done(notMade(wrong.get()));
+                return completedFuture(notMade(wrong.get()));
               }
               if (from == 0) {
-                return done(new TableCreated(partitions, replicas));
+                return completedFuture(new TableCreated(partitions, replicas));
               }
               return make(to < partitions ? to : 0);
             });
@@ -116,9 +117,5 @@ record TableCreation(
 
   private static CreateTableResult failed(Reason reason, String message) {
     return new TableNotCreated(new Failure(reason, message));
-  }
-
-  private static CompletionStage<CreateTableResult> done(CreateTableResult result) {
-    return CompletableFuture.completedFuture(result);
   }
 }
