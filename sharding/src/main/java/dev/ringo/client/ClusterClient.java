@@ -100,7 +100,7 @@ final class ClusterClient extends StatusClient implements Extension {
     gets = new Gets(chunks, keys, reads, new NodesWithMore(view), this);
     scans = new Scans(chunks, reads);
     valueReader = new ValueReader(system, ValueNodes.of(view));
-    tables = new TableClient(system);
+    tables = TableClient.get(system);
     erasures = new Erasures(this, tables);
   }
 

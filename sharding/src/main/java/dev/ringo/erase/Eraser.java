@@ -135,7 +135,7 @@ public final class Eraser {
   }
 
   private void follow() {
-    Table<String, ErasedKey> table = table(new TableClient(system));
+    Table<String, ErasedKey> table = table(TableClient.get(system));
     RestartSettings restarts =
         RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2)
             .withLogSettings(RestartSettings.createLogSettings(Logging.DebugLevel()));

@@ -29,7 +29,7 @@ public final class ClosedRoots {
   private final Table<String, ChunkRoot> table;
 
   ClosedRoots(ActorSystem<?> system) {
-    table = new TableClient(system).table(TABLE, Codec.utf8(), Codec.json(ChunkRoot.class));
+    table = TableClient.get(system).table(TABLE, Codec.utf8(), Codec.json(ChunkRoot.class));
   }
 
   private static String keyOf(String created, long chunk) {

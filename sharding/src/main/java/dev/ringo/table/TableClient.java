@@ -1,11 +1,14 @@
 package dev.ringo.table;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.codec.Codec;
 import dev.ringo.entry.Frame;
+import dev.ringo.extension.OnePerSystem;
 import dev.ringo.log.CopyLog;
 import dev.ringo.log.Selection;
 import dev.ringo.log.TablePlace;
@@ -54,7 +57,9 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** The client for all tables of one actor system. */
-public final class TableClient {
+public final class TableClient implements Extension {
+
+  private static final ExtensionId<TableClient> ID = new OnePerSystem<>(TableClient::new);
 
   private static final byte[] NOTHING = {};
 
@@ -77,7 +82,7 @@ public final class TableClient {
   private final ObjLongConsumer<FetchResult<byte[]>> countGet;
   private final KeyUpdates updates = new KeyUpdates(this);
 
-  public TableClient(ActorSystem<?> system) {
+  private TableClient(ActorSystem<?> system) {
     this.system = system;
     Config ringo = system.settings().config().getConfig("ringo");
     view = ClusterView.get(system);
@@ -91,6 +96,10 @@ public final class TableClient {
     maxValue = ValueLimits.from(ringo).inline();
     replicas = ringo.getInt("domain.replicas");
     partitions = ringo.getInt("table.partitions");
+  }
+
+  public static TableClient get(ActorSystem<?> system) {
+    return ID.apply(system);
   }
 
   public <K, V> Table<K, V> table(DomainName name, Codec<K> keys, Codec<V> values) {
@@ -121,23 +130,13 @@ public final class TableClient {
     return Math.min(TableOptions.MAX_PARTITIONS, Math.max(partitions, nodes));
   }
 
-  /** Returns the partitions of a table as {@link KnownTables#newest} does. */
-  CompletionStage<Partitions> newestPartitionsOf(DomainName table, Duration timeout) {
-    return tables.newest(table, timeout);
+  KnownTables tables() {
+    return tables;
   }
 
   /** Returns the parameters of a chunk, or fails with a {@link ReadException}. */
   public CompletionStage<ChunkInfo> infoOf(ChunkId chunk, Duration timeout) {
     return tables.infoOf(chunk, deadline(timeout));
-  }
-
-  Optional<Failure> check(byte[] key) {
-    return requests.check(key);
-  }
-
-  /** Returns the failure of a read, with the missing nodes. */
-  ReadException failed(Reason reason, String message) {
-    return tables.failed(reason, message);
   }
 
   /**
@@ -191,15 +190,16 @@ public final class TableClient {
 
   private TablePage checked(Optional<TablePage> page) {
     if (page.isEmpty()) {
-      throw failed(Reason.TIMEOUT, "no answer from the partition in time");
+      throw tables.failed(Reason.TIMEOUT, "no answer from the partition in time");
     }
     return switch (page.get().status()) {
       case OK -> page.get();
       case BUSY ->
-          throw failed(Reason.BUSY, "too many scans are under way: try again a little later");
-      case NO_SUCH_DOMAIN -> throw failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+          throw tables.failed(
+              Reason.BUSY, "too many scans are under way: try again a little later");
+      case NO_SUCH_DOMAIN -> throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
       case NO_COPY, UNAVAILABLE, DAMAGED, UNSORTED ->
-          throw failed(
+          throw tables.failed(
               Reason.UNAVAILABLE,
               "the copy that was read is not there any more, or too much of it was overwritten"
                   + " meanwhile: begin again");
@@ -208,7 +208,8 @@ public final class TableClient {
 
   /** Returns keys in order, or fails with a {@link ReadException}. */
   CompletionStage<KeyPage> keys(DomainName table, Selection wanted, int most, Duration timeout) {
-    return newestPartitionsOf(table, timeout)
+    return tables
+        .newest(table, timeout)
         .thenCompose(
             known ->
                 RequestSender.all(
@@ -232,9 +233,9 @@ public final class TableClient {
             answer -> {
               ReadReply reply =
                   answer.orElseThrow(
-                      () -> failed(Reason.TIMEOUT, "no answer from a partition in time"));
+                      () -> tables.failed(Reason.TIMEOUT, "no answer from a partition in time"));
               if (reply.status() != ReadStatus.OK) {
-                throw failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+                throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
               }
               return KeyPage.of(reply);
             });

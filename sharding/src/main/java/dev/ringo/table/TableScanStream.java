@@ -31,7 +31,8 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
     return PageAndRest.all(
             () ->
                 client
-                    .newestPartitionsOf(table, timeout)
+                    .tables()
+                    .newest(table, timeout)
                     .thenCompose(known -> page(known, 0, Optional.empty())))
         .mapConcat(values -> values.stream().map(TableScanStream::item).toList());
   }
@@ -60,7 +61,8 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
 
   CompletionStage<SizeResult> size() {
     return client
-        .newestPartitionsOf(table, timeout)
+        .tables()
+        .newest(table, timeout)
         .thenCompose(
             known ->
                 RequestSender.all(

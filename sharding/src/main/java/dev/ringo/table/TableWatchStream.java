@@ -114,7 +114,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       TableClient client,
       Duration timeout,
       Function<TableWatchStream, Source<T, NotUsed>> watch) {
-    return Source.lazyCompletionStage(() -> client.newestPartitionsOf(table, timeout))
+    return Source.lazyCompletionStage(() -> client.tables().newest(table, timeout))
         .flatMapConcat(known -> watch.apply(new TableWatchStream(known, client, timeout)))
         .mapError(CompletionException.class, wrapped -> wrapped.getCause());
   }
@@ -168,7 +168,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
   }
 
   Source<TableValue, NotUsed> ofKey(byte[] key, TablePlace from) {
-    client
+    RequestSender.get(client.system())
         .check(key)
         .ifPresent(
             wrong -> {
@@ -199,14 +199,16 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
 
   private Step after(int partition, Step step, Optional<TableWatchReply> answer) {
     if (answer.isEmpty() && !step.waits()) {
-      throw client.failed(Reason.TIMEOUT, "no answer from partition " + partition + " in time");
+      throw client
+          .tables()
+          .failed(Reason.TIMEOUT, "no answer from partition " + partition + " in time");
     }
     if (answer.isEmpty()) {
       return new Step(step.from(), false);
     }
     TableWatchReply news = answer.get();
     if (news.status() != ReadStatus.OK) {
-      throw client.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+      throw client.tables().failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
     }
     if (!news.isAnew() && news.place().known() < step.from().known()) {
       throw new ReadException(
