@@ -17,49 +17,47 @@ public record Advice(String works, String todo, String command, String page) {
   private static final String ALL = "Everything can be read and written.";
   private static final String NOTHING = "Nothing can be read or written.";
 
-  /** Returns the advice for a remedy; nothing to do for {@link Remedy#NONE}. */
-  static Advice on(ClusterHealth health, Remedy remedy) {
-    return switch (remedy) {
-      case NONE -> new Advice(ALL, "", "", "");
-      case WAIT ->
-          new Advice(ALL, "Wait: the copies are being made.", "./ringo status", "run/monitor");
-      case RESTART -> restart(health);
-      case MORE_NODES ->
-          new Advice(
-              health.nodes() == 0 ? NOTHING : ALL,
-              "Add nodes until there are " + Math.max(1, health.copiesWanted()) + ".",
-              start(health, "") + " --join HOST:PORT",
-              "run/add-and-remove-nodes");
-      case ROOM ->
-          new Advice(
-              "Everything can be read. Values can be put where enough other nodes have room.",
-              health.onDisk()
-                  ? "Make room on the node's disk, or add nodes. If the disk is broken, replace it."
-                  : "Add nodes, or raise ringo.memory.max-bytes.",
-              "./ringo ring",
-              "run/disk-full");
-      case SCRUB ->
-          new Advice(
-              ALL,
-              "Have the nodes compare their copies, which mends what another copy has intact.",
-              "./ringo scrub",
-              "run/damaged-data");
-      case REPORT ->
-          new Advice(
-              ALL,
-              "This should never happen: keep the directories and the logs of the nodes, and"
-                  + " report it.",
-              "./ringo ring",
-              "run/damaged-data");
-      case RESTART_OR_FORGET -> restartOrForget(health);
-    };
+  static final Advice WAIT =
+      new Advice(ALL, "Wait: the copies are being made.", "./ringo status", "run/monitor");
+
+  static final Advice SCRUB =
+      new Advice(
+          ALL,
+          "Have the nodes compare their copies, which mends what another copy has intact.",
+          "./ringo scrub",
+          "run/damaged-data");
+
+  static final Advice REPORT =
+      new Advice(
+          ALL,
+          "This should never happen: keep the directories and the logs of the nodes, and report"
+              + " it.",
+          "./ringo ring",
+          "run/damaged-data");
+
+  static Advice moreNodes(ClusterHealth health) {
+    return new Advice(
+        health.nodes() == 0 ? NOTHING : ALL,
+        "Add nodes until there are " + Math.max(1, health.copiesWanted()) + ".",
+        start(health, "") + " --join HOST:PORT",
+        "run/add-and-remove-nodes");
+  }
+
+  static Advice room(ClusterHealth health) {
+    return new Advice(
+        "Everything can be read. Values can be put where enough other nodes have room.",
+        health.onDisk()
+            ? "Make room on the node's disk, or add nodes. If the disk is broken, replace it."
+            : "Add nodes, or raise ringo.memory.max-bytes.",
+        "./ringo ring",
+        "run/disk-full");
   }
 
   private static String start(ClusterHealth health, String node) {
     return "./ringo start" + (health.onDisk() ? " --data DIRECTORY" + node : "");
   }
 
-  private static Advice restart(ClusterHealth health) {
+  static Advice restart(ClusterHealth health) {
     boolean isOne = health.missingNodes().size() < 2;
     String directory = health.missingNodes().stream().findFirst().map(Advice::idOf).orElse("");
     return new Advice(
@@ -67,8 +65,8 @@ public record Advice(String works, String todo, String command, String page) {
         isOne
             ? "Start the node again. If its disk is lost, make an empty directory of the same name"
                 + " first."
-            : "Start the missing nodes again. If a disk is lost, make an empty directory of the same"
-                + " name first.",
+            : "Start the missing nodes again. If a disk is lost, make an empty directory of the"
+                + " same name first.",
         start(health, directory) + " --join HOST:PORT",
         "run/replace-a-machine");
   }
@@ -79,7 +77,7 @@ public record Advice(String works, String todo, String command, String page) {
     return end < 0 ? "" : "/" + node.name().substring("ringo-".length(), end);
   }
 
-  private static Advice restartOrForget(ClusterHealth health) {
+  static Advice restartOrForget(ClusterHealth health) {
     long working = health.chunks() - health.unavailable();
     List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
     return new Advice(

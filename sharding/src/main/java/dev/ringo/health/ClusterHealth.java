@@ -148,8 +148,7 @@ public record ClusterHealth(
 
   /** Returns the remedy, and the requests that still succeed; empty if nothing is to do. */
   public Optional<Advice> advice() {
-    Remedy remedy = Verdict.on(this).remedy();
-    return remedy == Remedy.NONE ? Optional.empty() : Optional.of(Advice.on(this, remedy));
+    return Verdict.on(this).advice();
   }
 
   /** Returns the time when a bad state began, as far as the nodes that answered know. */

@@ -3,21 +3,27 @@ package dev.ringo.health;
 import dev.ringo.health.ClusterHealth.State;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The state of the cluster, its remedy, and a sentence that explains it. */
-record Verdict(State state, Remedy remedy, String sentence) {
+/** The state of the cluster, the advice on it, and a sentence that explains it. */
+record Verdict(State state, Optional<Advice> advice, String sentence) {
 
   private static final int MOST_NAMED = 3;
+
+  private Verdict(State state, Advice advice, String sentence) {
+    this(state, Optional.of(advice), sentence);
+  }
 
   static Verdict on(ClusterHealth numbers) {
     Verdict verdict = worst(numbers);
     if (numbers.missingNodes().isEmpty()) {
       return verdict;
     }
-    Remedy remedy = verdict.remedy() == Remedy.NONE ? Remedy.RESTART : verdict.remedy();
     return new Verdict(
-        verdict.state(), remedy, verdict.sentence() + " Missing: " + names(numbers.missingNodes()));
+        verdict.state(),
+        verdict.advice().orElseGet(() -> Advice.restart(numbers)),
+        verdict.sentence() + " Missing: " + names(numbers.missingNodes()));
   }
 
   private static String names(List<?> nodes) {
@@ -33,23 +39,23 @@ record Verdict(State state, Remedy remedy, String sentence) {
     State lost = isAll ? State.UNAVAILABLE : State.SOME_UNAVAILABLE;
     if (numbers.nodes() == 0) {
       return new Verdict(
-          State.UNAVAILABLE, Remedy.MORE_NODES, "No node of the cluster holds copies.");
+          State.UNAVAILABLE, Advice.moreNodes(numbers), "No node of the cluster holds copies.");
     } else if (numbers.unavailable() > 0) {
       return new Verdict(
           lost,
-          Remedy.RESTART_OR_FORGET,
+          Advice.restartOrForget(numbers),
           count(numbers.unavailable(), "chunk takes", "chunks take")
               + " no values: most of the copies cannot be reached.");
     } else if (numbers.missing() > 0) {
       return new Verdict(
           lost,
-          Remedy.RESTART_OR_FORGET,
+          Advice.restartOrForget(numbers),
           count(numbers.missing(), "chunk has", "chunks have")
               + " no copy on any node that can be reached.");
     } else if (!numbers.troubles().isEmpty()) {
       return new Verdict(
           State.READS_ONLY,
-          Remedy.ROOM,
+          Advice.room(numbers),
           count(numbers.troubles().size(), "node takes", "nodes take")
               + " no values: "
               + names(numbers.troubles()));
@@ -69,7 +75,7 @@ record Verdict(State state, Remedy remedy, String sentence) {
                   numbers.away().size() == 1 ? "does" : "do");
       return new Verdict(
           State.COPIES_MISSING,
-          Remedy.RESTART,
+          Advice.restart(numbers),
           away + (numbers.incomplete() > 0 ? "; " + few + "." : "."));
     } else if (numbers.incomplete() > 0) {
       String why =
@@ -79,27 +85,27 @@ record Verdict(State state, Remedy remedy, String sentence) {
               : numbers.filling() > 0
                   ? "; " + count(numbers.filling(), "is", "are") + " being filled."
                   : ".";
-      return new Verdict(State.COPIES_MISSING, tooFewRemedy(numbers), few + why);
+      return new Verdict(State.COPIES_MISSING, adviceOnTooFew(numbers), few + why);
     } else if (numbers.damaged() > 0) {
       return new Verdict(
           State.COPIES_MISSING,
-          Remedy.SCRUB,
+          Advice.SCRUB,
           count(numbers.damaged(), "damaged place is", "damaged places are") + " not mended yet.");
     } else if (numbers.differing() > 0) {
       return new Verdict(
           State.COPIES_MISSING,
-          Remedy.REPORT,
+          Advice.REPORT,
           count(numbers.differing(), "entry is", "entries are")
               + " intact in two copies and not the same: see the logs.");
     }
-    return new Verdict(State.OK, Remedy.NONE, inOrder(numbers));
+    return new Verdict(State.OK, Optional.empty(), inOrder(numbers));
   }
 
-  private static Remedy tooFewRemedy(ClusterHealth numbers) {
+  private static Advice adviceOnTooFew(ClusterHealth numbers) {
     if (!numbers.missingNodes().isEmpty()) {
-      return Remedy.RESTART;
+      return Advice.restart(numbers);
     }
-    return numbers.nodes() < numbers.copiesWanted() ? Remedy.MORE_NODES : Remedy.WAIT;
+    return numbers.nodes() < numbers.copiesWanted() ? Advice.moreNodes(numbers) : Advice.WAIT;
   }
 
   /** Returns a sentence on the present activity if nothing is wrong. */
