@@ -149,10 +149,15 @@ public class Quorum {
     return list.hasMajority(Set.copyOf(counting)) ? new Copies(counting) : new Copies(required);
   }
 
+  /** Whether no copy is full, or the others that can be reached are a majority. */
   final boolean hasRoom() {
-    Copies copies = inForce.copies();
-    return copies.members().stream().filter(copy -> !full.contains(copy)).count()
-        >= copies.majority();
+    Copies list = inForce.copies();
+    return list.members().stream().noneMatch(full::contains)
+        || list.members().stream().filter(this::takesEntries).count() >= list.majority();
+  }
+
+  private boolean takesEntries(ReplicaId copy) {
+    return !full.contains(copy) && !outOfReach.contains(copy) && !gone.contains(copy);
   }
 
   /** Whether some copies hold an entry, and are a majority only together with the full ones. */

@@ -200,6 +200,19 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(ownership.holding(3)).containsExactly(A, B);
   }
 
+  /** Puts that cannot be committed would use up the memory for the puts of all chunks. */
+  @Test
+  void aCopyThatIsAwayDoesNotMakeUpForAFullOne() {
+    serve();
+    excuse(B, C);
+    assertThat(ownership.hasRoom()).as("no copy is full").isTrue();
+    excuse(C);
+    ownership.matched(B, 1, true);
+    assertThat(ownership.hasRoom()).isFalse();
+    excuse();
+    assertThat(ownership.hasRoom()).isTrue();
+  }
+
   @Test
   void itWaitsForRoomOnlyIfACopyHasTheEntryAndNoMajorityCanTakeIt() {
     serve();
