@@ -327,16 +327,17 @@ final class LocalReplicas {
     // The node's start check must not wait for this replica, which may stay unreadable.
     reading.remove(chunk);
     health.unread(chunk, true);
-    if (!isDamaged || !node.store().onDisk() || !keeper.remembers()) {
+    if (!isDamaged
+        || !node.store().onDisk()
+        || !keeper.remembers()
+        || unreadable.merge(chunk, 1, Integer::sum) % GIVES_UP_AFTER != 0) {
       return;
     }
     Optional<ReplicaId> made = keeper.promises().madeFor(chunk);
     if (made.isEmpty() && keeper.promises().hadCopy(chunk)) {
       // The file is left of a dropped copy, so it has nothing that others have to vouch for.
       putAside(chunk);
-    } else if (made.isPresent()
-        && unreadable.merge(chunk, 1, Integer::sum) % GIVES_UP_AFTER == 0
-        && context.getChild(QUARANTINE + chunk).isEmpty()) {
+    } else if (made.isPresent() && context.getChild(QUARANTINE + chunk).isEmpty()) {
       context.spawn(
           Quarantine.create(chunk, made.get(), tables.contains(chunk), context.getSelf()),
           QUARANTINE + chunk,

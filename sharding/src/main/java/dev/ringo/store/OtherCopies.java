@@ -1,6 +1,7 @@
 package dev.ringo.store;
 
 import dev.ringo.replication.CopiesAt;
+import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,6 +14,9 @@ final class OtherCopies {
 
   private final ReplicaId unreadable;
 
+  /** The last forced recovery that the unreadable copy is known to have. */
+  private final LogPosition forced;
+
   /** The newest list of copies that is known. */
   private CopiesAt copies;
 
@@ -21,6 +25,7 @@ final class OtherCopies {
 
   OtherCopies(ReplicaId unreadable, CopiesAt copies) {
     this.unreadable = unreadable;
+    this.forced = copies.forced();
     this.copies = copies;
   }
 
@@ -45,6 +50,11 @@ final class OtherCopies {
       copies = list;
     }
     damaged.put(replica, places);
+  }
+
+  /** Whether a forced recovery left the copy out, so that it may be the only one with entries. */
+  boolean wentOnWithoutIt() {
+    return !copies.copies().contains(unreadable) && copies.forced().compareTo(forced) > 0;
   }
 
   /**

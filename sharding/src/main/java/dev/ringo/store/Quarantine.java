@@ -107,7 +107,11 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
   /** Decides by the answers since the last round, or begins another round. */
   private Behavior<Command> onAsk() {
-    if (otherCopies.haveAll(this::isLost)) {
+    if (!isTable && otherCopies.wentOnWithoutIt()) {
+      String what = "The copy of {} cannot be read, and may have values that no other copy has";
+      getContext().getLog().error(what + ": it is left", chunk);
+      return Behaviors.stopped();
+    } else if (otherCopies.haveAll(this::isLost)) {
       host.tell(new ReplicaHost.PutAside(chunk));
       return Behaviors.stopped();
     }

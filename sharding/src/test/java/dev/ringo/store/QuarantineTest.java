@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.replication.Copies;
 import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
@@ -59,6 +60,18 @@ final class QuarantineTest {
     assertThat(otherCopies.others()).containsExactlyInAnyOrder(B, D);
     otherCopies.answered(D, COPIES, 0);
     assertThat(otherCopies.haveAll(none -> false)).isTrue();
+  }
+
+  @Test
+  void aCopyThatWasGivenUpInAForcedRecoveryMayHaveEntriesOfItsOwn() {
+    otherCopies.answered(B, list(2, B, C, D), 0);
+    assertThat(otherCopies.wentOnWithoutIt()).as("it was only replaced").isFalse();
+    LogPosition barrier = new LogPosition(new Epoch(3, 1), 9);
+    otherCopies.answered(B, new CopiesAt(barrier, new Copies(List.of(B)), barrier), 0);
+    assertThat(otherCopies.wentOnWithoutIt()).isTrue();
+    LogPosition later = new LogPosition(new Epoch(3, 1), 12);
+    otherCopies.answered(B, new CopiesAt(later, new Copies(List.of(A, B)), barrier), 0);
+    assertThat(otherCopies.wentOnWithoutIt()).as("it has handed them in").isFalse();
   }
 
   /** Otherwise no copy would ever answer for the chunk, although one has all of it. */
