@@ -207,13 +207,27 @@ public final class LocalCluster implements AutoCloseable {
     throw new AssertionError("no owner of " + chunk);
   }
 
+  /** Waits until a chunk's owner is where the ring wants it, so that it does not move any more. */
+  void awaitSettledOwner(ChunkId chunk, Runnable request) {
+    Awaitility.await("the owner to be where the ring wants it")
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              request.run();
+              assertThat(ownerOf(chunk)).isEqualTo(chosenFor(chunk));
+            });
+  }
+
+  private int chosenFor(ChunkId chunk) {
+    return indexOf(ClusterView.get(systems.get(0)).membership().ring().ownerOf(chunk.shard()));
+  }
+
   /**
    * Returns the member that the ring chooses for a chunk, once it has the only copy. In a new
    * cluster, the copy may still have to move there.
    */
   int onlyHolderOf(ChunkId chunk) {
-    int holder =
-        indexOf(ClusterView.get(systems.get(0)).membership().ring().ownerOf(chunk.shard()));
+    int holder = chosenFor(chunk);
     Awaitility.await("the only copy to be where the ring wants it")
         .atMost(PATIENCE)
         .until(

@@ -212,6 +212,7 @@ final class TakeoverTest {
         .ignoreExceptions()
         .until(() -> firstCopy(cluster).copies().members().size() == 2);
     assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    cluster.awaitSettledOwner(ChunkId.of(0, DOMAIN), () -> client.get(DOMAIN, bytes("k"), GET));
     PutOptions longerThanAStall = PutOptions.within(Duration.ofSeconds(2));
     Awaitility.await("the first copy to have the value")
         .atMost(PATIENCE)
