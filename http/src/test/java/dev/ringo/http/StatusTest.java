@@ -6,6 +6,7 @@ import dev.ringo.client.NodeReport;
 import dev.ringo.health.ClusterHealth.Answer;
 import dev.ringo.health.NodeHealth;
 import dev.ringo.health.NodeHealth.Filling;
+import dev.ringo.health.OutdatedCopies;
 import dev.ringo.load.LoadReport;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -108,7 +109,8 @@ final class StatusTest {
             List.of(new Filling(info, 40, 60)),
             List.of(),
             new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
-            Map.of());
+            Map.of(),
+            OutdatedCopies.NONE);
     gateway.ringo.health = List.of(new Answer(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(

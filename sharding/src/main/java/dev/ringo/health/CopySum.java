@@ -141,6 +141,7 @@ final class CopySum {
         most,
         missingNodes,
         disk,
-        Map.of());
+        Map.of(),
+        OutdatedCopies.NONE);
   }
 }

@@ -54,40 +54,6 @@ public record NodeHealth(
     outdated = Objects.requireNonNullElse(outdated, OutdatedCopies.NONE);
   }
 
-  /** Creates the state of a node without outdated copies. */
-  public NodeHealth(
-      long known,
-      int chunks,
-      int incomplete,
-      int unavailable,
-      int forced,
-      int copiesWanted,
-      int filling,
-      int leaving,
-      int ownersElsewhere,
-      long behind,
-      List<Filling> moving,
-      List<MissingNode> missingNodes,
-      StoreHealth.Report disk,
-      Map<State, Instant> badSince) {
-    this(
-        known,
-        chunks,
-        incomplete,
-        unavailable,
-        forced,
-        copiesWanted,
-        filling,
-        leaving,
-        ownersElsewhere,
-        behind,
-        moving,
-        missingNodes,
-        disk,
-        badSince,
-        OutdatedCopies.NONE);
-  }
-
   /** Returns the bad states that the copies and the disk are in. */
   Set<State> badStates() {
     Set<State> states = EnumSet.noneOf(State.class);

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public record OutdatedCopies(boolean mayBeOfAny, List<DomainName> domains) {
 
-  static final OutdatedCopies NONE = new OutdatedCopies(false, List.of());
+  public static final OutdatedCopies NONE = new OutdatedCopies(false, List.of());
   static final OutdatedCopies UNKNOWN = new OutdatedCopies(true, List.of());
 
   private static final int MOST_LISTED = 100;

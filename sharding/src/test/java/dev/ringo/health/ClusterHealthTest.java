@@ -40,11 +40,13 @@ final class ClusterHealthTest {
         List.of(),
         List.of(),
         DISK,
-        Map.of());
+        Map.of(),
+        OutdatedCopies.NONE);
   }
 
   private static NodeHealth on(Report disk) {
-    return new NodeHealth(1, 1, 0, 0, 0, 3, 0, 0, 0, 0, List.of(), List.of(), disk, Map.of());
+    return new NodeHealth(
+        1, 1, 0, 0, 0, 3, 0, 0, 0, 0, List.of(), List.of(), disk, Map.of(), OutdatedCopies.NONE);
   }
 
   private static NodeHealth filling(int copies, long behind) {
@@ -54,7 +56,21 @@ final class ClusterHealthTest {
             .mapToObj(i -> new Filling(info, 5, behind / copies + i))
             .toList();
     return new NodeHealth(
-        1, 1, 0, 0, 0, 3, copies, 0, 0, behind, moving, List.of(), DISK, Map.of());
+        1,
+        1,
+        0,
+        0,
+        0,
+        3,
+        copies,
+        0,
+        0,
+        behind,
+        moving,
+        List.of(),
+        DISK,
+        Map.of(),
+        OutdatedCopies.NONE);
   }
 
   private static Answer member(int number, boolean reachable, Optional<NodeHealth> health) {
@@ -119,12 +135,42 @@ final class ClusterHealthTest {
   @Test
   void aMissingNodeMayHoldTheOnlyCopyOfAnEntryThatTheOthersWentOnWithout() {
     NodeHealth forced =
-        new NodeHealth(1, 1, 0, 0, 1, 3, 0, 0, 0, 0, List.of(), List.of(), DISK, Map.of());
+        new NodeHealth(
+            1,
+            1,
+            0,
+            0,
+            1,
+            3,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            DISK,
+            Map.of(),
+            OutdatedCopies.NONE);
     NodeHealth other = of(1, 0, 0, 0);
     assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
     NodeHealth misses =
-        new NodeHealth(1, 0, 0, 0, 0, 3, 0, 0, 0, 0, List.of(), List.of(missing), DISK, Map.of());
+        new NodeHealth(
+            1,
+            0,
+            0,
+            0,
+            0,
+            3,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of(missing),
+            DISK,
+            Map.of(),
+            OutdatedCopies.NONE);
     says(
         health(forced, misses, other),
         State.COPIES_MISSING,
@@ -151,7 +197,8 @@ final class ClusterHealthTest {
             List.of(),
             List.of(new MissingNode("b", Instant.EPOCH), new MissingNode(first, Instant.EPOCH)),
             DISK,
-            Map.of());
+            Map.of(),
+            OutdatedCopies.NONE);
     ClusterHealth health =
         ClusterHealth.of(
             List.of(
@@ -182,7 +229,22 @@ final class ClusterHealthTest {
   @Test
   void whileCopiesMoveTheirChunksAreNotMissing() {
     NodeHealth moves =
-        new NodeHealth(9, 5, 0, 0, 0, 3, 1, 2, 1, 4, List.of(), List.of(), DISK, Map.of());
+        new NodeHealth(
+            9,
+            5,
+            0,
+            0,
+            0,
+            3,
+            1,
+            2,
+            1,
+            4,
+            List.of(),
+            List.of(),
+            DISK,
+            Map.of(),
+            OutdatedCopies.NONE);
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.health.ClusterHealth;
 import dev.ringo.health.NodeHealth;
+import dev.ringo.health.OutdatedCopies;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.ring.NodeName;
@@ -26,7 +27,21 @@ final class LostTableTest {
     Report disk = new Report(Optional.empty(), 1, 1, 0, 0, 0, 0);
     NodeHealth health =
         new NodeHealth(
-            1, 1, 0, unavailable, 0, 3, 0, 0, 0, 0, List.of(), List.of(missing), disk, Map.of());
+            1,
+            1,
+            0,
+            unavailable,
+            0,
+            3,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of(missing),
+            disk,
+            Map.of(),
+            OutdatedCopies.NONE);
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.Answer(node, true, false, true, Optional.of(health))), List.of());
