@@ -192,10 +192,12 @@ final class OwnershipTest extends OwnershipScript {
     byte[] bytes = frames(2, 2);
     assertThat(ownership.append(bytes, 2)).isEqualTo(2);
     assertThat(ownership.uncommittedBytes()).isEqualTo(bytes.length);
+    excuse();
     ownership.matched(A, 3, true);
     assertThat(ownership.hasRoom()).isTrue();
     ownership.matched(B, 3, true);
     assertThat(ownership.hasRoom()).isFalse();
+    excuse(C);
     assertThat(ownership.uncommittedBytes()).isZero();
     assertThat(ownership.holding(3)).containsExactly(A, B);
   }
