@@ -42,7 +42,7 @@ export class Ringo {
     const more = isStream ? STREAM_SECONDS : (2 * (body.size ?? body.length)) / MIB;
     const options = { timeout, more, body, headers: { 'Idempotency-Key': idempotencyKey }, canRepeat: () => !isStream };
     try {
-      const [, , id] = await this.#acknowledged('POST', data(domain, key), {}, options);
+      const [, , id] = await this.#acknowledged('POST', pathOfKey(domain, key), {}, options);
       return id;
     } catch (failed) {
       if (source.failure) {
@@ -89,13 +89,13 @@ export class Ringo {
       return found;
     };
     return (
-      (await this.call('GET', data(domain, key), query, { timeout, headers }, read).catch(undefinedIfMissing)) ?? []
+      (await this.call('GET', pathOfKey(domain, key), query, { timeout, headers }, read).catch(undefinedIfMissing)) ?? []
     );
   }
 
   async getOne(domain, key, { since, until, anyCopy, timeout } = {}) {
     const query = { single: true, ...times(since, until), read: anyCopy ? 'any' : undefined };
-    return this.call('GET', data(domain, key), query, { timeout }, (reply) => reply.bytes()).catch(undefinedIfMissing);
+    return this.call('GET', pathOfKey(domain, key), query, { timeout }, (reply) => reply.bytes()).catch(undefinedIfMissing);
   }
 
   async *getStream(domain, key, { timeout } = {}) {
@@ -106,7 +106,7 @@ export class Ringo {
       const headers = place ? { Range: `bytes=${place}-`, 'If-Range': tag } : {};
       const reply = await this.call(
         'GET',
-        data(domain, key),
+        pathOfKey(domain, key),
         { single: true },
         { timeout, headers },
         (opened) => opened,
@@ -133,7 +133,7 @@ export class Ringo {
   }
 
   async erase(domain, key, { timeout = this.#timeout ?? READ_SECONDS } = {}) {
-    return this.json('DELETE', data(domain, key), {}, { timeout });
+    return this.json('DELETE', pathOfKey(domain, key), {}, { timeout });
   }
 
   async *keys(domain, options = {}) {
@@ -254,8 +254,12 @@ export class Ringo {
   }
 }
 
-function data(domain, key) {
-  return `/mon/data/${segment(domain)}${key === undefined ? '' : `/${segment(key)}`}`;
+function data(domain) {
+  return `/mon/data/${segment(domain)}`;
+}
+
+function pathOfKey(domain, key) {
+  return `${data(domain)}/${segment(key)}`;
 }
 
 function search(query) {

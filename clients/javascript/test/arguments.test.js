@@ -1,0 +1,11 @@
+/** Wrong arguments, which make no request. The scenarios cannot express them. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Ringo } from '../src/ringo.js';
+
+test('a missing key does not mean the whole domain', async () => {
+  const ringo = new Ringo('127.0.0.1:1', { timeout: 100 });
+  for (const call of ['erase', 'get', 'getOne']) {
+    await assert.rejects(async () => ringo[call]('users', undefined), /TypeError: Give text or bytes/, call);
+  }
+});
