@@ -44,6 +44,7 @@ from typing import (
     NamedTuple,
     Optional,
     Protocol,
+    Sequence,
     Tuple,
     TypeVar,
     Union,
@@ -91,6 +92,10 @@ class RingoError(Exception):
         self.next: Optional[str] = None
         self.item: Optional[int] = None
         self.retry_after = 0.0
+
+    def __reduce__(self) -> Tuple[Any, ...]:
+        # Without this, pickle would call the constructor with the text alone.
+        return Exception.__new__, (type(self), *self.args), vars(self)
 
 
 class NotFound(RingoError):
@@ -479,6 +484,18 @@ class Reply:
         self.close()
 
 
+_ALL_CONNECTIONS: weakref.WeakSet[_Connections] = weakref.WeakSet()
+
+
+def _after_fork() -> None:
+    for connections in _ALL_CONNECTIONS:
+        connections.leave_to_parent()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_after_fork)
+
+
 class _Connections:
     """Connections that stay open between requests. Any thread."""
 
@@ -492,6 +509,15 @@ class _Connections:
         self._idle: List[Tuple[http.client.HTTPConnection, float]] = []
         self._lock = threading.Lock()
         self._closed = False
+        _ALL_CONNECTIONS.add(self)
+
+    def leave_to_parent(self) -> None:
+        """Forgets the connections after a fork: two processes on one of them would read each other's replies."""
+        self._lock = threading.Lock()
+        self._open = weakref.WeakSet()
+        idle, self._idle = self._idle, []
+        for connection, _ in idle:
+            connection.close()
 
     def take(self, fresh: bool, wait: float) -> http.client.HTTPConnection:
         while not fresh:
@@ -649,7 +675,8 @@ class _Body:
                 self.length = max(0, file.seek(0, os.SEEK_END) - self._start)
                 file.seek(self._start)
         elif isinstance(value, Iterable) and not isinstance(value, Mapping):
-            self.again = iter(value) is not value
+            # Other iterables may read from a source that is spent after the first time.
+            self.again = isinstance(value, Sequence)
         else:
             raise TypeError(f"a value is bytes, a file or an iterable of bytes, not {type(value).__name__}")
 
@@ -755,9 +782,12 @@ def _part(name: Name, what: str) -> str:
     return "%2E" * len(found) if found in (b".", b"..") else urllib.parse.quote_from_bytes(found, safe="")
 
 
-def _data(domain: Name, key: Optional[Name] = None) -> str:
-    path = "/mon/data/" + _part(domain, "domain")
-    return path if key is None else f"{path}/{_part(key, 'key')}"
+def _data(domain: Name) -> str:
+    return "/mon/data/" + _part(domain, "domain")
+
+
+def _key_path(domain: Name, key: Name) -> str:
+    return f"{_data(domain)}/{_part(key, 'key')}"
 
 
 def _rules(domain: Name) -> str:
@@ -1006,8 +1036,8 @@ class Ringo:
         """Adds a value under a key. When it returns, the value is on a majority of the copies at least.
 
         :param value: bytes, a file opened for bytes (from where it stands to its end) or an iterable of
-            parts; files and parts are sent as they are read. What cannot be read twice, such as a pipe or a
-            generator, is not sent again after a failure: see ``idempotency_key`` of the error.
+            parts; files and parts are sent as they are read. A pipe, or parts that are not in a sequence
+            such as a list, are not sent again after a failure: see ``idempotency_key`` of the error.
         :param idempotency_key: 1 to 128 ASCII characters; puts with the same one are one put, for 10 minutes.
             By default a new one.
         :raises RingoError: with ``stored`` and ``idempotency_key``
@@ -1016,7 +1046,7 @@ class Ringo:
         more = 50.0 if body.length is None else body.length / _SLOWEST
         deadline = self._deadline(timeout, _PUT_SECONDS + more)
         once = uuid.uuid4().hex if idempotency_key is None else idempotency_key
-        path = _data(domain, key)
+        path = _key_path(domain, key)
         outcome = _Outcome()
 
         def attempt() -> Stored:
@@ -1061,6 +1091,7 @@ class Ringo:
                     answers = self._put_batch(_data(domain), batch, f"{once}-{first}", seconds)
                 except RingoError as failed:
                     failed.idempotency_key = once
+                    failed.item = first
                     raise
                 for item, answer in enumerate(answers, first):
                     if isinstance(answer, RingoError):
@@ -1167,7 +1198,7 @@ class Ringo:
         if single + stream + (callback is not None) > 1:
             raise ValueError("single, stream and callback exclude each other")
         seconds = self._seconds(timeout, _GET_SECONDS)
-        path = _data(domain, key)
+        path = _key_path(domain, key)
         read = "any" if any_copy else None
         times = _times(since, until)
         if single:
@@ -1218,7 +1249,7 @@ class Ringo:
         if start < 0 or (length is not None and length < 1):
             raise ValueError(f"start {start}, length {length}: a range begins at 0 or later and has 1 byte at least")
         span = f"bytes={start}-" + ("" if length is None else str(start + length - 1))
-        return self._single(_data(domain, key), None, span, self._deadline(timeout, _GET_SECONDS))
+        return self._single(_key_path(domain, key), None, span, self._deadline(timeout, _GET_SECONDS))
 
     def get_to_file(
         self,
@@ -1237,7 +1268,7 @@ class Ringo:
         :param timeout: seconds to wait without any progress
         :raises NotFound: there is no such domain or key
         """
-        path = _data(domain, key)
+        path = _key_path(domain, key)
         seconds = self._seconds(timeout, _GET_SECONDS)
         if not isinstance(target, (str, os.PathLike)):
             return self._save(path, target, seconds)
@@ -1283,7 +1314,7 @@ class Ringo:
         deadline = self._deadline(timeout, _GET_SECONDS)
 
         def attempt() -> Dict[str, Any]:
-            target = _query(_data(domain, key), timeout=deadline.for_gateway())
+            target = _query(_key_path(domain, key), timeout=deadline.for_gateway())
             with self._open("DELETE", target, deadline.wait) as reply:
                 return dict(_json(reply.read()))
 

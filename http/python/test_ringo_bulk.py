@@ -184,6 +184,12 @@ class BatchTest(unittest.TestCase):
             self.assertTrue(stub.requests[0].target.startswith("/mon/data/packages?batch&"))
             self.assertEqual("application/octet-stream", stub.requests[0].headers["content-type"])
 
+    def test_a_batch_that_fails_as_a_whole_names_its_first_item(self) -> None:
+        full = whole(b'{"code":"full","message":"Full."}', "507 Insufficient Storage", "Ringo-Result: not-stored")
+        with GatewayStub(answers_for, full) as stub, Ringo(stub.host) as ringo, self.assertRaises(Full) as raised:
+            ringo.put_many("packages", [(f"key{i}", b"value") for i in range(501)])
+        self.assertEqual(500, raised.exception.item)
+
     def test_a_batch_is_put_again_with_the_same_idempotency_key(self) -> None:
         busy = chunked(b'["ok","n","c","1"]\n["error","busy","Later."]\n{"end":true,"items":2,"stored":1}\n')
         cut = chunked(b'["ok","n","c","1"]\n')

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import io
+import multiprocessing
 import os
+import pickle
 import shutil
 import socket
 import ssl
@@ -20,6 +22,7 @@ from gateway_stub import CLOSE, GatewayStub, Request, chunked, whole
 from ringo import (
     ConnectionLost,
     CutOff,
+    Damaged,
     Fault,
     Full,
     Refused,
@@ -73,6 +76,42 @@ class RetryTest(unittest.TestCase):
             self.assertIsNone(raised.exception.stored)
             self.assertEqual(stub.requests[0].headers["idempotency-key"], raised.exception.idempotency_key)
             self.assertEqual(1, len(stub.requests))
+
+    def test_a_wrapper_around_a_generator_is_not_sent_again(self) -> None:
+        parts = iter([b"val", b"ue"])
+
+        class Wrapper:
+            def __iter__(self) -> Iterator[bytes]:
+                yield from parts
+
+        with GatewayStub(BUSY, whole(STORED)) as stub, Ringo(stub.host) as ringo:
+            with self.assertRaises(Unavailable):
+                ringo.put("packages", "bash", Wrapper())
+            self.assertEqual([b"value"], [request.body for request in stub.requests])
+
+    def test_a_missing_key_does_not_mean_the_whole_domain(self) -> None:
+        with GatewayStub(whole(b"{}")) as stub, Ringo(stub.host) as ringo:
+            for call in (ringo.erase, ringo.get):
+                with self.subTest(call.__name__), self.assertRaisesRegex(TypeError, "a key is str or bytes"):
+                    call("packages", None)  # type: ignore[arg-type]
+            self.assertEqual([], stub.requests)
+
+    @unittest.skipUnless(hasattr(os, "fork"), "takes fork")
+    def test_a_forked_process_has_connections_of_its_own(self) -> None:
+        with GatewayStub(whole(STORED)) as stub, Ringo(stub.host) as ringo:
+            ringo.put("packages", "bash", b"parent")
+            child = multiprocessing.get_context("fork").Process(target=ringo.put, args=("packages", "bash", b"child"))
+            child.start()
+            child.join(120)
+            self.assertEqual(0, child.exitcode)
+            self.assertEqual(2, stub.connections)
+
+    def test_an_error_can_be_passed_to_another_process(self) -> None:
+        full = Full("full", "Full.", 507)
+        full.stored = False
+        for error in (full, Damaged(["0:4", "0:9"])):
+            passed = pickle.loads(pickle.dumps(error))
+            self.assertEqual((type(error), str(error), vars(error)), (type(passed), str(passed), vars(passed)))
 
     def test_whether_a_put_that_failed_is_stored(self) -> None:
         full = whole(b'{"code":"full","message":"Full."}', "507 Insufficient Storage", "Ringo-Result: not-stored")
