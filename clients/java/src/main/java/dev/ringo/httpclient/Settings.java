@@ -57,4 +57,11 @@ public record Settings(
   public Settings withTimeout(Duration timeout) {
     return new Settings(addresses, token, authority, timeout, timeout);
   }
+
+  /** Returns the settings without the token, so that they can be logged. */
+  @Override
+  public String toString() {
+    return "Settings[addresses=%s, authority=%s, writeTimeout=%s, readTimeout=%s]"
+        .formatted(addresses, authority, writeTimeout, readTimeout);
+  }
 }

@@ -22,6 +22,13 @@ final class AddressesTest {
   }
 
   @Test
+  void printedSettingsHaveTheAddressesButNoToken() {
+    assertThat(Settings.of("node").withToken("shipper.secret").toString())
+        .contains("node")
+        .doesNotContain("secret");
+  }
+
+  @Test
   void aWrongAddressIsRefusedWithARightOne() {
     for (String wrong : List.of("", "ftp://node", "http://node/mon/data", "http://a b", "node?a")) {
       assertThatThrownBy(() -> Ringo.connect(wrong))

@@ -41,4 +41,10 @@ record Gateways(String domain, String urls, String token, String authority)
     settings = authority.isEmpty() ? settings : settings.withAuthority(Path.of(authority));
     return Ringo.connect(settings).domain(domain, Codec.bytes(), Codec.bytes());
   }
+
+  /** Omits the token, as Spark logs the objects that it writes with. */
+  @Override
+  public String toString() {
+    return domain + " at " + urls;
+  }
 }
