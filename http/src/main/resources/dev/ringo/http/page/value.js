@@ -13,11 +13,11 @@ const PICTURES = { png: /^iVBORw0KGgo/, jpeg: /^\/9j\//, gif: /^R0lGOD/, webp: /
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
 
-/** Breaks JSON into lines, and leaves its numbers and names as they are written. */
+/** Breaks as much of JSON into lines as can be shown, and leaves its numbers and names as they are written. */
 function indented(json) {
   let depth = 0;
   const line = () => `\n${'  '.repeat(depth)}`;
-  return json.match(TOKEN).reduce((text, token) => {
+  return json.match(TOKEN).slice(0, SHOWN + 1).reduce((text, token) => {
     if ('[{'.includes(token)) {
       depth += 1;
       return text + token + line();
