@@ -200,7 +200,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     if (self.isEmpty()
         || !isUp()
         || members.contains(greeting.from())
-        || !memory.knows(from.node(), greeting.from().address())) {
+        || !memory.knows(from, greeting.from().address())) {
       return this;
     }
     others.greetedBy(from, greeting.from().address());

@@ -6,13 +6,18 @@ import akka.actor.setup.Setup;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.Config;
 import dev.ringo.core.MembershipVote.State;
+import dev.ringo.core.Roster;
+import dev.ringo.core.Voter;
 import dev.ringo.journal.Disk;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,11 +27,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The memory of a store's votes: the file {@code votes} or, without a disk, this object, which all
  * actor systems of a process share. It also holds the addresses of other stores, to find them again
- * after a separation.
+ * after a separation, and the former voters, on disk in the file {@code former-voters}.
  */
 public final class VoteMemory extends Setup {
 
   private static final Logger LOG = LoggerFactory.getLogger(VoteMemory.class);
+
+  private static final String VOTES = "votes";
+  private static final String FORMER_VOTERS = "former-voters";
 
   /** The limit after which all entries are forgotten; present members are added again soon. */
   private static final int MOST_KNOWN = 1_000;
@@ -41,6 +49,12 @@ public final class VoteMemory extends Setup {
 
   /** Present and former members. */
   private final Set<NodeId> nodes = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The last stores that lost their vote, as text, the latest last. Unlike {@link #nodes} they
+   * outlive the process, so the store id counts too: an emptied node may serve another cluster.
+   */
+  private volatile List<String> formerVoters = List.of();
 
   public VoteMemory() {}
 
@@ -65,11 +79,12 @@ public final class VoteMemory extends Setup {
     nodes.add(node);
   }
 
-  /** Whether another node belongs or belonged to this store's cluster. */
-  boolean knows(NodeId node, Address at) {
+  /** Whether another store belongs or belonged to this store's cluster. */
+  boolean knows(Voter store, Address at) {
     return told.contains(at)
-        || nodes.contains(node)
-        || state.roster().voters().stream().anyMatch(voter -> voter.node().equals(node));
+        || nodes.contains(store.node())
+        || formerVoters.contains(store.toString())
+        || state.roster().voters().stream().anyMatch(voter -> voter.node().equals(store.node()));
   }
 
   void forget(Address other) {
@@ -84,16 +99,17 @@ public final class VoteMemory extends Setup {
     return system.settings().setup().get(VoteMemory.class).orElseGet(VoteMemory::new);
   }
 
-  private static Optional<Path> file(ActorSystem system) {
+  private static Optional<Path> file(ActorSystem system, String name) {
     Config ringo = system.settings().config().getConfig("ringo");
     return ringo.getBoolean("store.on-disk")
-        ? Optional.of(Path.of(ringo.getString("journal.directory"), "votes"))
+        ? Optional.of(Path.of(ringo.getString("journal.directory"), name))
         : Optional.empty();
   }
 
   /** Reads the last state. If the file is damaged, other stores will send the last roster. */
   State read(ActorSystem system) {
-    Optional<Path> file = file(system).filter(Files::exists);
+    file(system, FORMER_VOTERS).filter(Files::exists).ifPresent(this::readFormerVoters);
+    Optional<Path> file = file(system, VOTES).filter(Files::exists);
     if (file.isPresent()) {
       try {
         byte[] bytes = Files.readAllBytes(file.get());
@@ -105,20 +121,51 @@ public final class VoteMemory extends Setup {
     return state;
   }
 
+  private void readFormerVoters(Path file) {
+    try {
+      // Any bytes are text in this encoding, so a damaged line spoils no other.
+      formerVoters = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be read, and is written anew: {}", file, e.toString());
+    }
+  }
+
   /** Writes a state, durably if the node has a disk. Throws an UncheckedIOException. */
   void write(ActorSystem system, State newState) {
     if (newState.equals(state)) {
       return;
     }
-    file(system)
+    List<String> former = formerVotersAfter(newState.roster());
+    if (!former.equals(formerVoters)) {
+      file(system, FORMER_VOTERS)
+          .ifPresent(
+              file ->
+                  replace(file, String.join("\n", former).getBytes(StandardCharsets.ISO_8859_1)));
+      formerVoters = former;
+    }
+    file(system, VOTES)
         .ifPresent(
-            file -> {
-              try {
-                Disk.replace(file, SerializationExtension.get(system).serialize(newState).get());
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+            file -> replace(file, SerializationExtension.get(system).serialize(newState).get()));
     state = newState;
+  }
+
+  private List<String> formerVotersAfter(Roster roster) {
+    List<String> leaving =
+        state.roster().voters().stream()
+            .filter(voter -> !roster.voters().contains(voter))
+            .map(Voter::toString)
+            .toList();
+    List<String> all = new ArrayList<>(formerVoters);
+    all.removeAll(leaving);
+    all.addAll(leaving);
+    return List.copyOf(all.subList(Math.max(0, all.size() - MOST_KNOWN), all.size()));
+  }
+
+  private static void replace(Path file, byte[] contents) {
+    try {
+      Disk.replace(file, contents);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

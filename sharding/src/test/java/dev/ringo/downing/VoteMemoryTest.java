@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class VoteMemoryTest {
 
   private static final Voter VOTER = new Voter(NodeId.random(), -7);
+  private static final Voter STRANGER = new Voter(NodeId.random(), -7);
   private static final TreeSet<Voter> VOTERS = new TreeSet<>(Set.of(VOTER));
   private static final Ballot BALLOT = new Ballot(3, VOTER);
   private static final State STATE =
@@ -66,10 +67,41 @@ final class VoteMemoryTest {
     new VoteMemory().write(system, STATE);
     VoteMemory later = new VoteMemory();
     assertThat(later.read(system)).isEqualTo(STATE);
-    assertThat(later.knows(VOTER.node(), ELSEWHERE)).isTrue();
-    assertThat(later.knows(NodeId.random(), ELSEWHERE)).isFalse();
+    assertThat(later.knows(VOTER, ELSEWHERE)).isTrue();
+    assertThat(later.knows(STRANGER, ELSEWHERE)).isFalse();
     later.join(List.of(ELSEWHERE));
-    assertThat(later.knows(NodeId.random(), ELSEWHERE)).isTrue();
+    assertThat(later.knows(STRANGER, ELSEWHERE)).isTrue();
+  }
+
+  @Test
+  void aFormerVoterStaysKnownAfterRestarts() {
+    new VoteMemory().write(system, STATE);
+    for (long number = 6; number < 8; number++) {
+      VoteMemory restarted = new VoteMemory();
+      restarted.read(system);
+      restarted.write(system, withAnotherVoter(number));
+      assertThat(restarted.knows(VOTER, ELSEWHERE)).isTrue();
+    }
+    VoteMemory later = new VoteMemory();
+    later.read(system);
+    assertThat(later.knows(VOTER, ELSEWHERE)).isTrue();
+  }
+
+  /** The machine of a forgotten node may serve another cluster, with the same id and address. */
+  @Test
+  void aFormerVoterWithAnEmptiedDirectoryIsAStranger() {
+    VoteMemory memory = new VoteMemory();
+    memory.write(system, STATE);
+    memory.write(system, withAnotherVoter(6));
+    VoteMemory later = new VoteMemory();
+    later.read(system);
+    later.know(List.of(ELSEWHERE));
+    assertThat(later.knows(new Voter(VOTER.node(), 1), ELSEWHERE)).isFalse();
+  }
+
+  private static State withAnotherVoter(long number) {
+    TreeSet<Voter> voters = new TreeSet<>(Set.of(new Voter(NodeId.random(), 1)));
+    return new State(new Roster(number, voters, List.of()), Optional.empty(), Optional.empty());
   }
 
   @Test
