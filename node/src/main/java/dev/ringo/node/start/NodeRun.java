@@ -250,6 +250,10 @@ final class NodeRun {
   private void join(Cluster cluster) {
     CompletableFuture<Done> up = new CompletableFuture<>();
     cluster.registerOnMemberUp(() -> up.complete(Done.done()));
+    // If the others do not answer, a first node begins alone. Both clusters unite later.
+    Address self = cluster.selfAddress();
+    kept.votes.join(
+        SeedNodes.of(self, options.join()).stream().filter(one -> !one.equals(self)).toList());
     List<Endpoint> last = otherLastMembers(options, kept);
     if (last.isEmpty()) {
       joinOthers(cluster, up);
@@ -271,8 +275,6 @@ final class NodeRun {
    */
   private void joinOthers(Cluster cluster, CompletableFuture<Done> up) {
     List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
-    // If the others do not answer, a first node begins alone. Both clusters unite later.
-    kept.votes.join(seeds.stream().filter(one -> !one.equals(cluster.selfAddress())).toList());
     if (seeds.get(0).equals(cluster.selfAddress())) {
       if (options.join().isEmpty()) {
         LOG.info("Begins a new cluster, which other nodes join with --join {}", options.cluster());
