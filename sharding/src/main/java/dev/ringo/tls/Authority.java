@@ -57,6 +57,22 @@ public record Authority(String certificates, String key) {
     writeSecret(directory.resolve(KEY), key);
   }
 
+  /**
+   * Writes both files into a directory without {@link #hasCertificates certificates}. Fails if
+   * that, or the node's first certificate, would overwrite an operator's file.
+   */
+  public void writeFirst(Path directory) throws IOException {
+    Path trusted = directory.resolve(KeyFiles.AUTHORITIES);
+    boolean hasKey = Files.exists(directory.resolve(KeyFiles.KEY));
+    if (hasKey || (Files.exists(trusted) && !Files.readString(trusted).equals(certificates))) {
+      throw new IOException(
+          ("it has %1$s, but no tls.crt. Add the node's certificate as tls.crt, or move"
+                  + " %1$s away to let the node make its certificates")
+              .formatted(hasKey ? KeyFiles.KEY : KeyFiles.AUTHORITIES));
+    }
+    write(directory);
+  }
+
   /** Writes the key of a node's certificate. */
   public static void writeNodeKey(Path directory, String key) throws IOException {
     writeSecret(directory.resolve(KeyFiles.KEY), key);

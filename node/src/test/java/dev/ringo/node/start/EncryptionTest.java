@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import dev.ringo.node.tls.OwnCertificates;
 import dev.ringo.ring.NodeId;
+import dev.ringo.tls.Authority;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that other machines can reach are protected, unless the settings say otherwise. */
 final class EncryptionTest {
@@ -19,6 +25,10 @@ final class EncryptionTest {
   @TempDir private Path directory;
 
   private static Optional<Encryption> prepare(String... settings) {
+    return Encryption.prepare(config(settings), REACHED, true, Optional.empty());
+  }
+
+  private static Config config(String... settings) {
     NodeOptions options =
         new NodeOptions(
             NodeId.random(),
@@ -27,8 +37,7 @@ final class EncryptionTest {
             List.of(),
             Optional.empty(),
             List.of(settings));
-    Config config = NodeConfig.of(options, List.of());
-    return Encryption.prepare(config, REACHED, true, Optional.empty());
+    return NodeConfig.of(options, List.of());
   }
 
   @Test
@@ -44,5 +53,24 @@ final class EncryptionTest {
     assertThat(prepare(insecure)).isEmpty();
     assertThat(prepare(tls, "ringo.http.tokens=off", insecure)).isPresent();
     assertThat(prepare(tls)).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tls.key", "ca.crt"})
+  void anOperatorsFileIsNotOverwritten(String name) throws IOException {
+    Path file = Files.writeString(directory.resolve(name), "the operator's");
+    assertThatThrownBy(() -> prepare("ringo.tls.directory=" + directory))
+        .hasMessageContaining("has " + name + ", but no tls.crt");
+    assertThat(file).hasContent("the operator's");
+    assertThat(directory.toFile().list()).containsExactly(name);
+  }
+
+  /** An invited node may have crashed between the two files. */
+  @Test
+  void theAuthoritysOwnCertificateIsNoObstacle() throws IOException {
+    Authority authority = OwnCertificates.newAuthority();
+    Files.writeString(directory.resolve("ca.crt"), authority.certificates());
+    authority.writeFirst(directory);
+    assertThat(Authority.in(directory)).contains(authority);
   }
 }
