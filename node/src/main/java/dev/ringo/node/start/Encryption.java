@@ -105,7 +105,8 @@ public final class Encryption {
       throw CommandFailure.usage(
           ("%s has no certificates, which this node needs to join others. 'ringo invite' on one of"
                   + " them prints an invitation for --invitation. If they have no certificates"
-                  + " either, add --insecure")
+                  + " either, add --insecure. To begin to encrypt, stop all nodes, and give each the"
+                  + " same ca.crt and ca.key")
               .formatted(directory));
     }
     return OwnCertificates.newAuthority();

@@ -73,4 +73,18 @@ final class EncryptionTest {
     authority.writeFirst(directory);
     assertThat(Authority.in(directory)).contains(authority);
   }
+
+  /** A node that has only lost its certificates must not make a second authority. */
+  @Test
+  void aNodeOfAClusterBeginsToEncryptOnlyWithAGivenAuthority() throws IOException {
+    Config config = config("ringo.tls.directory=" + directory);
+    assertThatThrownBy(() -> Encryption.prepare(config, REACHED, false, Optional.empty()))
+        .hasMessageContaining("give each the same ca.crt and ca.key");
+    assertThat(directory).isEmptyDirectory();
+
+    Authority authority = OwnCertificates.newAuthority();
+    authority.write(directory);
+    assertThat(Encryption.prepare(config, REACHED, false, Optional.empty())).isPresent();
+    assertThat(Authority.in(directory)).contains(authority);
+  }
 }
