@@ -234,14 +234,16 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> look() {
+    // Looks again even if a write of the votes fails below.
+    lookAfter(REST);
     long now = System.nanoTime();
     members.byStanding().forEach(this::see);
     carryOut();
     if (self.isEmpty()) {
       endWithoutStores(now);
-      return lookAfter(REST);
+      return this;
     } else if (!isUp()) {
-      return lookAfter(REST);
+      return this;
     }
     Set<Voter> lost = members.lost(vote.roster(), now);
     begin(lost, now);

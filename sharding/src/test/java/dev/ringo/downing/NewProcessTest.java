@@ -1,6 +1,7 @@
 package dev.ringo.downing;
 
 import akka.actor.Address;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -16,6 +17,9 @@ import dev.ringo.core.MembershipVote.News;
 import dev.ringo.core.Roster;
 import dev.ringo.core.Voter;
 import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +31,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A store that has a new process in the cluster while the old one is still a member. Of two stores,
@@ -44,6 +49,10 @@ final class NewProcessTest {
 
   /** Starts a process of a store, which joins the cluster. */
   private ActorSystem<Void> start(int store, String host) {
+    return start(store, host, Map.of());
+  }
+
+  private ActorSystem<Void> start(int store, String host, Map<String, String> more) {
     Voter voter = stores.get(store);
     Set<String> roles = Membership.roles(voter.node(), voter.store(), "localhost");
     Map<String, Object> settings =
@@ -58,7 +67,10 @@ final class NewProcessTest {
             "off");
     ActorSystem<Void> system =
         ActorSystem.create(
-            Behaviors.empty(), "ringo", LocalCluster.config(ConfigFactory.parseMap(settings)));
+            Behaviors.empty(),
+            "ringo",
+            LocalCluster.config(
+                ConfigFactory.parseMap(more).withFallback(ConfigFactory.parseMap(settings))));
     systems.add(system);
     Cluster.get(system).manager().tell(Join.create(addressOf(systems.get(0)).address()));
     return system;
@@ -115,6 +127,41 @@ final class NewProcessTest {
     UniqueAddress before = addressOf(old);
     greet(other, 0, new UniqueAddress(before.address(), before.longUid() + 1));
     awaitMembers(other, start(0, "127.0.0.3"));
+  }
+
+  @Test
+  void aLostProcessIsRemovedOnceTheDiskTakesVotesAgain(@TempDir Path directory) throws IOException {
+    Map<String, String> onDisk =
+        Map.of(
+            "ringo.store.on-disk",
+            "on",
+            "ringo.journal.directory",
+            directory.toString(),
+            "akka.actor.testkit.typed.filter-leeway",
+            LIMIT.toSeconds() + " s");
+    ActorSystem<Void> survivor = start(0, "127.0.0.1", onDisk);
+    ActorSystem<Void> lost = start(1, "127.0.0.2");
+    awaitMembers(survivor, lost);
+    Awaitility.await("two voters")
+        .atMost(LIMIT)
+        .until(() -> new VoteMemory().read(survivor.classicSystem()).roster().voters().size() == 2);
+    Path obstacle = Files.createDirectories(directory.resolve("votes.new").resolve("obstacle"));
+    LoggingTestKit.custom(
+            event -> event.getThrowable().filter(NewProcessTest::isOfAProposal).isPresent())
+        .withCheckExcess(false)
+        .expect(
+            survivor,
+            () -> {
+              lost.terminate();
+              return lost;
+            });
+    Files.delete(obstacle);
+    awaitMembers(survivor);
+  }
+
+  private static boolean isOfAProposal(Throwable failure) {
+    return Stream.of(failure.getStackTrace())
+        .anyMatch(call -> call.getMethodName().equals("propose"));
   }
 
   @Test
