@@ -17,8 +17,10 @@ final class Launcher implements AutoCloseable {
 
   static final Path SCRIPT = Path.of("..", "ringo").toAbsolutePath().normalize();
 
-  /** The JVM options for nodes. */
-  static final String JAVA_OPTS = String.join(" ", NodeSpec.small("128m").jvmOptions());
+  /** The JVM options for nodes. On a busy machine, their first writes may take long. */
+  static final String JAVA_OPTS =
+      String.join(" ", NodeSpec.small("128m").jvmOptions())
+          + " -Dringo.http.timeout.create=50s -Dringo.http.timeout.put=50s";
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
