@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a restore would do to the tokens of a cluster.
+ * The effect that a restore would have on the tokens of a cluster.
  *
  * @param lacking the names of the backup's tokens that the cluster lacks, and may have revoked
  * @param isNewCluster whether the cluster has no token but a first one that is not the backup's
