@@ -27,6 +27,9 @@ final class WaitingRequests {
   /** The time for which a report makes the owner try to serve the chunk. */
   private static final Duration CARE = Duration.ofSeconds(10);
 
+  /** The time within which a client repeats a refused request. */
+  private static final Duration REPEATED_WITHIN = Duration.ofSeconds(1);
+
   private record Waiting(Request request, long sinceNanos) {}
 
   private final ChunkId chunk;
@@ -48,7 +51,7 @@ final class WaitingRequests {
     this.settings = settings;
   }
 
-  /** Whether requests or a recent report need the chunk. */
+  /** Whether requests, recently refused requests or a recent report need the chunk. */
   boolean needsChunk() {
     return hasRequests() || System.nanoTime() - careUntilNanos < 0;
   }
@@ -59,7 +62,12 @@ final class WaitingRequests {
 
   /** Takes a node's report that the copies need attention. */
   void lookAfter() {
-    careUntilNanos = System.nanoTime() + CARE.toNanos();
+    careFor(CARE);
+  }
+
+  private void careFor(Duration time) {
+    long now = System.nanoTime();
+    careUntilNanos = now + Math.max(careUntilNanos - now, time.toNanos());
   }
 
   /** Queues a request; refuses it and returns false if there is no room. */
@@ -138,11 +146,15 @@ final class WaitingRequests {
     return request;
   }
 
-  /** Refuses requests that have waited too long. */
+  /**
+   * Refuses requests that have waited too long. The chunk stays needed until they are repeated: a
+   * slow survey would never end if it began anew for each attempt.
+   */
   void refuseOld() {
     long limit = settings.answerWithin().toNanos();
     while (!queue.isEmpty() && System.nanoTime() - queue.getFirst().sinceNanos() > limit) {
       removeFirst().refuse(ReadStatus.UNAVAILABLE, self);
+      careFor(REPEATED_WITHIN);
     }
   }
 

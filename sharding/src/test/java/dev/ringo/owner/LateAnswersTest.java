@@ -61,6 +61,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,6 +100,9 @@ final class LateAnswersTest {
   /** Whether the test immediately answers the question which entries a copy has. */
   private volatile boolean identifiesAtOnce = true;
 
+  /** Takes the sending of each answer to a survey. */
+  private volatile Consumer<Runnable> surveyAnswers = Runnable::run;
+
   @AutoClose("shutdownTestKit")
   private ActorTestKit kit;
 
@@ -122,6 +126,10 @@ final class LateAnswersTest {
   }
 
   private void startOwner(ChunkInfo chunk) {
+    startOwner(chunk, "60 s");
+  }
+
+  private void startOwner(ChunkInfo chunk, String answerWithin) {
     kit =
         ActorTestKit.create(
             "ringo",
@@ -131,7 +139,7 @@ final class LateAnswersTest {
                         "akka.cluster.roles",
                         List.copyOf(Membership.roles(NODE, 1, "localhost")),
                         "ringo.replication.answer-within",
-                        "60 s",
+                        answerWithin,
                         "ringo.replication.resend-after",
                         "20 ms"))));
     Cluster cluster = Cluster.get(kit.system());
@@ -173,7 +181,8 @@ final class LateAnswersTest {
                 if (message instanceof ReplicaHost.AskForCopy ask) {
                   Survey.Found found = new Survey.Found(chunk, log.copies(), log.promised());
                   Survey.Answer answer = new Survey.Answer(OWN, Optional.of(found), Epoch.NONE);
-                  ask.replyTo().tell(new ReplicaHost.Answered(ask.survey(), answer, 0));
+                  surveyAnswers.accept(
+                      () -> ask.replyTo().tell(new ReplicaHost.Answered(ask.survey(), answer, 0)));
                 } else if (message instanceof ReplicaHost.ClaimCopy ask) {
                   log.claimed(ask.claim()).ifPresent(log::apply);
                   claims.add(ask.claim());
@@ -341,6 +350,28 @@ final class LateAnswersTest {
     PutReply reply = replies.receiveMessage(PATIENCE);
     assertThat(reply.statuses()).containsExactly(PutStatus.STORED);
     assertThat(done).containsExactly("k0");
+  }
+
+  /** On a busy machine, each survey takes longer than a request may wait for it. */
+  @Test
+  void aSurveyOutlastsTheRequestThatStartedIt() throws Exception {
+    kit.shutdownTestKit();
+    startOwner(INFO, "10 ms");
+    BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
+    surveyAnswers = held::add;
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    PutBatch put = new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref());
+
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              held.clear();
+              owner.tell(put);
+              replies.receiveMessage(PATIENCE);
+              held.forEach(Runnable::run);
+              return claims.poll(1, TimeUnit.SECONDS) != null;
+            });
   }
 
   private static void answer(TableReadRequest ask, long version) {
