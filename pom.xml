@@ -354,9 +354,12 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <additionalClasspathElements>${test.times}</additionalClasspathElements>
+            <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <logback.configurationFile>ringo-logback.xml</logback.configurationFile>
+              <!-- Without it, each reply of the JDK's HTTP server waits 40 ms for an acknowledgement. -->
+              <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
