@@ -50,6 +50,7 @@ public final class Replica extends CopyActor<ReplicaState> {
           SayWho,
           ReadAnew,
           WriteAnew,
+          Shrunk,
           Close,
           IndexMade,
           IndexDamaged,
@@ -111,6 +112,11 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   /** Makes the copy of a table's partition write a snapshot, as one of its files is damaged. */
   public enum WriteAnew implements Command {
+    INSTANCE
+  }
+
+  /** The copy of a table's partition has shrunk enough for a compaction. */
+  enum Shrunk implements Command {
     INSTANCE
   }
 

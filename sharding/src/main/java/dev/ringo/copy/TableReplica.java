@@ -94,7 +94,18 @@ public final class TableReplica extends CopyActor<TableState> {
   public CommandHandler<Command, PersistedEvent, TableState> commandHandler() {
     return commands()
         .onCommand(Replica.WriteAnew.class, (state, damaged) -> writeAnew(state))
+        .onCommand(
+            Replica.Shrunk.class,
+            (state, shrunk) -> state.hasShrunk() ? writeAnew(state) : Effect().none())
         .build();
+  }
+
+  /** Does not wait for the next event: no write may follow the commit of the deletions. */
+  @Override
+  void appended(TableState state) {
+    if (state.hasShrunk()) {
+      context.getSelf().tell(Replica.Shrunk.INSTANCE);
+    }
   }
 
   /** Persists an event without effect, as Akka takes snapshots only after events. */
@@ -104,7 +115,7 @@ public final class TableReplica extends CopyActor<TableState> {
         writesAnew
             ? Optional.of(new Appended(state.log().log().last(), List.of()))
             : Optional.empty();
-    return persist(nothing, after -> {});
+    return persist(nothing, this::publish);
   }
 
   @Override

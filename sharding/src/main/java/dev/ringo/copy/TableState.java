@@ -87,6 +87,11 @@ final class TableState extends CopyState {
     return entries.isWorthCompacting(settings.compactAfter(), log().committed(), turn());
   }
 
+  /** Whether to take a snapshot, as much of the last one is deleted or overwritten. */
+  boolean hasShrunk() {
+    return entries.hasShrunk(settings.compactAfter(), log().committed(), turn());
+  }
+
   /** Returns the copy's turn to write a snapshot. It takes no appends while it writes. */
   private int turn() {
     return Math.max(0, log().copies().copies().members().indexOf(log().self()));

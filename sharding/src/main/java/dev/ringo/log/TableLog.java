@@ -41,6 +41,9 @@ public final class TableLog implements CopyLog {
   private long settled;
   private long horizon;
 
+  /** Size of the map at the compaction point. Its entries stay until the next compaction. */
+  private long compactedBytes;
+
   /**
    * The lists of copies up to the compaction point. A copy that is filled from this log has to
    * learn which list is in force.
@@ -65,6 +68,7 @@ public final class TableLog implements CopyLog {
     compactedTo = other.compactedTo;
     settled = other.settled;
     horizon = other.horizon;
+    compactedBytes = other.compactedBytes;
     lists = other.lists;
     orders = other.orders;
   }
@@ -184,8 +188,21 @@ public final class TableLog implements CopyLog {
    * @param most size in bytes of the batches that are kept in any case, however small the map is
    */
   public boolean isWorthCompacting(long most, long committed, int turn) {
-    return tail.bytes() > Math.max(most, map.weight() / 2) / TURNS * (TURNS + turn % TURNS)
-        && tail.endOfBatchBefore(committed) > compactedTo;
+    return tail.bytes() > threshold(most, turn) && tail.endOfBatchBefore(committed) > compactedTo;
+  }
+
+  /** Whether a compaction is worth it because short entries have replaced long ones. */
+  public boolean hasShrunk(long most, long committed, int turn) {
+    long worthBelow = compactedBytes - threshold(most, turn);
+    if (map.bytes() >= worthBelow) {
+      return false;
+    }
+    long upTo = tail.endOfBatchBefore(committed);
+    return upTo > compactedTo && mapUpTo(upTo).bytes() < worthBelow;
+  }
+
+  private long threshold(long most, int turn) {
+    return Math.max(most, map.weight() / 2) / TURNS * (TURNS + turn % TURNS);
   }
 
   /**
@@ -202,6 +219,7 @@ public final class TableLog implements CopyLog {
     next.settled = Math.max(settled, upTo);
     next.lists = neededAbove(listsUpTo(upTo), heldByAll);
     next.tail = LogTail.of(tail.above(upTo));
+    next.compactedBytes = next.mapUpTo(upTo).bytes();
     next.orders = new ConcurrentHashMap<>();
     return next;
   }
@@ -328,6 +346,7 @@ public final class TableLog implements CopyLog {
         log.map = log.map.with(key, entry, compactedTo);
       }
       log.compactedTo = compactedTo;
+      log.compactedBytes = log.map.bytes();
       log.last = compactedTo;
       log.settled = compactedTo;
       tail.forEach(log::add);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.entry.DamagedEntryException;
+import dev.ringo.entry.EntryId;
+import dev.ringo.entry.Frame;
 import dev.ringo.log.PersistedEvent;
 import dev.ringo.log.TableLog;
 import dev.ringo.replication.Batch;
@@ -126,5 +128,26 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     Batch batch = new Batch(EPOCH, 41, 1, Batch.Kind.DATA, entry("a", "1"));
     assertThatThrownBy(() -> state.apply(new PersistedEvent(new Appended(40, List.of(batch)))))
         .isInstanceOf(DamagedEntryException.class);
+  }
+
+  /** The deletion is too short to fill the tail, and no write follows it. */
+  @Test
+  void aDeletedValueLeavesMemoryAndDisk() throws IOException {
+    append(EPOCH, 0, entry("a", "-".repeat(100_000)));
+    tellCommitted(EPOCH, 1, 1);
+    append(EPOCH, 1, entry("b", "stays"));
+    restart();
+    int flags = Frame.SKIP | Frame.TOMBSTONE;
+    append(EPOCH, 2, Frame.encode(EntryId.at(1_000), flags, new byte[] {'a'}, new byte[0]));
+    assertThat(Files.size(snapshots().get(0))).isGreaterThan(100_000);
+    tellCommitted(EPOCH, 3, 3);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .until(() -> snapshots().size() == 1 && Files.size(snapshots().get(0)) < 2_000);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> published.get(PARTITION.id()).table().compactedTo() == 3);
+    assertThat(valueIn("b")).isEqualTo("stays");
   }
 }
