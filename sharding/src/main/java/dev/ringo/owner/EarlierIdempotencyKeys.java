@@ -44,6 +44,12 @@ final class EarlierIdempotencyKeys {
 
   private static final int MOST_AT_ONCE = 8;
 
+  /**
+   * The attempts after which the owner of an old chunk does without an earlier one. It asks first:
+   * after a start, entries that were restored or handed in make a new chunk look old.
+   */
+  private static final int ATTEMPTS_IF_OLD = 4;
+
   private final ChunkContext chunk;
   private final ClusterView view;
   private final ClusterClock clock;
@@ -139,7 +145,8 @@ final class EarlierIdempotencyKeys {
     }
 
     CompletionStage<Sealed> read() {
-      if (isOver() || catalog.rules(earlier.domain()).isExpired(earlier.number())) {
+      boolean givesUp = failed >= ATTEMPTS_IF_OLD && chunk.known().isOld();
+      if (givesUp || isOver() || catalog.rules(earlier.domain()).isExpired(earlier.number())) {
         return CompletableFuture.completedFuture(new Sealed(found, false));
       }
       return ask()

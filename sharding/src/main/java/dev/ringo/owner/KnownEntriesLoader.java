@@ -69,6 +69,8 @@ final class KnownEntriesLoader {
   private boolean isComplete = true;
   private long newestSecond;
 
+  private volatile boolean isOld;
+
   KnownEntriesLoader(
       ActorContext<OwnerMessage> context, ChunkId chunk, KnownEntries.Limits limits) {
     this.view = ClusterView.get(context.getSystem());
@@ -107,6 +109,11 @@ final class KnownEntriesLoader {
 
   boolean isLoaded() {
     return known != null && through == last;
+  }
+
+  /** Whether the log has an entry that is older than any idempotency key. For any thread. */
+  boolean isOld() {
+    return isOld;
   }
 
   long request() {
@@ -187,6 +194,9 @@ final class KnownEntriesLoader {
     known.forgotten(page.newestBefore());
     page.identities().forEach(identity -> add(identity, page.keysFrom()));
     newestSecond = Math.max(newestSecond, page.newestBefore());
+    isOld |=
+        (page.newestBefore() > 0 && page.keysFrom() > last - limits.entries())
+            || page.identities().stream().anyMatch(entry -> entry.index() < page.keysFrom());
     isComplete &= page.isComplete();
     if (!isComplete) {
       // The unreadable ids are not newer than this, if the clocks of their writers are right.

@@ -5,10 +5,15 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.entry.EntryId;
+import dev.ringo.owner.CreateChunk;
+import dev.ringo.owner.Owners;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -17,13 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Killed nodes. The first member has no copies, and the two others have theirs on disk. */
+/** Nodes that end, and come back with their copies on disk. */
 @Tag("system")
 final class KilledOnDiskTest {
 
@@ -60,6 +66,32 @@ final class KilledOnDiskTest {
               () ->
                   await(client.get(DOMAIN, bytes("k"), soon)) instanceof Found<Value> found
                       && found.values().size() == 1);
+    }
+  }
+
+  /** No node has chunk 0. After a start, the ids tell how old the entries of chunk 1 are. */
+  @Test
+  void anOldChunkTakesIdempotencyKeysWithoutTheChunkBeforeIt() throws Exception {
+    NodeDirectory directory = NodeDirectory.create(root, NodeId.random());
+    PutOptions put = PutOptions.within(Duration.ofMinutes(1));
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(directory);
+      TestProbe<CreateChunk.CreateReply> made = TestProbe.create(cluster.system(0));
+      ChunkInfo second = new ChunkInfo(DOMAIN, 1, 0, false, false, 1);
+      Owners.get(cluster.system(0)).tell(new CreateChunk(1, second, made.ref()));
+      made.receiveMessage(PATIENCE);
+      PutOptions old = put.withId(EntryId.at(1_000));
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), old)))
+          .isInstanceOf(Stored.class);
+    }
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(directory);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> !await(cluster.client(0).domains(Optional.empty(), 1, PATIENCE)).isEmpty());
+      PutOptions keyed = put.withIdempotencyKey("new");
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("w"), keyed)))
+          .isInstanceOf(Stored.class);
     }
   }
 }
