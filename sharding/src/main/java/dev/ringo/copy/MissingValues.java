@@ -119,7 +119,7 @@ final class MissingValues {
   /** Notes the end of a pull. Returns the waiting append if it has all its values now. */
   Optional<Replica.Append> pulled(ValueHost.Pulled pulled) {
     pulling.remove(pulled.name());
-    if (pulled.outcome() == ValueHost.Outcome.NO_ROOM) {
+    if (pulled.outcome() == ValueHost.Outcome.NO_ROOM && !haveNoRoom()) {
       fullSince = System.nanoTime();
       pause = pause == null ? FIRST_PAUSE : longer(pause);
     } else if (pulled.outcome() == ValueHost.Outcome.WHOLE) {

@@ -106,4 +106,13 @@ final class MissingValuesTest extends ReplicaOnDisk {
     assertThat(published.get(CHUNK.id()).lacks()).isEqualTo(1);
     valueHost.expectNoMessage(Duration.ofMillis(1));
   }
+
+  @Test
+  void thePullsOfOneRoundLengthenThePauseOnce() {
+    MissingValues missing = new MissingValues(CHUNK.id(), Optional.empty(), null);
+    for (String name : List.of("a", "b", "c")) {
+      missing.pulled(new ValueHost.Pulled(NODE, CHUNK.id(), name, ValueHost.Outcome.NO_ROOM));
+    }
+    assertThat(missing).hasFieldOrPropertyWithValue("pause", Duration.ofSeconds(10));
+  }
 }
