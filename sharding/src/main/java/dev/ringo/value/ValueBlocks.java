@@ -12,16 +12,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The blocks of one value, read from the nodes that have it, and checked. If a node has a wrong
- * block or none, or does not answer, the next node is asked. Thread-safe.
+ * block or none, or does not answer, the next node is asked. A node with a damaged file is asked
+ * once to mend it. Thread-safe.
  */
 final class ValueBlocks {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ValueBlocks.class);
 
   /** Largest number of times that each node is asked for a block. */
   private static final int ROUNDS = 2;
@@ -31,7 +38,8 @@ final class ValueBlocks {
   private final Duration timeout;
   private final Pull pull;
   private final ExternalValue value;
-  private final BiConsumer<NodeId, BlockRead> onWrong;
+  private final BiPredicate<NodeId, BlockRead> showsDamage;
+  private final Set<NodeId> checked = ConcurrentHashMap.newKeySet();
 
   /** Nodes that are asked before all others. */
   private volatile List<NodeId> first;
@@ -42,21 +50,22 @@ final class ValueBlocks {
   /**
    * @param timeout time that a node has to answer
    * @param pull names the value, and the nodes that are asked before all others
-   * @param onWrong receives a node that answers without the right block, and its answer
+   * @param showsDamage whether a node's answer without the right block means that its file is
+   *     damaged
    */
   ValueBlocks(
       ActorSystem<?> system,
       ValueNodes nodes,
       Duration timeout,
       Pull pull,
-      BiConsumer<NodeId, BlockRead> onWrong) {
+      BiPredicate<NodeId, BlockRead> showsDamage) {
     this.system = system;
     this.nodes = nodes;
     this.timeout = timeout;
     this.pull = pull;
     this.value = pull.value();
     this.first = pull.from();
-    this.onWrong = onWrong;
+    this.showsDamage = showsDamage;
   }
 
   void startWith(List<NodeId> more) {
@@ -100,10 +109,18 @@ final class ValueBlocks {
               if (answer.isPresent() && value.isBlock(block, answer.get().bytes())) {
                 return CompletableFuture.completedFuture(answer.map(BlockRead::bytes));
               }
-              answer.ifPresent(wrong -> onWrong.accept(node, wrong));
+              answer.ifPresent(wrong -> checkIfDamaged(node, wrong));
               preferred.compareAndSet(asked, asked + 1);
               return askAll(block, among, from, failures + 1);
             });
+  }
+
+  private void checkIfDamaged(NodeId node, BlockRead wrong) {
+    if (showsDamage.test(node, wrong) && checked.add(node)) {
+      LOG.warn("{} of {} is damaged on {}", value, pull.chunk(), node);
+      ValueHost.Check check = new ValueHost.Check(pull.chunk(), value, system.ignoreRef());
+      nodes.hostOn(node).ifPresent(host -> host.tell(check));
+    }
   }
 
   /** Asks a node; empty if it is gone, or does not answer. */

@@ -51,7 +51,15 @@ final class ValuePull {
     this.pull = pull;
     value = pull.value();
     file = files.fileOf(pull.chunk(), value.name());
-    blocks = new ValueBlocks(system, nodes, ANSWER, pull, (node, wrong) -> {});
+    blocks = new ValueBlocks(system, nodes, ANSWER, pull, (node, wrong) -> isDamaged(wrong));
+  }
+
+  /** Whether a wrong block is from a copy of this chunk. Other copies may still lack the value. */
+  private boolean isDamaged(ValueHost.BlockRead wrong) {
+    return wrong.bytes().length > 0
+        && !wrong.partial()
+        && !pull.forPut()
+        && pull.alsoIn().isEmpty();
   }
 
   void startWith(List<NodeId> nodes) {

@@ -10,10 +10,6 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.value.ValueHost.BlockRead;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The reader that streams large values from the nodes that have them. Thread-safe. */
 public record ValueReader(ActorSystem<?> system, ValueNodes nodes) {
@@ -21,7 +17,6 @@ public record ValueReader(ActorSystem<?> system, ValueNodes nodes) {
   /** Blocks that a stream holds or has asked for, at most. */
   private static final int WINDOW = 4;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ValueReader.class);
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
   /**
@@ -54,21 +49,13 @@ public record ValueReader(ActorSystem<?> system, ValueNodes nodes) {
     return ByteString.fromArrayUnsafe(bytes, begin, end - begin);
   }
 
-  /** Returns the blocks of a value. Asks a node with a damaged file once to mend it. */
   private ValueBlocks blocks(ChunkId chunk, ExternalValue value, List<NodeId> copies) {
-    Set<NodeId> checked = ConcurrentHashMap.newKeySet();
     return new ValueBlocks(
         system,
         nodes,
         ANSWER,
         new ValueHost.Pull(chunk, List.of(), value, copies, false, system.ignoreRef()),
-        (node, wrong) -> {
-          if (isDamaged(wrong, copies.contains(node)) && checked.add(node)) {
-            LOG.warn("{} of {} is damaged on {}", value, chunk, node);
-            ValueHost.Check check = new ValueHost.Check(chunk, value, system.ignoreRef());
-            nodes.hostOn(node).ifPresent(host -> host.tell(check));
-          }
-        });
+        (node, wrong) -> isDamaged(wrong, copies.contains(node)));
   }
 
   /** Whether a wrong answer shows damage. Only nodes with a copy must have the block. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** The exchange of values between nodes. */
@@ -55,6 +56,10 @@ final class ValueHostTest extends NodesWithValues {
 
     assertThat(pull(3, value, node(9), node(2), node(1))).isEqualTo(Outcome.WHOLE);
     assertThat(Files.readAllBytes(third.fileOf(CHUNK, value.name()))).isEqualTo(bytes);
+    Awaitility.await("the source of the wrong block to mend it")
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .until(() -> second.isIntact(CHUNK, value));
   }
 
   @Test
