@@ -24,9 +24,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -45,9 +45,6 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Time for the answer of one node; longer than a deletion takes. */
   private static final Duration ATTEMPT = Duration.ofSeconds(15);
-
-  /** Time for nodes to learn of a deletion at once. Others learn of it later. */
-  private static final Duration TELL = Duration.ofSeconds(2);
 
   private static final ExtensionId<Catalog> ID = new OnePerSystem<>(Catalog::new);
 
@@ -248,11 +245,18 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /** Deletes a domain or table, unless a lock or a legal hold forbids it. */
-  CompletionStage<Decision> deleteHere(DomainName given, boolean isTable) {
+  CompletionStage<Decision> deleteHere(DomainName given, boolean isExact, boolean isTable) {
     return lookUp(given, isTable)
         .thenCompose(
-            found ->
-                found == Decision.DONE ? deleteIfAllowed(current(given)) : completedFuture(found));
+            found -> {
+              DomainName kept = current(given);
+              if (isExact && !kept.equals(given)) {
+                // An earlier attempt has deleted it, or the sender's name was out of date.
+                boolean isFree = found == Decision.NO_SUCH_DOMAIN;
+                return isFree ? markDeleted(given) : completedFuture(Decision.UNKNOWN);
+              }
+              return found == Decision.DONE ? deleteIfAllowed(kept) : completedFuture(found);
+            });
   }
 
   private CompletionStage<Decision> deleteIfAllowed(DomainName kept) {
@@ -281,7 +285,7 @@ public final class Catalog extends CatalogView implements Extension {
             isWritten -> {
               delete(kept);
               return isWritten
-                  ? tellAll(kept).thenApply(told -> Decision.DONE)
+                  ? CatalogHost.tellAll(nodes, kept).thenApply(told -> Decision.DONE)
                   : completedFuture(Decision.UNKNOWN);
             });
   }
@@ -292,21 +296,41 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public CompletionStage<Decision> delete(DomainName given, boolean isTable, Duration timeout) {
     return isKept()
-        ? deleteHere(given, isTable)
-        : this.<Decision>askAny(
-                replyTo -> new CatalogHost.Delete(given, isTable, replyTo), timeout, ATTEMPT)
-            .thenCompose(outcome -> afterLearning(given, outcome));
+        ? deleteHere(given, false, isTable)
+        : askToChange(
+            given,
+            (kept, replyTo) -> new CatalogHost.Delete(kept, true, isTable, replyTo),
+            timeout);
   }
 
-  private CompletionStage<Decision> afterLearning(DomainName given, Optional<Decision> outcome) {
-    return askForName(given).thenApply(name -> outcome.orElse(Decision.UNKNOWN));
+  /** Sends a change with the name under which its domain is kept now, as it may be resent. */
+  private CompletionStage<Decision> askToChange(
+      DomainName given,
+      BiFunction<DomainName, ActorRef<CatalogHost.Answer<Decision>>, CatalogHost.Command> change,
+      Duration timeout) {
+    long begun = System.nanoTime();
+    return askForName(given, timeout)
+        .thenCompose(
+            kept -> {
+              Duration left = timeout.minusNanos(System.nanoTime() - begun);
+              return kept.isEmpty()
+                  ? completedFuture(Decision.UNAVAILABLE)
+                  : this.<Decision>askAny(
+                          replyTo -> change.apply(kept.get(), replyTo), left, ATTEMPT)
+                      .thenCompose(outcome -> askForName(given).thenApply(name -> outcome))
+                      .thenApply(outcome -> outcome.orElse(Decision.UNKNOWN));
+            });
   }
 
-  CompletionStage<Decision> changeHere(DomainName given, List<RuleChange> changes) {
+  CompletionStage<Decision> changeHere(
+      DomainName given, boolean isExact, List<RuleChange> changes) {
     return lookUp(given, false)
         .thenCompose(
             found -> {
               DomainName kept = current(given);
+              if (isExact && !kept.equals(given)) {
+                return completedFuture(Decision.UNKNOWN);
+              }
               Decision allowed = found == Decision.DONE ? rules(kept).check(changes) : found;
               return changes.isEmpty() || allowed != Decision.DONE
                   ? completedFuture(allowed)
@@ -333,11 +357,13 @@ public final class Catalog extends CatalogView implements Extension {
   /** Changes the rules of a domain, after which {@link #rules} has them. Never fails. */
   public CompletionStage<Decision> changeRules(
       DomainName given, List<RuleChange> changes, Duration timeout) {
+    boolean isExact = !changes.isEmpty();
     return isKept()
-        ? changeHere(given, changes)
-        : this.<Decision>askAny(
-                replyTo -> new CatalogHost.ChangeRules(given, changes, replyTo), timeout, ATTEMPT)
-            .thenCompose(outcome -> afterLearning(given, outcome));
+        ? changeHere(given, false, changes)
+        : askToChange(
+            given,
+            (kept, replyTo) -> new CatalogHost.ChangeRules(kept, isExact, changes, replyTo),
+            timeout);
   }
 
   /**
@@ -369,21 +395,5 @@ public final class Catalog extends CatalogView implements Extension {
     return nodes
         .askInTurn(NAME, question, timeout, attempt)
         .thenApply(answer -> answer.map(CatalogHost.Answer::value));
-  }
-
-  /** Announces a deletion to all reachable nodes, so that none uses the old name any more. */
-  private CompletionStage<Void> tellAll(DomainName deleted) {
-    return CompletableFuture.allOf(
-        nodes.membership().reachable().stream()
-            .map(
-                node ->
-                    nodes
-                        .<CatalogHost.Command, CatalogHost.Answer<Decision>>ask(
-                            node,
-                            NAME,
-                            replyTo -> new CatalogHost.LearnDeletion(deleted, replyTo),
-                            TELL)
-                        .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -10,15 +10,23 @@ import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.Replicator.Changed;
 import akka.cluster.ddata.typed.javadsl.Replicator.Subscribe;
 import akka.cluster.ddata.typed.javadsl.Replicator.SubscribeResponse;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.ring.DomainName;
 import dev.ringo.wire.ControlMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The actor that updates a node's view of the catalog, and answers members without a view. */
 final class CatalogHost {
 
   private static final int MOST_LISTED = 500;
+
+  /** Time for nodes to learn of a deletion at once. Others learn of it later. */
+  private static final Duration TELL = Duration.ofSeconds(2);
 
   sealed interface Command
       permits ListDomains, AskForName, Delete, ChangeRules, LearnDeletion, Learned {
@@ -54,19 +62,35 @@ final class CatalogHost {
     }
   }
 
-  record Delete(DomainName given, boolean isTable, ActorRef<Answer<Decision>> replyTo)
+  /**
+   * A request for a deletion, which may arrive late or twice.
+   *
+   * @param isExact whether {@code given} is the name under which the domain is kept, so that no
+   *     later domain is meant. Earlier releases neither send nor read it
+   */
+  record Delete(
+      DomainName given, boolean isExact, boolean isTable, ActorRef<Answer<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      catalog.deleteHere(given, isTable).thenAccept(done -> replyTo.tell(new Outcome(done)));
+      catalog
+          .deleteHere(given, isExact, isTable)
+          .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
 
-  record ChangeRules(DomainName given, List<RuleChange> changes, ActorRef<Answer<Decision>> replyTo)
+  /** A request for changes of rules; see {@link Delete}. */
+  record ChangeRules(
+      DomainName given,
+      boolean isExact,
+      List<RuleChange> changes,
+      ActorRef<Answer<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      catalog.changeHere(given, changes).thenAccept(done -> replyTo.tell(new Outcome(done)));
+      catalog
+          .changeHere(given, isExact, changes)
+          .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
 
@@ -101,6 +125,16 @@ final class CatalogHost {
   }
 
   private CatalogHost() {}
+
+  /** Announces a deletion to all reachable nodes, so that none uses the old name any more. */
+  static CompletionStage<Void> tellAll(ClusterView nodes, DomainName deleted) {
+    Function<ActorRef<Answer<Decision>>, Command> news =
+        replyTo -> new LearnDeletion(deleted, replyTo);
+    return CompletableFuture.allOf(
+        nodes.membership().reachable().stream()
+            .map(node -> nodes.ask(node, Catalog.NAME, news, TELL).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
 
   static Behavior<Command> create(Catalog catalog, ActorRef<Replicator.Command> replicator) {
     return Behaviors.setup(

@@ -1,0 +1,83 @@
+package dev.ringo.catalog;
+
+import static dev.ringo.client.LocalCluster.PATIENCE;
+import static dev.ringo.client.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.pattern.Patterns;
+import dev.ringo.client.LocalCluster;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Deletions and changes of rules, when messages come late. */
+@Tag("system")
+final class CatalogChangesTest {
+
+  private static final DomainName NAME = DomainName.of("letters");
+  private static final List<RuleChange> KEEP = List.of(RuleChange.keep(Duration.ofDays(1)));
+
+  /** The step before the node handles a change. */
+  private volatile Supplier<CompletionStage<?>> meanwhile;
+
+  private static CompletionStage<Boolean> create(Catalog node, DomainName name) {
+    return node.publishAndAwait(new ChunkInfo(node.current(name), 0, 0, false, false, 1), 1);
+  }
+
+  @Test
+  void aResentChangeDoesNotHitTheNextDomainOfItsName() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      Catalog node = Catalog.get(cluster.system(0));
+      Catalog member = Catalog.get(cluster.system(1));
+      delayChanges(cluster.system(0));
+      await(create(node, NAME));
+
+      meanwhile = () -> node.delete(NAME, false, PATIENCE).thenCompose(done -> create(node, NAME));
+      Decision deletion = await(member.delete(NAME, false, PATIENCE));
+      assertThat(node.find(NAME.after(1))).isPresent();
+      Decision change = await(member.changeRules(NAME, KEEP, PATIENCE));
+      assertThat(node.rules(NAME.after(2))).isEqualTo(DomainRules.NONE);
+      assertThat(List.of(deletion, change)).containsOnly(Decision.UNKNOWN);
+
+      meanwhile = () -> node.delete(NAME, false, PATIENCE);
+      assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.DONE);
+      assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.NO_SUCH_DOMAIN);
+    }
+  }
+
+  /** Replaces the node's host by one that takes the step {@link #meanwhile} before each change. */
+  private void delayChanges(ActorSystem<?> system) throws Exception {
+    Catalog node = Catalog.get(system);
+    String path = "/system/" + Catalog.NAME;
+    await(
+        Patterns.gracefulStop(
+            await(system.classicSystem().actorSelection(path).resolveOne(PATIENCE)), PATIENCE));
+    Behavior<CatalogHost.Command> host =
+        Behaviors.receiveMessage(
+            command -> {
+              if (command instanceof CatalogHost.Delete
+                  || command instanceof CatalogHost.ChangeRules) {
+                meanwhile.get().thenRun(() -> command.run(node));
+              } else {
+                command.run(node);
+              }
+              return Behaviors.same();
+            });
+    // The name is free a moment after the end of its actor.
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .untilAsserted(() -> system.systemActorOf(host, Catalog.NAME, Props.empty()));
+  }
+}
