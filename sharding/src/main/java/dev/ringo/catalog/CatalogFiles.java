@@ -1,6 +1,7 @@
 package dev.ringo.catalog;
 
 import akka.actor.AbstractActor;
+import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.cluster.ddata.DurableStore.LoadAll$;
@@ -68,14 +69,18 @@ final class CatalogFiles extends AbstractActor {
     Map<String, DurableDataEnvelope> data = new HashMap<>();
     deleted.forEach((key, names) -> data.put(key, new DurableDataEnvelope(setOf(names))));
     rules.forEach((key, set) -> data.put(key, new DurableDataEnvelope(set)));
+    loaded(data, sender(), self());
+  }
+
+  /** Gives the replicator the data from before its start. */
+  static void loaded(Map<String, DurableDataEnvelope> data, ActorRef replicator, ActorRef store) {
     if (!data.isEmpty()) {
-      sender()
-          .tell(
-              new LoadData(
-                  scala.collection.immutable.Map$.MODULE$.from(CollectionConverters.asScala(data))),
-              self());
+      replicator.tell(
+          new LoadData(
+              scala.collection.immutable.Map$.MODULE$.from(CollectionConverters.asScala(data))),
+          store);
     }
-    sender().tell(LoadAllCompleted$.MODULE$, self());
+    replicator.tell(LoadAllCompleted$.MODULE$, store);
   }
 
   private static <T> Map<String, T> read(Path file, TypeReference<Map<String, T>> type) {

@@ -21,8 +21,8 @@ import akka.cluster.ddata.typed.javadsl.Replicator.UpdateSuccess;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.Membership;
+import dev.ringo.copy.NodeMemory;
 import dev.ringo.journal.FileJournal;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -46,15 +46,12 @@ final class SharedData {
             .withRole(Membership.STORE_ROLE)
             .withGossipInterval(toScala(settings.getDuration("gossip-interval")))
             .withNotifySubscribersInterval(toScala(settings.getDuration("notify-interval")))
-            .withDurableKeys(Set.<String>of())
+            .withDurableKeys(Set.of("deleted-*", "rules-*"))
+            .withDurableStoreProps(
+                system.settings().config().getBoolean("ringo.store.on-disk")
+                    ? CatalogFiles.in(FileJournal.directory(system))
+                    : CatalogMemory.in(NodeMemory.get(system).catalog()))
             .withLogDataSizeExceeding(MOST_OF_A_FRAME);
-    if (system.settings().config().getBoolean("ringo.store.on-disk")) {
-      Path directory = FileJournal.directory(system);
-      replication =
-          replication
-              .withDurableKeys(Set.of("deleted-*", "rules-*"))
-              .withDurableStoreProps(CatalogFiles.in(directory));
-    }
     replicator =
         system.systemActorOf(
             Replicator.behavior(replication), "ringo-catalog-replicator", Props.empty());

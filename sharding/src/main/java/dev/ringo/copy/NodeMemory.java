@@ -5,6 +5,7 @@ import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import akka.actor.setup.Setup;
+import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
 import dev.ringo.log.PersistedEvent;
@@ -93,6 +94,7 @@ public final class NodeMemory extends Setup implements Extension {
   private final Map<String, Events> events = new ConcurrentHashMap<>();
   private final Map<String, SelectedSnapshot> snapshots = new ConcurrentHashMap<>();
   private final Promises promises = new Promises();
+  private final Map<String, DurableDataEnvelope> catalog = new ConcurrentHashMap<>();
 
   public static NodeMemory get(ClassicActorSystemProvider system) {
     return ID.get(system);
@@ -124,6 +126,11 @@ public final class NodeMemory extends Setup implements Extension {
   /** Returns the newest snapshot of each table's replica, by persistence id. */
   Map<String, SelectedSnapshot> snapshots() {
     return snapshots;
+  }
+
+  /** Returns the deletions and rules that apply to the copies, by their keys in the catalog. */
+  public Map<String, DurableDataEnvelope> catalog() {
+    return catalog;
   }
 
   /** Returns the promises of this store, which are for one thread at a time. */

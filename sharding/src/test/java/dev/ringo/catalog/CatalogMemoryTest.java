@@ -1,0 +1,74 @@
+package dev.ringo.catalog;
+
+import static dev.ringo.client.LocalCluster.PATIENCE;
+import static dev.ringo.client.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.LocalCluster;
+import dev.ringo.cluster.Membership;
+import dev.ringo.copy.NodeMemory;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.ThrowingConsumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The catalog of a node without a disk, which joins again with a new actor system. */
+@Tag("system")
+final class CatalogMemoryTest {
+
+  private static final DomainName NAME = DomainName.of("letters");
+  private static final ChunkInfo CHUNK = new ChunkInfo(NAME, 0, 0, false, false, 1);
+  private static final Instant END = Instant.parse("2100-01-01T00:00:00Z");
+
+  private final NodeMemory memory = new NodeMemory();
+
+  @Test
+  void deletionsAndRulesStayWithTheCopies() throws Exception {
+    inNewSystem(
+        node -> {
+          node.publish(CHUNK, 1);
+          assertThat(await(node.delete(NAME, false, PATIENCE))).isEqualTo(Decision.DONE);
+          node.publish(new ChunkInfo(NAME.successor(), 0, 0, false, false, 2), 1);
+          assertThat(await(node.changeRules(NAME, List.of(RuleChange.lock(END)), PATIENCE)))
+              .isEqualTo(Decision.DONE);
+        });
+    inNewSystem(
+        node ->
+            Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(
+                    () -> {
+                      assertThat(node.isGone(CHUNK)).isTrue();
+                      assertThat(node.rules(NAME.successor()).lockEnd()).isEqualTo(END);
+                    }));
+  }
+
+  private void inNewSystem(ThrowingConsumer<Catalog> steps) throws Exception {
+    List<String> roles = List.copyOf(Membership.roles(NodeId.random(), "localhost"));
+    Config config =
+        LocalCluster.config(ConfigFactory.parseMap(Map.of("akka.cluster.roles", roles)));
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "ringo",
+            ActorSystemSetup.create(BootstrapSetup.create(config), memory));
+    try {
+      steps.accept(Catalog.get(system));
+    } finally {
+      system.terminate();
+      await(system.getWhenTerminated());
+    }
+  }
+}
