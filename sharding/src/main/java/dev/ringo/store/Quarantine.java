@@ -7,10 +7,13 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import com.typesafe.config.Config;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.copy.Replica;
+import dev.ringo.copy.TableReplica;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.log.ChunkFile;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Copies;
 import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
@@ -27,7 +30,8 @@ import java.util.Optional;
  * The check whether a copy that cannot be read any more may be given up: only if every other copy
  * of the newest list exists, can be read, and knows of no damage. Then these copies have all
  * acknowledged entries. Copies that have been gone for so long that an owner would go on without
- * them do not count. Asks until the copy may be given up, or can be read again.
+ * them do not count. Asks until the copy may be given up, or can be read again. A copy of a deleted
+ * or expired chunk needs no other copy.
  *
  * <p>Asks all nodes, as a damaged file may have lost the newest list, and that of a table's copy
  * does not show it. For a table, waits for copies that are gone, as a table's owner does.
@@ -51,7 +55,11 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   private final ActorRef<Answered> onAnswer;
   private final boolean isTable;
   private final OtherCopies otherCopies;
+  private final Catalog catalog;
   private long round;
+
+  /** The chunk's properties, from the file or from the catalog, which forgets them at its end. */
+  private Optional<ChunkInfo> info;
 
   private Quarantine(
       ActorContext<Command> context,
@@ -65,6 +73,8 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     this.otherCopies = otherCopies;
     this.host = host;
     view = ClusterView.get(context.getSystem());
+    catalog = Catalog.get(context.getSystem());
+    info = infoInFile();
     Config config = context.getSystem().settings().config();
     lostAfter = config.getDuration("ringo.replication.forced-recovery-after");
     onAnswer = context.messageAdapter(Answered.class, Answer::new);
@@ -93,6 +103,16 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     }
   }
 
+  private Optional<ChunkInfo> infoInFile() {
+    String name = isTable ? TableReplica.persistenceIdOf(chunk).id() : chunk.directoryName();
+    try {
+      return ChunkFile.infoOf(FileJournal.directory(getContext().getSystem()).resolve(name))
+          .filter(found -> found.id().equals(chunk));
+    } catch (IOException | RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+
   private boolean isLost(ReplicaId copy) {
     return !isTable && view.absence(copy.node(), copy.store()).compareTo(lostAfter) > 0;
   }
@@ -107,11 +127,13 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
   /** Decides by the answers since the last round, or begins another round. */
   private Behavior<Command> onAsk() {
-    if (!isTable && otherCopies.wentOnWithoutIt()) {
+    info = info.or(() -> catalog.findByChunk(chunk).flatMap(domain -> domain.find(chunk)));
+    boolean isGone = info.filter(catalog::isGone).isPresent();
+    if (!isGone && !isTable && otherCopies.wentOnWithoutIt()) {
       String what = "The copy of {} cannot be read, and may have values that no other copy has";
       getContext().getLog().error(what + ": it is left", chunk);
       return Behaviors.stopped();
-    } else if (otherCopies.haveAll(this::isLost)) {
+    } else if (isGone || otherCopies.haveAll(this::isLost)) {
       host.tell(new ReplicaHost.PutAside(chunk));
       return Behaviors.stopped();
     }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
+import akka.actor.ActorSelection;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.copy.ReplicaOnDisk;
 import dev.ringo.log.ChunkFile;
@@ -43,12 +44,15 @@ final class DamagedDomainTest {
   private LocalCluster cluster;
   private int member;
   private Path data;
+  private Path otherData;
   private List<String> values;
 
   @BeforeEach
   void seal(@TempDir Path root) throws Exception {
     cluster = LocalCluster.start(0, 1, Map.of("ringo.domain.chunk-size", 4 * BLOCK));
-    cluster.join(NodeDirectory.create(root, NodeId.random()));
+    NodeDirectory other = NodeDirectory.create(root, NodeId.random());
+    cluster.join(other);
+    otherData = ChunkFile.of(other.path(), NAME, 0).resolve("data");
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     member = cluster.join(node);
     cluster.create(NAME.toString(), CreateOptions.within(PATIENCE).withReplicas(1));
@@ -85,13 +89,17 @@ final class DamagedDomainTest {
         .until(() -> valuesInFile().equals(values));
   }
 
-  /** Lets the copy read its events, as at a start, and waits until another one is in its place. */
-  private void awaitReplacement() {
+  /** Lets a member's copy read its events, as at a start. */
+  private void readAnew(int i) {
     cluster
-        .system(member)
+        .system(i)
         .classicSystem()
         .actorSelection("/system/" + ReplicaHost.NAME)
         .tell(new ReplicaHost.ReadAnew(CHUNK), ActorRef.noSender());
+  }
+
+  private void awaitReplacement() {
+    readAnew(member);
     Awaitility.await("the quarantine").atMost(PATIENCE).until(() -> health().quarantined() == 1);
     awaitAllValues();
   }
@@ -112,5 +120,30 @@ final class DamagedDomainTest {
     // The remedy for the trailers, in docs/run/damaged-data.md.
     Files.delete(data.resolveSibling("index"));
     awaitReplacement();
+  }
+
+  /** Neither copy can vouch for the other, and one file no longer names its domain. */
+  @Test
+  void unreadableCopiesOfADeletedDomainArePutAside() throws Exception {
+    Path index = otherData.resolveSibling("index");
+    Awaitility.await().atMost(PATIENCE).until(() -> Files.deleteIfExists(index));
+    ReplicaOnDisk.zero(otherData, BLOCK, 2 * BLOCK);
+    ReplicaOnDisk.zero(data, 0, BLOCK);
+    readAnew(member - 1);
+    readAnew(member);
+    String check = "/system/" + ReplicaHost.NAME + "/quarantine-" + CHUNK;
+    ActorSelection quarantine = cluster.system(member).classicSystem().actorSelection(check);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .untilAsserted(() -> await(quarantine.resolveOne(PATIENCE)));
+
+    await(cluster.client(0).delete(NAME, PATIENCE));
+    Awaitility.await("both files to be put aside")
+        .atMost(PATIENCE)
+        .until(() -> Files.notExists(data) && Files.notExists(otherData));
+    for (int i : List.of(member - 1, member)) {
+      assertThat(StoreHealth.get(cluster.system(i)).unread(chunk -> false)).isZero();
+    }
   }
 }
