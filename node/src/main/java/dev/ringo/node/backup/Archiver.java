@@ -342,7 +342,8 @@ final class Archiver {
      * another place once some of them are erased or have expired.
      */
     private boolean isAtCursor(DomainPosition before) {
-      return from.place().after() == 0 || !from.place().cursor().equals(before.cursor());
+      DomainPosition now = from.place();
+      return now.after() == 0 || (now.after() == 1 && !now.cursor().equals(before.cursor()));
     }
   }
 }

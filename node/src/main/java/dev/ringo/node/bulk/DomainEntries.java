@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.entry.EntryId;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.request.GatewayClient;
 import dev.ringo.node.request.Request;
@@ -7,7 +8,9 @@ import dev.ringo.node.request.Retries;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 
 /** The entries of a domain, read through a gateway. Resumes a broken stream. */
 public final class DomainEntries implements EntrySource {
@@ -20,7 +23,14 @@ public final class DomainEntries implements EntrySource {
   private final String query;
   private final boolean follow;
   private final Retries retries;
-  private DomainPosition place;
+
+  /** The entries that the stream has sent since the cursor: at most one page of the gateway. */
+  private final Queue<EntryId> sinceCursor = new ArrayDeque<>();
+
+  /** Returned entries that a resumed stream repeats, unless they are erased or expired by now. */
+  private final Queue<EntryId> toSkip = new ArrayDeque<>();
+
+  private String cursor;
   private Optional<EntryStream> stream = Optional.empty();
 
   /**
@@ -42,11 +52,17 @@ public final class DomainEntries implements EntrySource {
       boolean follow,
       String query,
       Retries retries) {
+    if (from.after() > 0) {
+      throw CommandFailure.failed(
+          ("an earlier version stopped %d entries after %s, which is no exact place once entries"
+                  + " are erased or expire: export to another TARGET, or back up with --full")
+              .formatted(from.after(), from.cursor()));
+    }
     this.retries = retries;
     this.gateway = gateway;
     this.path = path;
     this.query = query;
-    this.place = from;
+    this.cursor = from.cursor();
     this.follow = follow;
   }
 
@@ -58,12 +74,20 @@ public final class DomainEntries implements EntrySource {
           stream = Optional.of(open());
         }
         Optional<Entry> found = stream.get().next();
-        retries.worked();
-        return found;
+        takeCursorOf(stream.get());
+        found.map(Entry::id).ifPresent(sinceCursor::add);
+        if (found.isEmpty() || !toSkip.remove(found.get().id())) {
+          toSkip.clear();
+          retries.worked();
+          return found;
+        }
       } catch (CommandFailure e) {
-        if (stream.isPresent() && remember(stream.get())) {
+        if (stream.isPresent() && stream.get().hasPosition()) {
+          takeCursorOf(stream.get());
           retries.worked();
         }
+        toSkip.addAll(sinceCursor);
+        sinceCursor.clear();
         close();
         retries.pauseAfter(e);
       }
@@ -73,34 +97,20 @@ public final class DomainEntries implements EntrySource {
   private EntryStream open() throws IOException {
     Request request =
         gateway
-            .get(path + "?from=" + place.cursor() + (follow ? "&follow" : "") + query)
+            .get(path + "?from=" + cursor + (follow ? "&follow" : "") + query)
             .with("Accept", "application/octet-stream");
     if (follow) {
       request.within(SILENCE);
     }
-    EntryStream opened =
-        new EntryStream(
-            new BufferedInputStream(request.body(), 1 << 16), DomainPosition.at(place.cursor()));
-    try {
-      for (long left = place.after(); left > 0; left--) {
-        if (opened.next().isEmpty()) {
-          throw CommandFailure.temporary("the domain has fewer entries than before");
-        }
-      }
-      return opened;
-    } catch (CommandFailure e) {
-      // While it skips known entries, a stream is behind the position to resume at.
-      opened.close();
-      throw e;
-    }
+    return new EntryStream(
+        new BufferedInputStream(request.body(), 1 << 16), DomainPosition.at(cursor));
   }
 
-  /** Saves the position to resume at. Returns whether the broken stream had made progress. */
-  private boolean remember(EntryStream broken) {
-    DomainPosition reached = broken.place();
-    boolean isNewer = !reached.cursor().equals(place.cursor()) || reached.after() > place.after();
-    place = isNewer ? reached : place;
-    return isNewer || broken.hasPosition();
+  private void takeCursorOf(EntryStream read) {
+    if (!read.place().cursor().equals(cursor)) {
+      cursor = read.place().cursor();
+      sinceCursor.clear();
+    }
   }
 
   boolean follows() {
@@ -109,7 +119,7 @@ public final class DomainEntries implements EntrySource {
 
   @Override
   public DomainPosition place() {
-    return stream.map(EntryStream::place).orElse(place);
+    return new DomainPosition(cursor, (long) sinceCursor.size() + toSkip.size());
   }
 
   @Override

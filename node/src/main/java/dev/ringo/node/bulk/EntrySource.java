@@ -9,7 +9,7 @@ public interface EntrySource extends AutoCloseable {
   /** Returns the next entry, or empty at the end. */
   Optional<Entry> next() throws IOException;
 
-  /** Returns the position after the last entry whose value was read. */
+  /** Returns the position after the last entry that was returned. */
   DomainPosition place();
 
   @Override

@@ -325,13 +325,13 @@ public final class ExportCommand implements Callable<Integer> {
       save(begin, done, to, state);
       long savedNanos = System.nanoTime();
       for (; entry.isPresent(); entry = entries.next()) {
-        to.add(entry.get(), state);
-        done++;
-        progress.at(done);
-        if (inTable.isEmpty() && System.nanoTime() - savedNanos > SAVE_NANOS) {
+        // Only the first entry after a cursor has an exact place to go on from.
+        if (entries.place().after() == 1 && System.nanoTime() - savedNanos > SAVE_NANOS) {
           save(entries.place(), done, to, state);
           savedNanos = System.nanoTime();
         }
+        to.add(entry.get(), state);
+        progress.at(++done);
       }
       if (inTable.isEmpty()) {
         save(entries.place(), done, to, state);
@@ -352,7 +352,8 @@ public final class ExportCommand implements Callable<Integer> {
     Map<String, Object> fields =
         Json.object("domain", domain, "creation", creation, "from", place.cursor());
     fields.put("target", relativeTarget);
-    fields.put("after", place.after());
+    // Earlier versions skip this number of entries after the cursor.
+    fields.put("after", 0);
     fields.put("entries", entries);
     fields.putAll(to.sync());
     state.write(fields);

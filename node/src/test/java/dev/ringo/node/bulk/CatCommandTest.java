@@ -63,6 +63,18 @@ final class CatCommandTest {
   }
 
   @Test
+  void anEntryThatIsErasedDuringABreakHidesNoOther() {
+    gateway.on(
+        "GET /mon/data/d?from=0:1",
+        exchange -> {
+          stream("d?from=0:1", new Entries().entry("b", "2").entry("c", "3").end("0:4"));
+          FakeGateway.answer(exchange, 200, new Entries().entry("a", "1").entry("b", "2").bytes());
+        });
+    assertThat(run("cat d").out())
+        .isEqualTo(Entries.line("a", "1") + Entries.line("b", "2") + Entries.line("c", "3"));
+  }
+
+  @Test
   void aSecondBreakWhileItPassesOverRepeatsNothing() {
     int[] asked = {0};
     Entries first = new Entries().entry("a", "1").entry("b", "2");

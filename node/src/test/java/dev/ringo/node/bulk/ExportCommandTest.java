@@ -7,6 +7,7 @@ import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.request.Retries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,7 +248,12 @@ final class ExportCommandTest {
     Path state = directory.resolve("d.jsonl.ringo-export");
     int first = whole.indexOf('\n') + 1;
     String older =
-        "{\"domain\":\"d\",\"from\":\"0:1\",\"after\":1,\"entries\":1,\"bytes\":" + first;
+        "{\"domain\":\"d\",\"from\":\"0:2\",\"after\":0,\"entries\":1,\"bytes\":" + first;
+    stream("0:2", new Entries().entry("a", "2").end("0:3"));
+    // Earlier versions counted entries after the cursor, which may be erased by now.
+    Files.writeString(state, older.replace("0:2\",\"after\":0", "0:1\",\"after\":1") + "}\n");
+    assertThat(export(file).err()).contains("an earlier version stopped 1 entries after 0:1");
+    assertThat(file).hasContent(whole);
     Files.writeString(state, older + "}\n");
     Files.writeString(
         directory.resolve("out.ringo-export"), older + "}\n{\"file\":\"a#2\"}\n{\"file\":\"a#");
@@ -255,6 +261,27 @@ final class ExportCommandTest {
     assertThat(export(out).out()).isEqualTo("exported: 1 entries, 2 in all\n");
     assertThat(Files.readString(file)).isEqualTo(whole);
     assertThat(files(out)).isEqualTo(Map.of("a", "1", "a#2", "2"));
+  }
+
+  /** The gateway is so slow that a state is due within a page. The zero byte ends the export. */
+  @Test
+  void anEntryThatIsErasedAfterAnInterruptionHidesNoOther() throws IOException {
+    Entries rest = new Entries().entry("b", "2").position("{\"next\":\"0:3\"}").entry("c", "3");
+    gateway.on(
+        "GET /mon/data/d?from=0:1",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().write(new Entries().entry("a", "1").bytes());
+          exchange.getResponseBody().flush();
+          Retries.pause(1_500_000_000);
+          exchange.getResponseBody().write(rest.entry("z", "\0").bytes());
+        });
+    Path file = directory.resolve("d.csv");
+    assertThat(export(file).err()).contains("the key z is no text");
+    stream("0:1", new Entries().entry("b", "2").entry("c", "3").end("0:5"));
+    stream("0:3", new Entries().entry("c", "3").end("0:5"));
+    assertThat(export(file).code()).isZero();
+    assertThat(Files.readString(file)).matches("key,value\n(a,1\n)?b,2\nc,3\n");
   }
 
   @ParameterizedTest
