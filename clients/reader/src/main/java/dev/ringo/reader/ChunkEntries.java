@@ -6,6 +6,7 @@ import dev.ringo.log.EntryReader;
 import dev.ringo.log.ErasureList;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.DomainName;
 import dev.ringo.value.StoredValue;
 import java.io.IOException;
@@ -168,9 +169,16 @@ final class ChunkEntries implements EntryStreams.Source {
     }
   }
 
-  /** Reports that there must be another chunk, if none was there when the reader began or now. */
+  /**
+   * Reports a missing seal if a later chunk exists, which is only created after the seal. Reports
+   * that there must be another chunk, if none was there when the reader began or now.
+   */
   private void reportEnd() {
-    boolean hasNext = part.isLast() && best.get().file().log().isClosed();
+    ReplicaLog log = best.get().file().log();
+    if (!part.isLast() && !log.isClosed() && !log.end().isSealed()) {
+      reportChunk("may lack entries from " + index + " on, as no copy reaches its end");
+    }
+    boolean hasNext = part.isLast() && log.isClosed();
     if (hasNext && files.copiesOf(domain, part.number() + 1).isEmpty()) {
       missing.accept(
           "%s: the chunks from %d on have no copy in %s"

@@ -1,0 +1,44 @@
+package dev.ringo.reader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.log.ChunkFile;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ChunkEntriesTest {
+
+  /** The data file of chunk 0 of the domain {@code d}, with the entry {@code a} and no seal. */
+  private static final String UNSEALED =
+      """
+      tWbaR2ZH4+UAAAAAAAAAAIIAAAAAAAAAAAAAANbHxdAIAAAADxt9euO7QQZdD8WstWbaR9itEzoAAAAAAAAAACIAAAAA
+      AAAAAAAAAJSjQH3qAAAAMAAAAAAAAAABAAAAAAAAAC2O9bKiAQAAAAAAAAAAAAD/////Q0xftpotjoNEDFFXhxfujAAA
+      AAAAAAAAKh0AAAcAAABjbGFpbWVkAQAAAAAAAAAAAAAAAAAAAAEAAAAAAAAAAQAAAAAAAAADAAAAAAAAAAcAAAAAAAAA
+      AQAAAGQAAAAAAAAAAAIAAAAAAAEAAAAAAAAAAwAAAAAAAAAHAAAAAAAAAAAAAAAAAAAAAQAAAAEAAAAAAAAAAAAAAAAA
+      AAABAAAAAAAAAAEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAXQ/FrLVm2kf+q6Kc6AMAAB/QxfsAAAAAQ763
+      6AEAAABDvrfoAQAAAGFhXQ/FrLVm2kdXOJ9oAAAAAAAAAAAiAAAAAAAAAAAAAABegO99eQAAAGwBAAAAAAAAAgAAAAAA
+      AABNjvWyogEAACoAAAAAAAAA/////0NMX7aaLY6DRAxRV4cX7owAAAAAAAAAACodAAAIAAAAYXBwZW5kZWQAAAAAAAAA
+      AAEAAAADAAAAAAAAAAcAAAAAAAAAAQAAAAAAAAABAAAAACoAAABdD8Ws
+      """;
+
+  @Test
+  void aCopyWithoutASealIsIncompleteIfAnotherChunkFollows(@TempDir Path node) throws IOException {
+    Path copy = Files.createDirectory(ChunkFile.of(node, DomainName.of("d"), 0));
+    Files.write(copy.resolve("data"), Base64.getMimeDecoder().decode(UNSEALED));
+    for (boolean isLast : List.of(true, false)) {
+      List<String> missing = new ArrayList<>();
+      Part part = new ChunkPart(List.of(node.toString()), "d", 0, isLast);
+      assertThat(part.entries(missing::add).map(Entry::keyText)).containsExactly("a");
+      assertThat(missing)
+          .hasSize(isLast ? 0 : 1)
+          .allMatch(what -> what.startsWith("d chunk 0: may lack entries from 2 on"));
+    }
+  }
+}
