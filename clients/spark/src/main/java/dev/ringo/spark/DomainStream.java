@@ -57,6 +57,12 @@ final class DomainStream implements MicroBatchStream {
   public InputPartition[] planInputPartitions(Offset start, Offset end) {
     Place from = Place.parse(start.json());
     Place to = Place.parse(end.json());
+    if (from.compareTo(to) > 0) {
+      throw new IllegalStateException(
+          ("%s ends at %s, before the checkpoint at %s: it was created again, or has lost entries."
+                  + " Start the query with a new checkpointLocation")
+              .formatted(gateways.domain(), to, from));
+    }
     return LongStream.rangeClosed(from.chunk(), to.chunk())
         .mapToObj(
             chunk ->
