@@ -61,7 +61,9 @@ final class FileNames {
       parts.append(name, begin, end).append(CONTINUED).append('/');
       begin = end;
     }
-    return parts.append(name.substring(begin)).toString();
+    String rest = name.substring(begin);
+    boolean isDots = rest.equals(".") || rest.equals("..");
+    return parts.append(isDots ? PercentEncoding.encode(rest) : rest).toString();
   }
 
   static String numbered(String path, long number) {

@@ -29,6 +29,12 @@ final class FileNamesTest {
     assertThat(FileNames.key(path)).isEqualTo(Entries.utf8(key));
   }
 
+  @ParameterizedTest
+  @CsvSource({"./x, %2E/x", "../x, %2E%2E/x", "., %2E", "..., ..."})
+  void theRestOfALongNameIsNeitherOneDotNorTwo(String rest, String path) {
+    aKeyIsAPathThatStaysInItsDirectory("a".repeat(200) + rest, "a".repeat(200) + "%/" + path);
+  }
+
   @Test
   void everyKeyComesBackAndNoTwoShareAPath() {
     Random random = new Random(1);
