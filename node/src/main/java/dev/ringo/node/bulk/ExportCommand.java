@@ -263,18 +263,20 @@ public final class ExportCommand implements Callable<Integer> {
       throw CommandFailure.failed(
           "the state is of the export of another domain or table: choose another TARGET or --state");
     }
+    // The name of a state beside its target says enough, and an older state names no target.
+    if (!state.written().equals(Optional.of(stateBeside(path)))
+        && last.get("target") instanceof String recorded
+        && !recorded.equals(relativeTarget)
+        && (Files.exists(path) || Files.exists(stateFile.resolveSibling(recorded)))) {
+      throw CommandFailure.failed(
+          ("the state is of the export to %s: if that is now %s, move the state to %s and omit"
+                  + " --state, and otherwise choose another --state")
+              .formatted(stateFile.resolveSibling(recorded), target, stateBeside(path)));
+    }
     if (!Files.exists(path)) {
       System.err.println("ringo export: " + target + " is gone: all of it is exported anew");
       copy(begin, 0, to, state, List.of(Map.of()));
       return;
-    }
-    // The name of a state beside its target says enough, and an older state names no target.
-    if (!state.written().equals(Optional.of(stateBeside(path)))
-        && last.get("target") instanceof String recorded
-        && !recorded.equals(relativeTarget)) {
-      throw CommandFailure.failed(
-          "the state is of the export to %s: if that is now %s, move the state to %s and omit --state"
-              .formatted(stateFile.resolveSibling(recorded), target, stateBeside(path)));
     }
     // A table is written anew.
     if (inTable.isEmpty() && DomainCommands.isOther(last.get("creation"), creation)) {

@@ -373,6 +373,8 @@ final class ExportCommandTest {
     CommandRun refused = export(other, "--state", state);
     assertThat(other).hasContent("mine".repeat(100));
     assertThat(refused.err()).contains("is of the export to " + first.resolve("d.jsonl"));
+    assertThat(export(first.resolve("new.jsonl"), "--state", state).err())
+        .contains("is of the export to " + first.resolve("d.jsonl"));
 
     Path moved = Files.move(first, directory.resolve("moved"));
     assertThat(export(moved.resolve("d.jsonl"), "--state", moved.resolve("s").toString()).out())
