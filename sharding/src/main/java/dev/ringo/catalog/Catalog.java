@@ -369,7 +369,7 @@ public final class Catalog extends CatalogView implements Extension {
   /**
    * Lets a domain's oldest chunk expire, or decides again whether an expired chunk stays.
    *
-   * @param isHeld whether the chunk stays, as it has a held key
+   * @param isHeld whether the chunk stays, as it has a held key or is not due
    * @param seen the rules on which this is based; if there are newer ones, nothing is done
    */
   public void expire(DomainName kept, long chunk, boolean isHeld, DomainRules seen) {

@@ -69,6 +69,9 @@ public record DomainRules(SortedMap<String, Register> registers) {
     for (RuleChange change : changes) {
       long version = change.onlyGrows() ? change.value() : register(change.rule()).version() + 1;
       changed.put(change.rule(), new Register(version, change.value()));
+      if (change.endsLimit()) {
+        changed.put(RuleChange.KEPT_FROM, new Register(first() + 1, first()));
+      }
     }
     return merge(new DomainRules(changed));
   }
@@ -160,9 +163,24 @@ public record DomainRules(SortedMap<String, Register> registers) {
     return value(RuleChange.FIRST);
   }
 
-  /** Whether a chunk has expired. A chunk before {@link #first} stays if it has a held key. */
+  /** Whether a chunk has expired. A chunk before {@link #first} may stay all the same. */
   public boolean isExpired(long chunk) {
     return chunk < first() && !isHeld(chunk);
+  }
+
+  /**
+   * Whether these rules forbid the expiry of a chunk, which a part of the cluster may have decided
+   * by older rules or for other entries. One chunk does not show whether a domain is too large.
+   *
+   * @param newest the time of the chunk's newest entry, which does not count if it is in the future
+   */
+  public boolean protects(long chunk, Instant newest, Instant now) {
+    Register keptFrom = register(RuleChange.KEPT_FROM);
+    boolean isKept =
+        keep()
+            .map(age -> !newest.isAfter(now) && newest.plus(age).isAfter(now))
+            .orElse(keptFrom.version() > 0 && chunk >= keptFrom.value());
+    return now.isBefore(lockEnd()) || (isKept && keepSize().isEmpty());
   }
 
   /** Returns the number of decisions whether an old chunk stays: it stays if that is odd. */

@@ -11,6 +11,7 @@ import dev.ringo.health.DomainSize;
 import dev.ringo.health.HealthHost;
 import dev.ringo.log.StoredLog.Identity;
 import dev.ringo.read.PublishedCopy;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   open ──full, or old──> closed ──too old, or domain too large──> expired ──10 s──> dropped
- *                                                                     └──has a held key──> stays
+ *                                                                     └──held or not due──> stays
  * </pre>
  *
  * <p>One thread at a time.
@@ -64,8 +65,8 @@ final class Expiry {
   /** The rules under which each chunk with held keys was last searched. */
   private final Map<ChunkId, DomainRules> searched = new HashMap<>();
 
-  /** The time when each domain was last measured and not too large, in nanoseconds. */
-  private final Map<DomainName, Long> measured = new HashMap<>();
+  /** The time when the size from each chunk on was last found not too large, in nanoseconds. */
+  private final Map<ChunkId, Long> measured = new HashMap<>();
 
   Expiry(ActorSystem<?> system) {
     this.view = ClusterView.get(system);
@@ -78,18 +79,23 @@ final class Expiry {
     ChunkId chunk = copy.info().id();
     began.remove(chunk);
     ahead.remove(chunk);
-    long now = System.nanoTime();
+    Optional<Instant> reached = clock.reached();
     boolean isDeleted = catalog.isDeleted(copy.info().domain());
-    if (!isDeleted && now - leaving.computeIfAbsent(chunk, key -> now) < GRACE.toNanos()) {
-      return false;
+    if (isDeleted || reached.isEmpty()) {
+      return isDeleted;
     }
-    leaving.remove(chunk);
+    long now = System.nanoTime();
+    boolean isGraceOver = now - leaving.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
+    // Looks ahead at first: the node that let the chunk expire may have read a later time.
+    Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
+    Instant newest = Instant.ofEpochSecond(copy.stored().newestSecond(copy.log().last()));
     DomainRules rules = catalog.rules(copy.info().domain());
-    if (!isDeleted && hasHeldKey(copy, rules)) {
+    if (rules.protects(copy.info().number(), newest, dropped)
+        || (isGraceOver && hasHeldKey(copy, rules))) {
       catalog.expire(copy.info().domain(), copy.info().number(), true, rules);
       return false;
     }
-    return true;
+    return isGraceOver;
   }
 
   /** Forgets the chunks that have no copy here any more, and measurements that are too old. */
@@ -102,11 +108,13 @@ final class Expiry {
 
   /** Lets a chunk expire if that is due. Returns whether the chunk has to be closed first. */
   boolean mustClose(PublishedCopy copy) {
+    leaving.remove(copy.info().id());
     DomainRules rules = catalog.rules(copy.info().domain());
     if (rules.equals(DomainRules.NONE) || copy.info().isTable()) {
       return false;
     } else if (!copy.isClosed()) {
-      return !copy.isSealed() && isOpenForLong(copy, rules);
+      return !copy.isSealed()
+          && (copy.info().number() < rules.first() || isOpenForLong(copy, rules));
     }
     began.remove(copy.info().id());
     if (!clock.reached().orElse(Instant.EPOCH).isBefore(rules.lockEnd())) {
@@ -157,19 +165,23 @@ final class Expiry {
     DomainName domain = copy.info().domain();
     long number = copy.info().number();
     if (number < rules.first()) {
-      // The chunk has expired, and stays only because of a held key.
-      if (!rules.equals(searched.put(copy.info().id(), rules)) && !hasHeldKey(copy, rules)) {
-        searched.remove(copy.info().id());
-        catalog.expire(domain, number, false, rules);
+      // The chunk has expired, and stays because it had a held key or was not due.
+      if (!rules.equals(searched.get(copy.info().id())) && isDue(copy, rules)) {
+        if (hasHeldKey(copy, rules)) {
+          searched.put(copy.info().id(), rules);
+        } else {
+          catalog.expire(domain, number, false, rules);
+        }
       }
-    } else if (number == rules.first()) {
-      long newest = newestSecond(copy);
-      if (rules.keep().filter(age -> isOlder(newest, age)).isPresent()
-          || (rules.keepSize().isPresent()
-              && isLarger(domain, number, mostWith(copy, rules.keepSize().getAsLong())))) {
-        catalog.expire(domain, number, hasHeldKey(copy, rules), rules);
-      }
+    } else if (number == rules.first() && isDue(copy, rules)) {
+      catalog.expire(domain, number, hasHeldKey(copy, rules), rules);
     }
+  }
+
+  private boolean isDue(PublishedCopy copy, DomainRules rules) {
+    return rules.keep().filter(age -> isOlder(newestSecond(copy), age)).isPresent()
+        || (rules.keepSize().isPresent()
+            && isLarger(copy.info(), mostWith(copy, rules.keepSize().getAsLong())));
   }
 
   /**
@@ -194,14 +206,14 @@ final class Expiry {
   }
 
   /** Whether a domain is too large. Measures it, unless it was not too large a short time ago. */
-  private boolean isLarger(DomainName domain, long first, long most) {
+  private boolean isLarger(ChunkInfo from, long most) {
     long now = System.nanoTime();
-    if (now - measured.getOrDefault(domain, now - REST.toNanos()) < REST.toNanos()) {
+    if (now - measured.getOrDefault(from.id(), now - REST.toNanos()) < REST.toNanos()) {
       return false;
     }
-    boolean isLarger = sizeFrom(domain, first) > most;
+    boolean isLarger = sizeFrom(from.domain(), from.number()) > most;
     if (!isLarger) {
-      measured.put(domain, now);
+      measured.put(from.id(), now);
     }
     return isLarger;
   }

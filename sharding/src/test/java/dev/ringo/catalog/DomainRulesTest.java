@@ -59,6 +59,14 @@ final class DomainRulesTest {
   }
 
   @Test
+  void onlyWhatWasThereWhenKeepEndedIsKeptForGood() {
+    DomainRules ended = rules(RuleChange.first(3)).with(List.of(RuleChange.keep(Duration.ZERO)));
+    DomainRules merged = ended.merge(rules(RuleChange.first(5)));
+    assertThat(merged.protects(2, soon, soon)).isFalse();
+    assertThat(merged.protects(3, soon, soon)).isTrue();
+  }
+
+  @Test
   void holdsAreOfAnyBytesAndLimited() {
     byte[] bytes = {0, -1, ' ', 'x'};
     DomainRules rules = rules(RuleChange.hold(bytes, true), RuleChange.hold(KEY, true));

@@ -268,6 +268,31 @@ final class ExpiryTest {
     awaitOnly(2, domain, "evidence");
   }
 
+  /** The test decides as a part of the cluster does that went on alone with older rules. */
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aChunkThatExpiredByOlderRulesStaysUntilItIsDue() throws Exception {
+    Catalog catalog = Catalog.get(cluster.system(1));
+    List<DomainName> domains =
+        List.of(
+            create("relocked", RuleChange.lock(Instant.now().plus(Duration.ofDays(1)))),
+            create("longer", RuleChange.keep(Duration.ofDays(1))),
+            create("for-good", RuleChange.keep(Duration.ZERO)));
+    for (DomainName domain : domains) {
+      put(1, domain, "fresh", "v");
+      await(catalog.askForName(domain));
+      catalog.expire(domain, 0, false, catalog.rules(domain));
+    }
+    for (DomainName domain : domains) {
+      Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(domain).first() == 1);
+      Awaitility.await().atMost(PATIENCE).until(() -> !catalog.rules(domain).isExpired(0));
+      put(1, domain, "later", "v");
+      assertThat(keys(1, domain, ScanCursor.START)).containsExactly("fresh", "later");
+      change(domain, RuleChange.lock(Instant.EPOCH), RuleChange.keep(Duration.ofSeconds(1)));
+    }
+    domains.forEach(domain -> awaitGone(domain, "fresh"));
+  }
+
   private static void assertRefused(DomainName domain) throws Exception {
     assertThat(await(cluster.client(0).delete(domain, PATIENCE)))
         .isInstanceOfSatisfying(
