@@ -15,6 +15,8 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.store.LocalCopies;
+import dev.ringo.store.ReplicaHost;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -52,6 +55,7 @@ final class Expiry {
   private final ClusterView view;
   private final Catalog catalog;
   private final ClusterClock clock;
+  private final LocalCopies local;
 
   /** The second of the first entry of each open chunk. */
   private final Map<ChunkId, Long> began = new HashMap<>();
@@ -72,6 +76,7 @@ final class Expiry {
     this.view = ClusterView.get(system);
     this.catalog = Catalog.get(system);
     this.clock = ClusterClock.get(system);
+    this.local = LocalCopies.get(system);
   }
 
   /** Whether a copy of a deleted or expired chunk may be dropped. */
@@ -175,7 +180,31 @@ final class Expiry {
       }
     } else if (number == rules.first() && isDue(copy, rules)) {
       catalog.expire(domain, number, hasHeldKey(copy, rules), rules);
+    } else if (number > rules.first()
+        && rules.holds().isEmpty()
+        && LongStream.range(rules.first(), number)
+            .allMatch(earlier -> local.copyOf(ChunkId.of(earlier, domain)).isEmpty())
+        && isDue(copy, rules)
+        && isLost(ChunkId.of(rules.first(), domain))) {
+      // No node has a copy by which the oldest chunk could expire.
+      catalog.expire(domain, rules.first(), false, rules);
     }
+  }
+
+  /** Whether no node is missing, and each one answers that it has no copy of a chunk. */
+  private boolean isLost(ChunkId chunk) {
+    return view.missingNodes().isEmpty()
+        && view.membership().addresses().keySet().stream().allMatch(node -> lacks(node, chunk));
+  }
+
+  private boolean lacks(NodeId node, ChunkId chunk) {
+    return view.<ReplicaHost.Command, ReplicaHost.Answered>await(
+            node,
+            ReplicaHost.NAME,
+            replyTo -> new ReplicaHost.AskForCopy(chunk, 0, Optional.empty(), replyTo),
+            ANSWER)
+        .filter(answered -> answered.answer().found().isEmpty())
+        .isPresent();
   }
 
   private boolean isDue(PublishedCopy copy, DomainRules rules) {

@@ -5,6 +5,7 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorSystem;
 import akka.persistence.typed.PersistenceId;
 import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Catalog;
@@ -15,14 +16,19 @@ import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.copy.Replica;
 import dev.ringo.entry.EntryId;
+import dev.ringo.read.PublishedCopy;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.store.LocalCopies;
 import dev.ringo.store.NodeDirectory;
+import dev.ringo.store.ReplicaHost;
+import dev.ringo.store.ReplicaHost.DropCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -291,6 +297,23 @@ final class ExpiryTest {
       change(domain, RuleChange.lock(Instant.EPOCH), RuleChange.keep(Duration.ofSeconds(1)));
     }
     domains.forEach(domain -> awaitGone(domain, "fresh"));
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aChunkWithoutAnyCopyHoldsNothingBack() throws Exception {
+    DomainName domain = cluster.create("gap", CreateOptions.within(PATIENCE).withReplicas(0));
+    for (int i = 0; i < 5; i++) {
+      put(1, domain, "key" + i, "x".repeat(60_000));
+    }
+    ChunkId lost = ChunkId.of(0, domain);
+    ActorSystem<Void> holder = cluster.system(cluster.onlyHolderOf(lost));
+    PublishedCopy copy = LocalCopies.get(holder).copyOf(lost).orElseThrow();
+    DropCopy drop = new DropCopy(copy.replica(), lost, copy.promised());
+    ClusterView.get(holder).tell(copy.replica().node(), ReplicaHost.NAME, drop);
+    Awaitility.await().atMost(PATIENCE).until(() -> LocalCopies.get(holder).copyOf(lost).isEmpty());
+    change(domain, RuleChange.keep(Duration.ofSeconds(1)));
+    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 1);
   }
 
   private static void assertRefused(DomainName domain) throws Exception {
