@@ -1,6 +1,8 @@
 package dev.ringo.owner;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.DomainRules;
 import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.entry.ExternalValue;
 import dev.ringo.entry.Frame;
@@ -165,6 +167,12 @@ final class ReturnedCopies implements HandIn.Effects {
   @Override
   public boolean fetch(long question, ReplicaId copy, long from, long to) {
     return chunk.ask(copy, new CopyReader.Fetch(copy, id, from, to, 0, question, onPage));
+  }
+
+  @Override
+  public long chunkAfter(long number) {
+    DomainRules rules = Catalog.get(chunk.actor().getSystem()).rules(chunk.info().domain());
+    return rules.live(number + 1, Long.MAX_VALUE).findFirst().orElseThrow();
   }
 
   @Override

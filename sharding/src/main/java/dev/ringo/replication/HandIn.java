@@ -33,6 +33,11 @@ public final class HandIn {
      */
     boolean fetch(long question, ReplicaId copy, long from, long to);
 
+    /** Returns the number of the domain's next chunk that has not expired. */
+    default long chunkAfter(long chunk) {
+      return chunk + 1;
+    }
+
     /** Puts entries into another chunk of the domain; {@link #answered} takes the answer. */
     void put(long question, long chunk, byte[] entries);
 
@@ -241,7 +246,7 @@ public final class HandIn {
         Entries missing = Entries.in(appender.missing(batch.bytes()));
         if (!missing.isEmpty()) {
           // Entries that a sealed chunk lacks go to the next ones, which know their own entries.
-          long to = ownership.isSealed() ? info.number() + 1 : info.number();
+          long to = ownership.isSealed() ? effects.chunkAfter(info.number()) : info.number();
           send(new Move(to, batch.last(), missing));
           return;
         }
@@ -322,7 +327,7 @@ public final class HandIn {
     if (left.isEmpty()) {
       sent();
     } else {
-      send(new Move(move.chunk() + 1, move.through(), new Entries(left)));
+      send(new Move(effects.chunkAfter(move.chunk()), move.through(), new Entries(left)));
     }
   }
 }

@@ -30,6 +30,7 @@ final class HandInTest extends OwnershipScript implements Appender.Chunk, HandIn
   private final List<String> asked = new ArrayList<>();
   private long lastQuestion;
   private long now;
+  private long step = 1;
   private long erasedUpTo = -1;
   private boolean isStored;
   private final HandIn handIn = new HandIn(INFO, ownership, appender, 0, PATIENCE, this);
@@ -67,6 +68,17 @@ final class HandInTest extends OwnershipScript implements Appender.Chunk, HandIn
     handIn.answered(lastQuestion, new PutStatus[] {PutStatus.STORED});
     assertThat(asked).containsExactly("entries 1 to 2", "put into 1", "put into 2");
     assertThat(mayBeDropped(D)).isTrue();
+  }
+
+  @Test
+  void whatASealedChunkLacksPassesChunksThatHaveExpired() {
+    step = 3;
+    serve();
+    ownership.seal();
+    mayBeDropped(D);
+    handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+    handIn.answered(lastQuestion, new PutStatus[] {PutStatus.SEALED});
+    assertThat(asked).containsExactly("entries 1 to 2", "put into 3", "put into 6");
   }
 
   @Test
@@ -209,6 +221,11 @@ final class HandInTest extends OwnershipScript implements Appender.Chunk, HandIn
   public boolean fetch(long question, ReplicaId copy, long from, long to) {
     lastQuestion = question;
     return asked.add("entries " + from + " to " + to);
+  }
+
+  @Override
+  public long chunkAfter(long chunk) {
+    return chunk + step;
   }
 
   @Override
