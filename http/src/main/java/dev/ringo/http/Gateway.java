@@ -11,7 +11,6 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.monitoring.Metrics;
-import dev.ringo.http.token.Tokens;
 import dev.ringo.load.LoadMeter;
 import dev.ringo.tls.Certificates;
 import java.net.InetSocketAddress;
@@ -79,9 +78,7 @@ public final class Gateway {
             ending);
     ConnectionStage stage =
         new ConnectionStage(settings.maxConnections(), connections, handler::handle);
-    return Tokens.get(system)
-        .askOthers()
-        .thenCompose(known -> HttpPort.bind(system, settings, tls, Flow.fromGraph(stage)))
+    return HttpPort.bind(system, settings, tls, Flow.fromGraph(stage))
         .thenApply(
             port -> {
               Gateway gateway = new Gateway(port, connections, ending);

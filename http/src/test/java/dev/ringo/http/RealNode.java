@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** A cluster of one node in memory, with its gateway on a free port. */
 final class RealNode implements AutoCloseable {
@@ -51,7 +52,8 @@ final class RealNode implements AutoCloseable {
   final Budgets budgets;
   private final Gateway gateway;
 
-  private RealNode(String overrides) {
+  /** Starts a node, with a step between its joining and the start of its gateway. */
+  RealNode(String overrides, Consumer<ActorSystem<?>> beforeGateway) {
     List<String> roles = List.copyOf(Membership.roles(NodeId.random(), "localhost"));
     Config config =
         ConfigFactory.parseString(overrides)
@@ -67,18 +69,19 @@ final class RealNode implements AutoCloseable {
     if (!client.awaitNodes(PATIENCE).toCompletableFuture().join()) {
       throw new IllegalStateException("the node does not join itself");
     }
+    beforeGateway.accept(system);
     GatewaySettings settings = GatewaySettings.of(system.settings().config());
     budgets = settings.budgets();
     gateway = Gateway.bind(system, client, settings, Optional.empty()).toCompletableFuture().join();
   }
 
   static RealNode start() {
-    return new RealNode("");
+    return with("");
   }
 
   /** Starts a node with changed settings, in HOCON. */
   static RealNode with(String overrides) {
-    return new RealNode(overrides);
+    return new RealNode(overrides, system -> {});
   }
 
   RingoClient client() {

@@ -1,22 +1,39 @@
 package dev.ringo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.InternalActorRef;
+import akka.actor.typed.ActorSystem;
+import dev.ringo.cluster.Membership;
 import dev.ringo.codec.Codec;
 import dev.ringo.http.exchange.Route;
+import dev.ringo.ring.NodeId;
 import dev.ringo.table.SizeResult;
 import dev.ringo.table.Table;
 import dev.ringo.table.TableOptions;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class TokensOfOthersTest {
+
+  private InternalActorRef catalog;
 
   /** The test creates the table of tokens, as another node with tokens on would do. */
   @Test
   void aNodeThatLeavesItOpenAsksForTokensOnceAnotherOneDoes() {
-    try (RealNode node = RealNode.start()) {
+    try (RealNode node = new RealNode("", this::suspendCatalog);
+        Wire follower = node.connect()) {
+      assertThat(node.send("GET", "/mon/data?timeout=100", "").status()).isEqualTo(503);
+      assertThat(node.send("GET", "/alive", "").status()).isEqualTo(200);
+      catalog.resume(null);
       assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(200);
+      assertThat(node.send("POST", "/mon/data/d?create", "").status()).isEqualTo(200);
+      follower.head("GET", "/mon/data/d?follow");
+      assertThat(follower.readHead().status()).isEqualTo(200);
       node.client()
           .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.utf8())
           .create(TableOptions.within(Duration.ofMinutes(1)).withPartitions(1).onAllNodes())
@@ -26,6 +43,45 @@ final class TokensOfOthersTest {
 
       String admin = "Authorization: Bearer " + node.firstToken();
       assertThat(node.send("GET", "/mon/data", "", admin).status()).isEqualTo(200);
+      assertThat(node.send("POST", "/mon/data/d/secret", "v", admin).status()).isEqualTo(200);
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  assertThat(follower.readChunk()).asString().doesNotContain("secret");
+                }
+              })
+          .isInstanceOf(UncheckedIOException.class);
+    }
+  }
+
+  private void suspendCatalog(ActorSystem<?> system) {
+    catalog =
+        (InternalActorRef)
+            system
+                .classicSystem()
+                .actorSelection("/system/ringo-catalog-replicator")
+                .resolveOne(Duration.ofMinutes(1))
+                .toCompletableFuture()
+                .join();
+    catalog.suspend();
+  }
+
+  /** The list of tables is not on disk: a node rebuilds it from its copies, after its start. */
+  @Test
+  void aNodeThatStartsAloneKnowsFromItsOwnCopyThatTokensAreOn(@TempDir Path directory) {
+    String onDisk =
+        """
+        akka.cluster.roles = ["%s"]
+        ringo.journal.directory = "%s"
+        include "ringo-disk.conf"
+        """
+            .formatted(
+                String.join("\",\"", Membership.roles(NodeId.random(), "localhost")), directory);
+    try (RealNode node = RealNode.with(onDisk + "ringo.http.tokens = on")) {
+      node.firstToken();
+    }
+    try (RealNode node = RealNode.with(onDisk)) {
+      assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401);
     }
   }
 

@@ -181,6 +181,15 @@ public final class Catalog extends CatalogView implements Extension {
             bucket -> bucket.find(domain).ifPresent(this::learn));
   }
 
+  /** Learns whether a name is or was in use. Returns false if a reachable node is silent. */
+  public CompletionStage<Boolean> askReachable(DomainName given, Duration timeout) {
+    SharedData data = shared.orElseThrow();
+    return data.readReachable(SharedKeys.DOMAINS.of(given), timeout, this::learn)
+        .thenCombine(
+            data.readReachable(SharedKeys.DELETED.of(given), timeout, this::learn),
+            Boolean::logicalAnd);
+  }
+
   /** Reads the name under which a domain is kept, and its rules, from a majority of the nodes. */
   private CompletionStage<Boolean> refreshName(DomainName given, Duration timeout) {
     SharedData data = shared.orElseThrow();

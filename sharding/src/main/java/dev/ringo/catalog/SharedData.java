@@ -14,16 +14,21 @@ import akka.cluster.ddata.typed.javadsl.Replicator.Get;
 import akka.cluster.ddata.typed.javadsl.Replicator.GetResponse;
 import akka.cluster.ddata.typed.javadsl.Replicator.GetSuccess;
 import akka.cluster.ddata.typed.javadsl.Replicator.NotFound;
+import akka.cluster.ddata.typed.javadsl.Replicator.ReadConsistency;
+import akka.cluster.ddata.typed.javadsl.Replicator.ReadFrom;
 import akka.cluster.ddata.typed.javadsl.Replicator.ReadMajority;
 import akka.cluster.ddata.typed.javadsl.Replicator.Update;
 import akka.cluster.ddata.typed.javadsl.Replicator.UpdateResponse;
 import akka.cluster.ddata.typed.javadsl.Replicator.UpdateSuccess;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import com.typesafe.config.Config;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.copy.NodeMemory;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -78,8 +83,25 @@ final class SharedData {
   /** Reads a value from a majority of the nodes; false if that takes too long. Never fails. */
   <D extends ReplicatedData> CompletionStage<Boolean> read(
       Key<D> key, Duration timeout, Consumer<D> found) {
+    return read(key, new ReadMajority(timeout), timeout, found);
+  }
+
+  /** Does the same with all reachable nodes of the ring; false until this node is on the ring. */
+  <D extends ReplicatedData> CompletionStage<Boolean> readReachable(
+      Key<D> key, Duration timeout, Consumer<D> found) {
+    ClusterView view = ClusterView.get(system);
+    Membership now = view.membership();
+    List<NodeId> nodes = now.ring().nodes().stream().filter(now.reachable()::contains).toList();
+    ReadConsistency all =
+        nodes.size() > 1 ? new ReadFrom(nodes.size(), timeout) : Replicator.readLocal();
+    return read(key, all, timeout, found)
+        .thenApply(isRead -> isRead && nodes.contains(view.self().orElseThrow().id()));
+  }
+
+  private <D extends ReplicatedData> CompletionStage<Boolean> read(
+      Key<D> key, ReadConsistency consistency, Duration timeout, Consumer<D> found) {
     return ask(
-        (ActorRef<GetResponse<D>> replyTo) -> new Get<>(key, new ReadMajority(timeout), replyTo),
+        (ActorRef<GetResponse<D>> replyTo) -> new Get<>(key, consistency, replyTo),
         timeout,
         response -> {
           if (response instanceof GetSuccess<D> success) {

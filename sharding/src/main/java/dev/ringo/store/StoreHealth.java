@@ -132,6 +132,11 @@ public final class StoreHealth implements Extension {
     return unread.size();
   }
 
+  /** Whether a chunk has a copy here, read or not. */
+  public boolean hasCopy(ChunkId chunk) {
+    return unread.contains(chunk) || LocalCopies.get(system).copyOf(chunk).isPresent();
+  }
+
   /** Notes why the disk cannot read a part of a copy that has to be mended. */
   public void unreadable(ChunkId chunk, String why) {
     unreadable.put(chunk, why);

@@ -11,12 +11,14 @@ import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.RequiredRight;
 import dev.ringo.http.exchange.Right;
 import dev.ringo.http.exchange.Route;
+import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.table.FetchResult;
 import dev.ringo.table.FetchResult.NotFetched;
 import dev.ringo.table.FetchResult.Present;
@@ -25,6 +27,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -53,6 +57,10 @@ public record Access(Tokens tokens) {
   private static final HttpResponse OFF =
       ErrorCode.NO_SUCH_TABLE.reply("Tokens are off (ringo.http.tokens).");
 
+  private static final HttpResponse UNDECIDED =
+      ErrorCode.UNAVAILABLE.reply(
+          "This node has just started, and the others have not told it yet whether tokens are on.");
+
   private static HttpResponse unauthorized(String message) {
     return ErrorCode.UNAUTHORIZED.reply(message).addHeader(CHALLENGE);
   }
@@ -64,6 +72,15 @@ public record Access(Tokens tokens) {
   /** Returns the operation for a call, or one that refuses the call. */
   public CompletionStage<Operation> admit(Call call, Function<Call, Operation> asked) {
     RequiredRight named = call.route().need(call);
+    if (named.token() && !tokens.isDecided()) {
+      return tokens
+          .awaitDecision(call.timeout(Timeouts::get))
+          .thenCompose(
+              isDecided ->
+                  isDecided
+                      ? admit(call, asked)
+                      : CompletableFuture.completedFuture(refuse(call, UNDECIDED)));
+    }
     Optional<String> own = named.name().flatMap(Route::pathToOwn);
     boolean isBackup = own.filter(Call.TOKENS::equals).isPresent() && isBackup(call);
     boolean isAtItsPath = own.filter(call.path()::startsWith).isPresent();
@@ -77,13 +94,30 @@ public record Access(Tokens tokens) {
       return CompletableFuture.completedFuture(refuse(call, OFF));
     }
     RequiredRight need = own.isPresent() ? RequiredRight.forAll(Right.ADMIN) : named;
-    if (!tokens.areOn() || !need.token()) {
+    if (!need.token()) {
       return CompletableFuture.completedFuture(asked.apply(call));
+    } else if (!tokens.areOn()) {
+      return CompletableFuture.completedFuture(whileOff(call, asked));
     }
     Matcher bearer = BEARER.matcher(call.header("Authorization").orElse(""));
     return bearer.matches()
         ? tokens.find(bearer.group(1)).thenApply(found -> admit(call, need, found, asked))
         : CompletableFuture.completedFuture(refuse(call, NO_TOKEN));
+  }
+
+  /** Returns the operation for a call without a token. Its streams end when tokens come on. */
+  private Operation whileOff(Call call, Function<Call, Operation> asked) {
+    boolean isEndless = call.parameters().flag("follow") || call.parameters().flag("watch");
+    if (!isEndless && call.request().entity() instanceof HttpEntity.Strict) {
+      return asked.apply(call);
+    }
+    LongConsumer check =
+        size -> {
+          if (tokens.areOn()) {
+            throw new IllegalStateException("tokens are on now, and this request has none");
+          }
+        };
+    return mapped(asked.apply(call.by(Caller.ANYBODY, check)), reply -> metered(reply, check));
   }
 
   /** Whether the call backs up the tokens, or restores a token that is missing. */
@@ -137,10 +171,14 @@ public record Access(Tokens tokens) {
       holder.bytes().use(call.request().entity().getContentLengthOption().orElse(0), now);
     }
     Operation operation = asked.apply(call.by(holder, size -> meter(holder, isHere ? 0 : size)));
+    return mapped(operation, reply -> answered(call, need, holder, reply));
+  }
+
+  private static Operation mapped(Operation operation, UnaryOperator<HttpResponse> change) {
     return new Operation() {
       @Override
       public CompletionStage<HttpResponse> answer() {
-        return operation.answer().thenApply(reply -> answered(call, need, holder, reply));
+        return operation.answer().thenApply(change);
       }
 
       @Override
@@ -180,18 +218,22 @@ public record Access(Tokens tokens) {
           HttpEntities.create(
               body.getContentType(),
               length.getAsLong(),
-              body.getDataBytes().via(metered(holder, true))));
+              body.getDataBytes().via(metered(size -> meter(holder, 0)))));
     }
+    return metered(reply, size -> meter(holder, size));
+  }
+
+  private static HttpResponse metered(HttpResponse reply, LongConsumer meter) {
     return reply.entity() instanceof HttpEntity.Chunked
-        ? reply.transformEntityDataBytes(metered(holder, false))
+        ? reply.transformEntityDataBytes(metered(meter))
         : reply;
   }
 
-  private Flow<ByteString, ByteString, NotUsed> metered(TokenHolder holder, boolean isCounted) {
+  private static Flow<ByteString, ByteString, NotUsed> metered(LongConsumer meter) {
     return Flow.<ByteString>create()
         .map(
             part -> {
-              meter(holder, isCounted ? 0 : part.size());
+              meter.accept(part.size());
               return part;
             });
   }

@@ -21,6 +21,8 @@ import dev.ringo.request.FailedResult;
 import dev.ringo.request.Failure;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.ReadException;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.store.StoreHealth;
 import dev.ringo.table.CreateTableResult;
 import dev.ringo.table.FetchResult;
 import dev.ringo.table.FetchResult.Absent;
@@ -44,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -65,6 +68,8 @@ public final class Tokens implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
   /** Number of unknown tokens that are looked up at the same time. */
   private static final int MOST_LOOKUPS = 16;
@@ -81,6 +86,12 @@ public final class Tokens implements Extension {
 
   /** Null unless the settings leave it to the other nodes whether tokens are on. */
   private final Catalog catalog;
+
+  /** Whether the settings turn tokens on, or this node started with a copy of their table. */
+  private final boolean areOnHere;
+
+  /** Completes when this node has found out whether other nodes have tokens on. */
+  private final CompletableFuture<Boolean> asked = new CompletableFuture<>();
 
   private final Materializer streams;
   private final AtomicBoolean isFollowing = new AtomicBoolean();
@@ -99,8 +110,19 @@ public final class Tokens implements Extension {
             : null;
     catalog = settings.followsOthers() ? Catalog.get(system) : null;
     streams = SystemMaterializer.get(system).materializer();
-    if (settings.isOn()) {
-      follow();
+    // After a restart of all nodes, the catalog lacks the table for a while.
+    areOnHere =
+        settings.isOn()
+            || (catalog != null
+                && StoreHealth.get(system).hasCopy(ChunkId.of(0, Route.TOKEN_TABLE)));
+    if (!areOn() && catalog != null && catalog.isKept()) {
+      Source.tick(Duration.ZERO, ASK_AGAIN, Route.TOKEN_TABLE)
+          .mapAsync(1, name -> catalog.askReachable(name, ASK_TIMEOUT))
+          .filter(isSure -> areOn() || isSure)
+          .take(1)
+          .runForeach(isSure -> asked.complete(true), streams);
+    } else {
+      asked.complete(true);
     }
   }
 
@@ -138,22 +160,25 @@ public final class Tokens implements Extension {
    * table of tokens exists as soon as one of them has tokens on. After its deletion they stay on.
    */
   public boolean areOn() {
-    if (settings.isOn() || catalog == null) {
-      return settings.isOn();
-    }
-    boolean areOnElsewhere =
-        catalog.find(Route.TOKEN_TABLE).isPresent() || catalog.isDeleted(Route.TOKEN_TABLE);
-    if (areOnElsewhere) {
+    boolean areOn =
+        areOnHere
+            || (catalog != null
+                && (catalog.find(Route.TOKEN_TABLE).isPresent()
+                    || catalog.isDeleted(Route.TOKEN_TABLE)));
+    if (areOn && !isFollowing.get()) {
       follow();
     }
-    return areOnElsewhere;
+    return areOn;
   }
 
-  /** Completes when this node knows whether other nodes have tokens on, or cannot find out now. */
-  public CompletionStage<?> askOthers() {
-    return catalog != null && catalog.isKept()
-        ? catalog.askForName(Route.TOKEN_TABLE).thenCompose(catalog::refresh)
-        : CompletableFuture.completedFuture(false);
+  /** Whether {@link #areOn} can be trusted. At the start, all reachable nodes have to answer. */
+  boolean isDecided() {
+    return asked.isDone() || areOn();
+  }
+
+  /** Completes with true when {@link #isDecided} holds, or with false after the timeout. */
+  CompletionStage<Boolean> awaitDecision(Duration timeout) {
+    return asked.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Completes with the secret of the cluster's first token if this node created it. */
