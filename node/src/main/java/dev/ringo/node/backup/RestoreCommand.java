@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,9 +45,7 @@ public final class RestoreCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "NAME",
-      description =
-          "A domain or table, or ringo.tokens; by default all, with the tokens only if the cluster"
-              + " is new.")
+      description = "A domain or table, or ringo.tokens; by default all but the tokens.")
   private Optional<String> name = Optional.empty();
 
   @Option(names = "--as", paramLabel = "NAME", description = "Another name for it.")
@@ -116,7 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restore(Archive archive, ErasedEntries erased, Part part, String path)
       throws IOException {
     try {
-      if (path.equals(Archiver.TOKENS) && !admits(TokenRestore.of(gateway, archive, part))) {
+      if (path.equals(Archiver.TOKENS) && !admits(TokenRestore.lacking(gateway, archive, part))) {
         return;
       }
       long entries =
@@ -135,13 +134,16 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Whether the tokens are to be restored. Names those that come back, or are omitted. */
-  private boolean admits(TokenRestore tokens) {
-    if (tokens.lacking().isEmpty()) {
+  /**
+   * Whether the tokens are to be restored. Names those that come back, or are omitted. Only the
+   * operator can tell a new cluster from one whose tokens were all revoked.
+   */
+  private boolean admits(Set<String> lacking) {
+    if (lacking.isEmpty()) {
       return true;
     }
-    String names = String.join(", ", tokens.lacking());
-    boolean isWanted = name.isPresent() || tokens.isNewCluster();
+    String names = String.join(", ", lacking);
+    boolean isWanted = name.isPresent();
     tell(
         isWanted
             ? "these tokens come back: " + names

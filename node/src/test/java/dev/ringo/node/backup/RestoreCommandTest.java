@@ -274,24 +274,28 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void tokensComeBackOnlyIntoANewClusterOrByName() {
+  void tokensComeBackOnlyByName() {
     for (String name : new String[] {"admin", "shipper"}) {
       gateway.on("PUT /mon/table/ringo.tokens/" + name + "?backup", put -> set(name, put));
     }
     tokens(Map.of("admin", "MQ==", "shipper", "Mg=="));
     assertThat(run("backup", "--full").code()).isZero();
     for (Map<String, String> running :
-        List.of(Map.of("admin", "MQ=="), Map.of("admin", "Mw==", "other", "NA=="))) {
+        List.<Map<String, String>>of(
+            Map.of("admin", "MQ=="),
+            Map.of("admin", "Mw==", "other", "NA=="),
+            Map.of(),
+            Map.of("admin", "Mw=="))) {
       tokens(running);
       CommandRun restore = run("restore");
       assertThat(table).doesNotContainKey("shipper");
       assertThat(restore.code()).isZero();
-      assertThat(restore.err()).contains("may have been revoked: shipper.", "ringo.tokens");
+      assertThat(restore.err())
+          .contains(
+              "may have been revoked: " + (running.isEmpty() ? "admin, " : "") + "shipper.",
+              "ringo.tokens");
     }
     assertThat(run("restore", "ringo.tokens").err()).contains("these tokens come back: shipper");
-    assertThat(table).containsKey("shipper");
-    tokens(Map.of("admin", "Mw=="));
-    assertThat(run("restore").err()).contains("these tokens come back: shipper");
     assertThat(table).containsKey("shipper");
   }
 
