@@ -38,10 +38,13 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Certificates of nodes, and the certificate authority that a cluster creates for itself. */
 public final class OwnCertificates {
 
+  private static final Logger LOG = LoggerFactory.getLogger(OwnCertificates.class);
   private static final Duration AUTHORITY_VALID = Duration.ofDays(3653);
   private static final Duration VALID = Duration.ofDays(365);
 
@@ -98,6 +101,7 @@ public final class OwnCertificates {
         }
         key = last.getPublicKey();
       } else {
+        putKeyAside(directory.resolve("tls.key"));
         KeyPair keys = newKeys();
         Authority.writeNodeKey(directory, Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
         key = keys.getPublic();
@@ -108,6 +112,14 @@ public final class OwnCertificates {
       Disk.replace(file, chain.getBytes(StandardCharsets.US_ASCII));
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException(e);
+    }
+  }
+
+  /** Renames a key that has no certificate, as it may be an operator's. */
+  private static void putKeyAside(Path key) throws IOException {
+    if (Files.exists(key)) {
+      Path aside = Files.move(key, key.resolveSibling("tls.key.old-" + System.currentTimeMillis()));
+      LOG.warn("{} had no tls.crt: it is now {}, and the node makes a new key", key, aside);
     }
   }
 

@@ -84,7 +84,11 @@ final class EncryptionTest {
 
     Authority authority = OwnCertificates.newAuthority();
     authority.write(directory);
+    Files.writeString(directory.resolve("tls.key"), "the operator's");
     assertThat(Encryption.prepare(config, REACHED, false, Optional.empty())).isPresent();
+    assertThat(directory.toFile().listFiles((parent, name) -> name.startsWith("tls.key.old-")))
+        .singleElement()
+        .satisfies(key -> assertThat(key).hasContent("the operator's"));
     assertThat(Authority.in(directory)).contains(authority);
   }
 }
