@@ -160,14 +160,16 @@ public final class HealthHost {
         // Copies of expired chunks count until all nodes know that these have expired.
         .filter(copy -> !catalog.isDeleted(copy.info().domain()))
         .forEach(sum::add);
-    sum.addUnread(store.unread(chunk -> local.copyOf(chunk).isPresent()));
+    int unread = store.unread(chunk -> local.copyOf(chunk).isPresent());
+    sum.addUnread(unread);
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
     NodeHealth now = sum.toHealth(known, view.missingNodes(), disk.orTrouble(local.fullness()));
-    return now.with(badSince.note(now.badStates(), Instant.now()), outdated());
+    return now.with(badSince.note(now.badStates(), Instant.now()), outdated(unread));
   }
 
-  private OutdatedCopies outdated() {
-    return local.newer().isComplete()
+  /** A copy that cannot be read may be outdated, and of any domain. */
+  private OutdatedCopies outdated(int unread) {
+    return local.newer().isComplete() && unread == 0
         ? OutdatedCopies.of(
             local.ofDomains().values().stream()
                 .filter(copy -> local.newer().isMissedBy(copy) && !catalog.isGone(copy.info()))

@@ -2,11 +2,16 @@ package dev.ringo.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.LocalCluster;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.copy.ReplicaOnDisk;
+import dev.ringo.request.NodesWithMore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +34,18 @@ final class StoreHealthTest extends ReplicaOnDisk {
     Files.move(away, data);
     Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey) == 0);
     assertThat(valuesOf("k")).containsExactly("v");
+  }
+
+  /** Otherwise a get would say "not found" of a value that only this copy has. */
+  @Test
+  void aCopyThatCannotBeReadMayHaveValuesToHandIn() {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      NodesWithMore nodes = new NodesWithMore(ClusterView.get(cluster.system(0)));
+      Callable<List<String>> withMore = () -> LocalCluster.await(nodes.of(CHUNK.domain(), LIMIT));
+      Awaitility.await().atMost(LIMIT).until(withMore, List::isEmpty);
+      StoreHealth.get(cluster.system(0)).unread(CHUNK.id(), true);
+      Awaitility.await().atMost(LIMIT).until(withMore, names -> names.size() == 1);
+    }
   }
 
   /** Only other copies still have the entry, which operators have to learn. */
