@@ -35,6 +35,7 @@ abstract class FakeStatus extends RingoClient {
   static final NodeName NODE = NodeName.parse("ringo-00000000000000000000000000000abc@localhost");
 
   final AtomicInteger scrubs = new AtomicInteger();
+  final AtomicInteger askedForNodes = new AtomicInteger();
   volatile List<NodeStatus> nodes = List.of();
   volatile List<ChunkStatus> copies = List.of();
   volatile List<NodeName> silent = List.of();
@@ -44,6 +45,7 @@ abstract class FakeStatus extends RingoClient {
 
   void reset() {
     scrubs.set(0);
+    askedForNodes.set(0);
     nodes = List.of();
     copies = List.of();
     silent = List.of();
@@ -83,6 +85,7 @@ abstract class FakeStatus extends RingoClient {
 
   @Override
   public CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
+    askedForNodes.incrementAndGet();
     return done(nodes);
   }
 
@@ -98,8 +101,18 @@ abstract class FakeStatus extends RingoClient {
   }
 
   @Override
-  public CompletionStage<List<ChunkStatus>> copiesOn(NodeId node, Duration timeout) {
-    return done(copies.stream().filter(copy -> copy.node().id().equals(node)).toList());
+  public CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> askForCopies(
+      NodeId node, Duration timeout) {
+    List<ChunkStatus> own = copies.stream().filter(copy -> copy.node().id().equals(node)).toList();
+    return done(
+        nodes.stream()
+            .filter(member -> member.node().id().equals(node))
+            .findAny()
+            .map(member -> new NodeReport<>(member.node(), reportOf(member, own))));
+  }
+
+  private static Optional<List<ChunkStatus>> reportOf(NodeStatus member, List<ChunkStatus> own) {
+    return member.figures().isEmpty() && own.isEmpty() ? Optional.empty() : Optional.of(own);
   }
 
   @Override

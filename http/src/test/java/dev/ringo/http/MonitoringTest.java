@@ -302,6 +302,7 @@ final class MonitoringTest {
   @Test
   void aNodeWithoutCopiesHasNoRows() {
     isJson(gateway.get("/mon/domains/node?name=" + A), 200, "[]");
+    assertThat(gateway.ringo.askedForNodes).as("requests to all nodes").hasValue(0);
   }
 
   @ParameterizedTest

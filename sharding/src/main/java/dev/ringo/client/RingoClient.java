@@ -269,7 +269,14 @@ public abstract class RingoClient {
   public abstract CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout);
 
   /** Returns the copies on a node; empty if it is not a member or does not answer in time. */
-  public abstract CompletionStage<List<ChunkStatus>> copiesOn(NodeId node, Duration timeout);
+  public final CompletionStage<List<ChunkStatus>> copiesOn(NodeId node, Duration timeout) {
+    return askForCopies(node, timeout)
+        .thenApply(member -> member.flatMap(NodeReport::report).orElse(List.of()));
+  }
+
+  /** Returns a node's report of its copies; empty if the node is not a member. */
+  public abstract CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> askForCopies(
+      NodeId node, Duration timeout);
 
   /** Returns the copies of a chunk; none if no node that answers in time has one. */
   public abstract CompletionStage<ChunkCopies> copiesOf(ChunkId chunk, Duration timeout);

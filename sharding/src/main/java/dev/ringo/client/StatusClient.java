@@ -93,8 +93,8 @@ abstract class StatusClient extends RingoClient {
     return nodes;
   }
 
-  private static <T> List<T> joined(List<List<T>> lists) {
-    return lists.stream().flatMap(List::stream).toList();
+  private static <T> List<T> joined(List<Optional<List<T>>> lists) {
+    return lists.stream().flatMap(Optional::stream).flatMap(List::stream).toList();
   }
 
   @Override
@@ -249,8 +249,11 @@ abstract class StatusClient extends RingoClient {
   }
 
   @Override
-  public final CompletionStage<List<ChunkStatus>> copiesOn(NodeId node, Duration timeout) {
-    return copiesOn(node, Optional.empty(), Optional.empty(), timeout);
+  public final CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> askForCopies(
+      NodeId node, Duration timeout) {
+    Optional<NodeName> member = view.actorOn(node, ReplicaHost.NAME).map(host -> view.nameOf(node));
+    return copiesOn(node, Optional.empty(), Optional.empty(), timeout)
+        .thenApply(copies -> member.map(name -> new NodeReport<>(name, copies)));
   }
 
   @Override
@@ -260,22 +263,19 @@ abstract class StatusClient extends RingoClient {
         .thenApply(StatusClient::joined);
   }
 
-  private CompletionStage<List<ChunkStatus>> copiesOn(
+  private CompletionStage<Optional<List<ChunkStatus>>> copiesOn(
       NodeId node, Optional<DomainName> of, Optional<ChunkId> after, Duration timeout) {
     return view.<ReplicaHost.Command, CopyList>ask(
-            node,
-            ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.ListCopies(of, after, replyTo),
-            timeout)
+            node, ReplicaHost.NAME, to -> new ReplicaHost.ListCopies(of, after, to), timeout)
         .thenCompose(
             list -> {
               List<ChunkStatus> copies = copiesIn(list, node);
               if (list.isEmpty() || !list.get().more()) {
-                return CompletableFuture.completedFuture(copies);
+                return CompletableFuture.completedFuture(list.map(answered -> copies));
               }
               Optional<ChunkId> last = Optional.of(copies.get(copies.size() - 1).chunk());
               return copiesOn(node, of, last, timeout)
-                  .thenApply(rest -> joined(List.of(copies, rest)));
+                  .thenApply(rest -> Optional.of(joined(List.of(Optional.of(copies), rest))));
             });
   }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.ChunkCopies;
 import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.MissingNode;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 record Copies(RingoClient client) {
@@ -48,10 +48,7 @@ record Copies(RingoClient client) {
               parameters.latin1("id"),
               Copies::chunkId,
               "that of a chunk: 0x and up to 32 hex digits, or decimal");
-      return list(
-          () -> client.copiesOf(chunk.get(), timeout).thenApply(Copies::chunk),
-          nodes -> noSuchDomain(nodes, timeout),
-          timeout);
+      return list(() -> client.copiesOf(chunk.get(), timeout).thenApply(Copies::chunk), timeout);
     }
     Optional<DomainName> domain =
         parameters.latin1("name").flatMap(name -> call.named("domain", name));
@@ -60,7 +57,6 @@ record Copies(RingoClient client) {
     }
     return list(
         () -> client.copiesOf(domain.get(), timeout).thenApply(copies -> rows(copies, detail)),
-        nodes -> noSuchDomain(nodes, timeout),
         timeout);
   }
 
@@ -81,17 +77,16 @@ record Copies(RingoClient client) {
    * the nodes are asked for their state at the same time: later, they might answer again.
    *
    * @param request finds an empty list if there are no copies
-   * @param ifNone takes the state of the nodes
    */
-  private Operation list(
-      Supplier<CompletionStage<List<Object>>> request,
-      Function<List<NodeStatus>, CompletionStage<HttpResponse>> ifNone,
-      Duration timeout) {
+  private Operation list(Supplier<CompletionStage<List<Object>>> request, Duration timeout) {
     return () -> {
       CompletionStage<List<Object>> found = request.get();
       CompletionStage<List<NodeStatus>> nodes = client.nodes(timeout);
       return found.thenCompose(
-          rows -> rows.isEmpty() ? nodes.thenCompose(ifNone) : completedFuture(Replies.ok(rows)));
+          rows ->
+              rows.isEmpty()
+                  ? nodes.thenCompose(all -> noSuchDomain(all, timeout))
+                  : completedFuture(Replies.ok(rows)));
     };
   }
 
@@ -104,7 +99,8 @@ record Copies(RingoClient client) {
                 .health(timeout)
                 .thenApply(health -> health.missingNodes().stream().map(MissingNode::name).toList())
             : completedFuture(silent);
-    return missing.thenApply(names -> unlessMissing(names, Replies.UNKNOWN_DOMAIN));
+    return missing.thenApply(
+        names -> names.isEmpty() ? Replies.UNKNOWN_DOMAIN : unavailable(names));
   }
 
   private static List<String> silent(List<NodeStatus> nodes) {
@@ -114,11 +110,9 @@ record Copies(RingoClient client) {
         .toList();
   }
 
-  private static HttpResponse unlessMissing(List<String> missing, HttpResponse reply) {
-    return missing.isEmpty()
-        ? reply
-        : ErrorCode.UNAVAILABLE.reply(
-            "These nodes do not answer, and may have copies: " + String.join(", ", missing) + ".");
+  private static HttpResponse unavailable(List<String> missing) {
+    return ErrorCode.UNAVAILABLE.reply(
+        "These nodes do not answer, and may have copies: " + String.join(", ", missing) + ".");
   }
 
   /** Lists the copies on a node. */
@@ -130,10 +124,11 @@ record Copies(RingoClient client) {
               ErrorCode.BAD_PARAMETER,
               Monitoring.nameMissing("a node, ringo-<32 hex digits>@<host>"));
     }
-    return list(
-        () -> client.copiesOn(node.get(), timeout).thenApply(copies -> rows(copies, detail)),
-        nodes -> completedFuture(noCopies(node.get(), nodes)),
-        timeout);
+    return () ->
+        client
+            .askForCopies(node.get(), timeout)
+            .thenApply(
+                member -> member.map(one -> reply(one, detail)).orElse(Replies.UNKNOWN_DOMAIN));
   }
 
   private static Optional<NodeId> nodeId(Call call, String name) {
@@ -145,12 +140,11 @@ record Copies(RingoClient client) {
     }
   }
 
-  /** Returns an empty list for a member without copies, 503 for a silent one, and else 404. */
-  private static HttpResponse noCopies(NodeId id, List<NodeStatus> nodes) {
-    List<NodeStatus> member = nodes.stream().filter(node -> node.node().id().equals(id)).toList();
-    return member.isEmpty()
-        ? Replies.UNKNOWN_DOMAIN
-        : unlessMissing(silent(member), Replies.ok(List.of()));
+  private static HttpResponse reply(NodeReport<List<ChunkStatus>> member, boolean detail) {
+    return member
+        .report()
+        .map(copies -> Replies.ok(rows(copies, detail)))
+        .orElseGet(() -> unavailable(List.of(member.node().toString())));
   }
 
   private static List<Object> rows(List<ChunkStatus> copies, boolean detail) {
