@@ -41,7 +41,7 @@ public final class Catalog extends CatalogView implements Extension {
   public static final String NAME = "ringo-catalog";
 
   /** Time for most nodes to take part in a deletion or in a change of rules. */
-  private static final Duration DECIDE_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration DECIDE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Time for the answer of one node; longer than a deletion takes. */
   private static final Duration ATTEMPT = Duration.ofSeconds(15);
@@ -172,7 +172,7 @@ public final class Catalog extends CatalogView implements Extension {
     return refresh(domain, majorityTimeout);
   }
 
-  private CompletionStage<Boolean> refresh(DomainName domain, Duration timeout) {
+  CompletionStage<Boolean> refresh(DomainName domain, Duration timeout) {
     return shared
         .orElseThrow()
         .read(
@@ -191,7 +191,7 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /** Reads the name under which a domain is kept, and its rules, from a majority of the nodes. */
-  private CompletionStage<Boolean> refreshName(DomainName given, Duration timeout) {
+  CompletionStage<Boolean> refreshName(DomainName given, Duration timeout) {
     SharedData data = shared.orElseThrow();
     return data.read(SharedKeys.DELETED.of(given.given()), timeout, this::learn)
         .thenCombine(
@@ -235,44 +235,9 @@ public final class Catalog extends CatalogView implements Extension {
     return current(kept.name().given());
   }
 
-  /** Looks a domain or table of this kind up at a majority of the nodes. */
-  private CompletionStage<Decision> lookUp(DomainName given, boolean isTable) {
-    return refreshName(given, DECIDE_TIMEOUT)
-        .thenCompose(
-            isSure ->
-                refresh(current(given), DECIDE_TIMEOUT).thenApply(isKnown -> isSure && isKnown))
-        .thenApply(
-            isSure -> {
-              Optional<CatalogEntry> found = find(current(given));
-              if (!isSure) {
-                return Decision.UNAVAILABLE;
-              } else if (found.isEmpty()) {
-                return Decision.NO_SUCH_DOMAIN;
-              }
-              return found.get().table() == isTable ? Decision.DONE : Decision.OTHER_KIND;
-            });
-  }
-
-  /** Deletes a domain or table, unless a lock or a legal hold forbids it. */
-  CompletionStage<Decision> deleteHere(DomainName given, boolean isExact, boolean isTable) {
-    return lookUp(given, isTable)
-        .thenCompose(
-            found -> {
-              DomainName kept = current(given);
-              if (isExact && !kept.equals(given)) {
-                // An earlier attempt has deleted it, or the sender's name was out of date.
-                boolean isFree = found == Decision.NO_SUCH_DOMAIN;
-                return isFree ? markDeleted(given) : completedFuture(Decision.UNKNOWN);
-              }
-              return found == Decision.DONE ? deleteIfAllowed(kept) : completedFuture(found);
-            });
-  }
-
-  private CompletionStage<Decision> deleteIfAllowed(DomainName kept) {
-    return timeFor(kept, DECIDE_TIMEOUT)
-        .thenApply(now -> rules(kept).removal(Optional.empty(), now))
-        .thenCompose(
-            allowed -> allowed == Decision.DONE ? markDeleted(kept) : completedFuture(allowed));
+  /** Returns the changes that this node decides; fails in a member without copies. */
+  CatalogChanges here() {
+    return new CatalogChanges(this, shared.orElseThrow(), nodes);
   }
 
   /** Returns the time that most clocks have reached. Waits for it only if the domain has a lock. */
@@ -281,31 +246,13 @@ public final class Catalog extends CatalogView implements Extension {
         rules(kept).lockEnd().equals(Instant.EPOCH) ? Duration.ZERO : timeout);
   }
 
-  private CompletionStage<Decision> markDeleted(DomainName kept) {
-    return shared
-        .orElseThrow()
-        .update(
-            SharedKeys.DELETED.of(kept.given()),
-            GSet.<String>create(),
-            new WriteMajority(DECIDE_TIMEOUT),
-            DECIDE_TIMEOUT,
-            names -> names.add(kept.latin1()))
-        .thenCompose(
-            isWritten -> {
-              delete(kept);
-              return isWritten
-                  ? CatalogHost.tellAll(nodes, kept).thenApply(told -> Decision.DONE)
-                  : completedFuture(Decision.UNKNOWN);
-            });
-  }
-
   /**
    * Deletes a domain or table. Its copies are dropped within seconds, on absent nodes when they
    * come back. Never fails.
    */
   public CompletionStage<Decision> delete(DomainName given, boolean isTable, Duration timeout) {
     return isKept()
-        ? deleteHere(given, false, isTable)
+        ? here().delete(given, false, isTable)
         : askToChange(
             given,
             (kept, replyTo) -> new CatalogHost.Delete(kept, true, isTable, replyTo),
@@ -331,44 +278,12 @@ public final class Catalog extends CatalogView implements Extension {
             });
   }
 
-  CompletionStage<Decision> changeHere(
-      DomainName given, boolean isExact, List<RuleChange> changes) {
-    return lookUp(given, false)
-        .thenCompose(
-            found -> {
-              DomainName kept = current(given);
-              if (isExact && !kept.equals(given)) {
-                return completedFuture(Decision.UNKNOWN);
-              }
-              Decision allowed = found == Decision.DONE ? rules(kept).check(changes) : found;
-              return changes.isEmpty() || allowed != Decision.DONE
-                  ? completedFuture(allowed)
-                  : update(kept, changes)
-                      .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
-            });
-  }
-
-  private CompletionStage<Boolean> update(DomainName kept, List<RuleChange> changes) {
-    return shared
-        .orElseThrow()
-        .update(
-            SharedKeys.RULES.of(kept.given()),
-            RuleSet.EMPTY,
-            new WriteMajority(DECIDE_TIMEOUT),
-            DECIDE_TIMEOUT,
-            rules -> {
-              RuleSet changed = rules.with(kept, changes);
-              learn(changed);
-              return changed;
-            });
-  }
-
   /** Changes the rules of a domain, after which {@link #rules} has them. Never fails. */
   public CompletionStage<Decision> changeRules(
       DomainName given, List<RuleChange> changes, Duration timeout) {
     boolean isExact = !changes.isEmpty();
     return isKept()
-        ? changeHere(given, false, changes)
+        ? here().change(given, false, changes)
         : askToChange(
             given,
             (kept, replyTo) -> new CatalogHost.ChangeRules(kept, isExact, changes, replyTo),
@@ -390,7 +305,7 @@ public final class Catalog extends CatalogView implements Extension {
           .thenCompose(
               isSure ->
                   isSure && rules(kept).equals(seen)
-                      ? update(kept, changes)
+                      ? here().update(kept, changes)
                       : completedFuture(false))
           .whenComplete((isDone, failure) -> expiring.remove(kept));
     }

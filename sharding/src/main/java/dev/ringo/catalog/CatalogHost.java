@@ -74,7 +74,8 @@ final class CatalogHost {
     @Override
     public void run(Catalog catalog) {
       catalog
-          .deleteHere(given, isExact, isTable)
+          .here()
+          .delete(given, isExact, isTable)
           .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
@@ -89,7 +90,8 @@ final class CatalogHost {
     @Override
     public void run(Catalog catalog) {
       catalog
-          .changeHere(given, isExact, changes)
+          .here()
+          .change(given, isExact, changes)
           .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
