@@ -1,7 +1,6 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.node.backup.Backup.Piece;
-import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.CommandFailure;
@@ -78,7 +77,7 @@ final class BackupEntries implements AutoCloseable {
 
   private Entry read() throws IOException {
     if (open.isEmpty()) {
-      open = Optional.of(new EntryStream(archive.open(object), DomainPosition.FIRST));
+      open = Optional.of(new EntryStream(archive.open(object)));
     }
     Entry entry =
         open.get().next().orElseThrow(() -> CommandFailure.failed("it has too few entries"));

@@ -102,13 +102,13 @@ public final class DomainEntries implements EntrySource {
     if (follow) {
       request.within(SILENCE);
     }
-    return new EntryStream(
-        new BufferedInputStream(request.body(), 1 << 16), DomainPosition.at(cursor));
+    return new EntryStream(new BufferedInputStream(request.body(), 1 << 16));
   }
 
   private void takeCursorOf(EntryStream read) {
-    if (!read.place().cursor().equals(cursor)) {
-      cursor = read.place().cursor();
+    String sent = read.cursor().orElse(cursor);
+    if (!sent.equals(cursor)) {
+      cursor = sent;
       sinceCursor.clear();
     }
   }

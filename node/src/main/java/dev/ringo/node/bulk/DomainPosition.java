@@ -13,8 +13,4 @@ public record DomainPosition(String cursor, long after) {
   public long chunk() {
     return Long.parseLong(cursor.substring(0, cursor.indexOf(':')));
   }
-
-  DomainPosition next() {
-    return new DomainPosition(cursor, after + 1);
-  }
 }

@@ -33,13 +33,12 @@ public final class EntryStream implements Closeable {
   private static final int MOST_POSITION_BYTES = 1 << 16;
 
   private final InputStream stream;
-  private DomainPosition place;
+  private Optional<String> cursor = Optional.empty();
   private InputStream lastValue = InputStream.nullInputStream();
   private boolean hasPosition;
 
-  public EntryStream(InputStream stream, DomainPosition place) {
+  public EntryStream(InputStream stream) {
     this.stream = stream;
-    this.place = place;
   }
 
   /** Returns the frame that ends a stream. */
@@ -60,7 +59,7 @@ public final class EntryStream implements Closeable {
       require(Frame.crcOf(key) == head.getInt(20), "key");
       int length = head.getInt(32);
       boolean isEntry = (head.getInt(16) & Frame.SKIP) == 0;
-      Value value = new Value(length, head.getInt(28), isEntry);
+      Value value = new Value(length, head.getInt(28));
       if (isEntry) {
         lastValue = length <= MOST_IN_MEMORY ? new ByteArrayInputStream(value.inMemory()) : value;
         byte[] before = Arrays.copyOf(bytes, HEAD_BYTES + keyLength);
@@ -81,7 +80,7 @@ public final class EntryStream implements Closeable {
     hasPosition = true;
     Object next = position.get("next");
     if (next != null) {
-      place = DomainPosition.at(String.valueOf(next));
+      cursor = Optional.of(String.valueOf(next));
     }
     if (Boolean.FALSE.equals(position.get("end"))) {
       throw CommandFailure.temporary(
@@ -95,13 +94,11 @@ public final class EntryStream implements Closeable {
 
     private final CRC32 crc = new CRC32();
     private final int expected;
-    private final boolean isOfEntry;
     private int left;
 
-    Value(int length, int expected, boolean isOfEntry) throws IOException {
+    Value(int length, int expected) throws IOException {
       this.left = length;
       this.expected = expected;
-      this.isOfEntry = isOfEntry;
       checkEnd();
     }
 
@@ -135,7 +132,6 @@ public final class EntryStream implements Closeable {
       if (left == 0) {
         require((int) crc.getValue() == expected, "value");
         require(Arrays.equals(take(Frame.MAGIC_BYTES, "end"), Frame.afterValue()), "end");
-        place = isOfEntry ? place.next() : place;
       }
     }
   }
@@ -156,9 +152,9 @@ public final class EntryStream implements Closeable {
     return hasPosition;
   }
 
-  /** Returns the position after the last entry whose value was read. */
-  DomainPosition place() {
-    return place;
+  /** Returns the last cursor that the gateway has sent; empty before the first. */
+  Optional<String> cursor() {
+    return cursor;
   }
 
   @Override

@@ -8,7 +8,6 @@ import dev.ringo.entry.Frame;
 import dev.ringo.log.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
-import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.ExitCode;
@@ -268,7 +267,7 @@ final class BackupCommandsTest {
         });
     assertThat(run("restore", "d", "--as", "copy", "--url", gateway.url()).out())
         .isEqualTo("{\"restored\":\"copy\",\"entries\":1}\n");
-    var read = new EntryStream(new ByteArrayInputStream(put.toByteArray()), DomainPosition.FIRST);
+    var read = new EntryStream(new ByteArrayInputStream(put.toByteArray()));
     assertThat(read.next().orElseThrow().key()).containsExactly('b');
     assertThat(put.size())
         .isEqualTo(Frame.encode(new EntryId(1), 0, new byte[1], new byte[1]).length);

@@ -16,7 +16,7 @@ final class EntryStreamTest {
       failure -> assertThat(((CommandFailure) failure).isTemporary()).isTrue();
 
   private static EntryStream stream(byte[] bytes) {
-    return new EntryStream(new ByteArrayInputStream(bytes), DomainPosition.FIRST);
+    return new EntryStream(new ByteArrayInputStream(bytes));
   }
 
   private static void readAll(byte[] bytes) throws IOException {
@@ -27,7 +27,7 @@ final class EntryStreamTest {
   }
 
   @Test
-  void aPlaceIsACursorAndWhatWasReadAfterIt() throws IOException {
+  void theCursorIsTheLastOneThatWasRead() throws IOException {
     EntryStream stream =
         stream(
             new Entries()
@@ -37,24 +37,21 @@ final class EntryStreamTest {
                 .entry("c", "3")
                 .end("0:6")
                 .bytes());
-    assertThat(stream.place()).isEqualTo(DomainPosition.FIRST);
     assertThat(stream.next().orElseThrow().value()).hasBinaryContent(Entries.utf8("1"));
-    assertThat(stream.place()).isEqualTo(new DomainPosition("0:1", 1));
+    assertThat(stream.cursor()).isEmpty();
     assertThat(stream.next()).isPresent();
     assertThat(stream.next().orElseThrow().key()).isEqualTo(Entries.utf8("c"));
-    assertThat(stream.place()).isEqualTo(new DomainPosition("0:5", 1));
+    assertThat(stream.cursor()).contains("0:5");
     assertThat(stream.next()).isEmpty();
-    assertThat(stream.place()).isEqualTo(new DomainPosition("0:6", 0));
+    assertThat(stream.cursor()).contains("0:6");
   }
 
   @Test
-  void aLongValueCountsWhenItIsRead() throws IOException {
+  void aLongValueIsCheckedWhenItIsRead() throws IOException {
     byte[] value = new byte[EntryStream.MOST_IN_MEMORY + 1];
     EntryStream stream = stream(new Entries().entry("a", value).end("0:2").bytes());
     Entry entry = stream.next().orElseThrow();
-    assertThat(stream.place()).isEqualTo(DomainPosition.FIRST);
     assertThat(entry.value()).hasBinaryContent(value);
-    assertThat(stream.place()).isEqualTo(new DomainPosition("0:1", 1));
     byte[] garbled = new Entries().entry("a", value).end("0:2").bytes();
     garbled[EntryStream.MOST_IN_MEMORY]++;
     assertThatThrownBy(() -> readAll(garbled)).hasMessageContaining("incomplete value");
