@@ -213,6 +213,8 @@ final class TableWatchRoutesTest {
     String table = create("idle");
     ByteBudget replies = node.budgets.replies();
     ByteBudget watches = node.budgets.watches();
+    // The watches of earlier tests end when the node notices that their readers are gone.
+    node.eventually(() -> assertThat(watches.taken()).isZero());
     try (EventReader waiting = watch(table + "?watch")) {
       assertThat(waiting.next().type()).isEqualTo("caught-up");
       put(table + "/k", "x".repeat(100_000));
