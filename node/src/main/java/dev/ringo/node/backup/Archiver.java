@@ -115,6 +115,7 @@ final class Archiver {
    * before the failure, and a table those of the last backup.
    */
   void complete(Part part) throws IOException {
+    Part known = new Part(part.options(), List.copyOf(part.pieces()));
     try {
       if (part.isTable()) {
         List<Piece> all = ofTable(part, "");
@@ -124,6 +125,11 @@ final class Archiver {
         collectRest(part);
       }
     } catch (CommandFailure e) {
+      if (part.entries() < known.entries()) {
+        // Pieces were to be read again. No backup may have less than the one that it goes on from.
+        part.pieces().clear();
+        part.pieces().addAll(known.pieces());
+      }
       // A lost value is not waited for.
       unavailable += e.isTemporary() ? 1 : 0;
       throw e;
@@ -136,6 +142,10 @@ final class Archiver {
   private void collectRest(Part part) throws IOException {
     long newest = Reply.number(part.options(), "chunks") - 1;
     List<Piece> pieces = part.pieces();
+    // An earlier version ended pieces between two cursors, where no read can begin.
+    while (!pieces.isEmpty() && pieces.get(pieces.size() - 1).next().after() > 0) {
+      pieces.remove(pieces.size() - 1);
+    }
     DomainPosition place =
         pieces.isEmpty() ? DomainPosition.FIRST : pieces.get(pieces.size() - 1).next();
     try (Connections<Read> connections =
@@ -194,8 +204,9 @@ final class Archiver {
                 note.isOf(part.options())
                     && from.cursor().equals(note.options().get(FROM))
                     && from.after() == Reply.number(note.options(), AFTER))
-        .findFirst()
-        .map(note -> note.pieces().get(0));
+        .map(note -> note.pieces().get(0))
+        .filter(piece -> piece.next().after() == 0)
+        .findFirst();
   }
 
   private List<Piece> ofTable(Part part, String query) throws IOException {

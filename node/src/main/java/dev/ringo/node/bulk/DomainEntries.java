@@ -55,7 +55,7 @@ public final class DomainEntries implements EntrySource {
     if (from.after() > 0) {
       throw CommandFailure.failed(
           ("an earlier version stopped %d entries after %s, which is no exact place once entries"
-                  + " are erased or expire: export to another TARGET, or back up with --full")
+                  + " are erased or expire: export to another TARGET")
               .formatted(from.after(), from.cursor()));
     }
     this.retries = retries;

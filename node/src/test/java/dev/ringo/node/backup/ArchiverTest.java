@@ -51,8 +51,11 @@ final class ArchiverTest {
   }
 
   private Archiver archiver(Duration retryLimit) {
+    return archiver(retryLimit, ReusablePieces.nothing(Instant.now()));
+  }
+
+  private Archiver archiver(Duration retryLimit, ReusablePieces before) {
     GatewayClient client = CommandLine.populateCommand(new GatewayClient(), "--url", gateway.url());
-    ReusablePieces before = ReusablePieces.nothing(Instant.now());
     return new Archiver(client, archive, false, ReadRateLimit.UNLIMITED, before, retryLimit);
   }
 
@@ -91,6 +94,30 @@ final class ArchiverTest {
         .extracting(Backup.Piece::entries, Backup.Piece::next)
         .containsExactly(
             tuple(130L, DomainPosition.at("0:131")), tuple(1L, DomainPosition.at("0:132")));
+  }
+
+  /**
+   * An earlier version ended an object anywhere, and recorded a number of entries after a cursor.
+   */
+  @Test
+  void objectsThatEndAtNoCursorAreReadAgain() throws IOException {
+    Backup.Piece exact = new Backup.Piece("a", 1, 1, DomainPosition.at("0:2"));
+    Backup.Piece inexact = new Backup.Piece("b", 1, 1, new DomainPosition("0:2", 1));
+    Map<String, Object> noted = Json.object("from", "0:2", "after", 0L);
+    noted.putAll(DOMAIN);
+    List<Backup.Part> last = List.of(new Backup.Part(DOMAIN, List.of(exact, inexact)));
+    List<Backup.Part> notes = List.of(new Backup.Part(noted, List.of(inexact)));
+    archiver = archiver(Duration.ofSeconds(3), new ReusablePieces(Instant.now(), last, notes));
+    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on("GET /mon/data/d?from=0:2", 500, "{\"message\":\"damaged\"}");
+    Backup.Part part = archiver.known(DOMAIN);
+    assertThatThrownBy(() -> archiver.complete(part)).hasMessage("damaged");
+    assertThat(part.pieces()).containsExactly(exact, inexact);
+    byte[] read = new Entries().entry("b", "2").entry("c", "3").end("0:4").bytes();
+    gateway.on("GET /mon/data/d?from=0:2", exchange -> FakeGateway.answer(exchange, 200, read));
+    assertThat(collected(DOMAIN).pieces())
+        .extracting(Backup.Piece::entries, Backup.Piece::next)
+        .containsExactly(tuple(1L, exact.next()), tuple(2L, DomainPosition.at("0:4")));
   }
 
   /** Otherwise, most domains would have no new entry in any backup after one value is lost. */
