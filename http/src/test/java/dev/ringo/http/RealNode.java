@@ -52,8 +52,11 @@ final class RealNode implements AutoCloseable {
   final Budgets budgets;
   private final Gateway gateway;
 
-  /** Starts a node, with a step between its joining and the start of its gateway. */
-  RealNode(String overrides, Consumer<ActorSystem<?>> beforeGateway) {
+  /** Starts a node, with steps before the start of its store and of its gateway. */
+  RealNode(
+      String overrides,
+      Consumer<ActorSystem<?>> beforeStore,
+      Consumer<ActorSystem<?>> beforeGateway) {
     List<String> roles = List.copyOf(Membership.roles(NodeId.random(), "localhost"));
     Config config =
         ConfigFactory.parseString(overrides)
@@ -64,6 +67,7 @@ final class RealNode implements AutoCloseable {
     system = ActorSystem.create(Behaviors.empty(), "ringo", config.resolve());
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    beforeStore.accept(system);
     RingoStore.start(system);
     RingoClient client = RingoClient.get(system);
     if (!client.awaitNodes(PATIENCE).toCompletableFuture().join()) {
@@ -81,7 +85,7 @@ final class RealNode implements AutoCloseable {
 
   /** Starts a node with changed settings, in HOCON. */
   static RealNode with(String overrides) {
-    return new RealNode(overrides, system -> {});
+    return new RealNode(overrides, system -> {}, system -> {});
   }
 
   RingoClient client() {

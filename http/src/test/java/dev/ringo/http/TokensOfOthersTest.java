@@ -15,6 +15,8 @@ import dev.ringo.table.TableOptions;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +27,7 @@ final class TokensOfOthersTest {
   /** The test creates the table of tokens, as another node with tokens on would do. */
   @Test
   void aNodeThatLeavesItOpenAsksForTokensOnceAnotherOneDoes() {
-    try (RealNode node = new RealNode("", this::suspendCatalog);
+    try (RealNode node = new RealNode("", system -> {}, this::suspendCatalog);
         Wire follower = node.connect()) {
       assertThat(node.send("GET", "/mon/data?timeout=100", "").status()).isEqualTo(503);
       assertThat(node.send("GET", "/alive", "").status()).isEqualTo(200);
@@ -80,7 +82,18 @@ final class TokensOfOthersTest {
     try (RealNode node = RealNode.with(onDisk + "ringo.http.tokens = on")) {
       node.firstToken();
     }
-    try (RealNode node = RealNode.with(onDisk)) {
+    String lateHost =
+        """
+        akka.actor.deployment."/ringo-replicas".dispatcher = late
+        late { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
+        """;
+    CompletableFuture<Void> hostStarts = new CompletableFuture<>();
+    Consumer<ActorSystem<?>> holdHost =
+        system -> system.classicSystem().dispatchers().lookup("late").execute(hostStarts::join);
+    try (RealNode node = new RealNode(onDisk + lateHost, holdHost, system -> {})) {
+      Reply early = node.send("GET", "/mon/data?timeout=500", "");
+      hostStarts.complete(null);
+      assertThat(early.text()).contains("whether tokens are on");
       assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401);
     }
   }

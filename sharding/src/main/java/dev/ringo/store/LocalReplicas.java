@@ -145,6 +145,7 @@ final class LocalReplicas {
     ids.stream().flatMap(id -> TableReplica.chunkOf(id).stream()).forEach(tables::add);
     tables.forEach(this::startAgain);
     ids.stream().flatMap(id -> ChunkId.ofDirectory(id).stream()).forEach(this::startAgain);
+    health.listed();
   }
 
   private String persistenceIdOf(ChunkId chunk) {

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -70,6 +72,8 @@ public final class StoreHealth implements Extension {
 
   /** Chunks whose copies exist and were not read yet when this was noted. */
   private final Set<ChunkId> unread = ConcurrentHashMap.newKeySet();
+
+  private final CompletableFuture<Void> listed = new CompletableFuture<>();
 
   private static final int MOST_ROOTS = 5;
 
@@ -132,9 +136,17 @@ public final class StoreHealth implements Extension {
     return unread.size();
   }
 
-  /** Whether a chunk has a copy here, read or not. */
-  public boolean hasCopy(ChunkId chunk) {
-    return unread.contains(chunk) || LocalCopies.get(system).copyOf(chunk).isPresent();
+  /** Notes that all copies from before the node's start are noted as unread, or are read. */
+  void listed() {
+    listed.complete(null);
+  }
+
+  /**
+   * Whether a chunk has a copy here, read or not. Completes once the node has listed its copies.
+   */
+  public CompletionStage<Boolean> hasCopy(ChunkId chunk) {
+    return listed.thenApply(
+        done -> unread.contains(chunk) || LocalCopies.get(system).copyOf(chunk).isPresent());
   }
 
   /** Notes why the disk cannot read a part of a copy that has to be mended. */

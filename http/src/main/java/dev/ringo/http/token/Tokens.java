@@ -88,7 +88,7 @@ public final class Tokens implements Extension {
   private final Catalog catalog;
 
   /** Whether the settings turn tokens on, or this node started with a copy of their table. */
-  private final boolean areOnHere;
+  private volatile boolean areOnHere;
 
   /** Completes when this node has found out whether other nodes have tokens on. */
   private final CompletableFuture<Boolean> asked = new CompletableFuture<>();
@@ -110,20 +110,26 @@ public final class Tokens implements Extension {
             : null;
     catalog = settings.followsOthers() ? Catalog.get(system) : null;
     streams = SystemMaterializer.get(system).materializer();
-    // After a restart of all nodes, the catalog lacks the table for a while.
-    areOnHere =
-        settings.isOn()
-            || (catalog != null
-                && StoreHealth.get(system).hasCopy(ChunkId.of(0, Route.TOKEN_TABLE)));
+    areOnHere = settings.isOn();
     if (!areOn() && catalog != null && catalog.isKept()) {
-      Source.tick(Duration.ZERO, ASK_AGAIN, Route.TOKEN_TABLE)
-          .mapAsync(1, name -> catalog.askReachable(name, ASK_TIMEOUT))
-          .filter(isSure -> areOn() || isSure)
-          .take(1)
-          .runForeach(isSure -> asked.complete(true), streams);
+      // After a restart of all nodes, the catalog lacks the table for a while.
+      StoreHealth.get(system).hasCopy(ChunkId.of(0, Route.TOKEN_TABLE)).thenAccept(this::decide);
     } else {
       asked.complete(true);
     }
+  }
+
+  private void decide(boolean hasCopy) {
+    areOnHere = hasCopy;
+    if (areOn()) {
+      asked.complete(true);
+      return;
+    }
+    Source.tick(Duration.ZERO, ASK_AGAIN, Route.TOKEN_TABLE)
+        .mapAsync(1, name -> catalog.askReachable(name, ASK_TIMEOUT))
+        .filter(isSure -> areOn() || isSure)
+        .take(1)
+        .runForeach(isSure -> asked.complete(true), streams);
   }
 
   private void follow() {
