@@ -78,8 +78,14 @@ final class KilledOnDiskTest {
       cluster.join(directory);
       TestProbe<CreateChunk.CreateReply> made = TestProbe.create(cluster.system(0));
       ChunkInfo second = new ChunkInfo(DOMAIN, 1, 0, false, false, 1);
-      Owners.get(cluster.system(0)).tell(new CreateChunk(1, second, made.ref()));
-      made.receiveMessage(PATIENCE);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                Owners.get(cluster.system(0)).tell(new CreateChunk(1, second, made.ref()));
+                return made.receiveMessage(PATIENCE).status()
+                    != CreateChunk.CreateStatus.UNAVAILABLE;
+              });
       PutOptions old = put.withId(EntryId.at(1_000));
       assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), old)))
           .isInstanceOf(Stored.class);
