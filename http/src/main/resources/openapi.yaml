@@ -430,7 +430,7 @@ paths:
           $ref: '#/components/responses/Error'
   /ready:
     get:
-      summary: Whether this node reaches most of the others
+      summary: Whether this node reaches most of the others, and knows whether tokens are on
       responses:
         '200':
           description: It does

@@ -30,8 +30,10 @@ final class TokensOfOthersTest {
     try (RealNode node = new RealNode("", system -> {}, this::suspendCatalog);
         Wire follower = node.connect()) {
       assertThat(node.send("GET", "/mon/data?timeout=100", "").status()).isEqualTo(503);
+      assertThat(node.send("GET", "/ready?timeout=100", "").status()).isEqualTo(503);
       assertThat(node.send("GET", "/alive", "").status()).isEqualTo(200);
       catalog.resume(null);
+      assertThat(node.send("GET", "/ready?timeout=60000", "").status()).isEqualTo(200);
       assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(200);
       assertThat(node.send("POST", "/mon/data/d?create", "").status()).isEqualTo(200);
       follower.head("GET", "/mon/data/d?follow");

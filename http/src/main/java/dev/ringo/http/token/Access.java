@@ -59,7 +59,7 @@ public record Access(Tokens tokens) {
 
   private static final HttpResponse UNDECIDED =
       ErrorCode.UNAVAILABLE.reply(
-          "This node has just started, and the others have not told it yet whether tokens are on.");
+          "This node has just started, and has not found out yet whether tokens are on.");
 
   private static HttpResponse unauthorized(String message) {
     return ErrorCode.UNAUTHORIZED.reply(message).addHeader(CHALLENGE);
@@ -72,9 +72,10 @@ public record Access(Tokens tokens) {
   /** Returns the operation for a call, or one that refuses the call. */
   public CompletionStage<Operation> admit(Call call, Function<Call, Operation> asked) {
     RequiredRight named = call.route().need(call);
-    if (named.token() && !tokens.isDecided()) {
+    boolean isProbe = call.route() == Route.READY;
+    if ((named.token() || isProbe) && !tokens.isDecided()) {
       return tokens
-          .awaitDecision(call.timeout(Timeouts::get))
+          .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : Timeouts::get))
           .thenCompose(
               isDecided ->
                   isDecided
