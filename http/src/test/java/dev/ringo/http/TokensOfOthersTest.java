@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TokensOfOthersTest {
@@ -25,11 +26,14 @@ final class TokensOfOthersTest {
   private InternalActorRef catalog;
 
   /** The test creates the table of tokens, as another node with tokens on would do. */
+  @Timeout(55)
   @Test
   void aNodeThatLeavesItOpenAsksForTokensOnceAnotherOneDoes() {
-    try (RealNode node = new RealNode("", system -> {}, this::suspendCatalog);
+    try (RealNode node =
+            new RealNode("ringo.http.timeout.put = 100 ms", system -> {}, this::suspendCatalog);
         Wire follower = node.connect()) {
       assertThat(node.send("GET", "/mon/data?timeout=100", "").status()).isEqualTo(503);
+      assertThat(node.send("POST", "/mon/data/d/k", "v").status()).isEqualTo(503);
       assertThat(node.send("GET", "/ready?timeout=100", "").status()).isEqualTo(503);
       assertThat(node.send("GET", "/alive", "").status()).isEqualTo(200);
       catalog.resume(null);
@@ -47,7 +51,8 @@ final class TokensOfOthersTest {
 
       String admin = "Authorization: Bearer " + node.firstToken();
       assertThat(node.send("GET", "/mon/data", "", admin).status()).isEqualTo(200);
-      assertThat(node.send("POST", "/mon/data/d/secret", "v", admin).status()).isEqualTo(200);
+      assertThat(node.send("POST", "/mon/data/d/secret?timeout=60000", "v", admin).status())
+          .isEqualTo(200);
       assertThatThrownBy(
               () -> {
                 while (true) {

@@ -22,6 +22,7 @@ import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.table.FetchResult;
 import dev.ringo.table.FetchResult.NotFetched;
 import dev.ringo.table.FetchResult.Present;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -74,8 +75,9 @@ public record Access(Tokens tokens) {
     RequiredRight named = call.route().need(call);
     boolean isProbe = call.route() == Route.READY;
     if ((named.token() || isProbe) && !tokens.isDecided()) {
+      Function<Timeouts, Duration> usual = call.isGet() ? Timeouts::get : Timeouts::put;
       return tokens
-          .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : Timeouts::get))
+          .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : usual))
           .thenCompose(
               isDecided ->
                   isDecided
