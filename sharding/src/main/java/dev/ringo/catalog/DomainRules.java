@@ -45,6 +45,11 @@ public record DomainRules(SortedMap<String, Register> registers) {
   /** The limit for one domain: the rules of all domains share 64 messages of 1,280 KiB. */
   private static final int MOST_BYTES = 64 * 1024;
 
+  /** Joins a rule and a chunk to the name of a note: the rule's strength from this chunk on. */
+  private static final String FROM = " from ";
+
+  private static final long FOR_GOOD = Long.MAX_VALUE;
+
   public DomainRules {
     registers = Collections.unmodifiableSortedMap(new TreeMap<>(registers));
   }
@@ -69,11 +74,54 @@ public record DomainRules(SortedMap<String, Register> registers) {
     for (RuleChange change : changes) {
       long version = change.onlyGrows() ? change.value() : register(change.rule()).version() + 1;
       changed.put(change.rule(), new Register(version, change.value()));
-      if (change.endsLimit()) {
-        changed.put(RuleChange.KEPT_FROM, new Register(first() + 1, first()));
+    }
+    DomainRules after = merge(new DomainRules(changed));
+    for (RuleChange change : changes) {
+      String rule = change.rule().equals(RuleChange.KEEP_SIZE) ? RuleChange.KEEP : change.rule();
+      if (List.of(RuleChange.KEEP, RuleChange.LOCK, RuleChange.COMPLIANCE).contains(rule)) {
+        after = after.merge(notes(rule, after.strength(rule)));
       }
     }
-    return merge(new DomainRules(changed));
+    return after;
+  }
+
+  /** Returns the notes by which a rule gets weaker for all chunks, and stronger from the first. */
+  private DomainRules notes(String rule, long strength) {
+    SortedMap<String, Register> notes = new TreeMap<>();
+    boolean isStronger = strength > strength(rule, first());
+    LongStream.concat(numbers(rule + FROM), LongStream.of(0, isStronger ? first() : 0))
+        .forEach(
+            chunk -> {
+              long value = chunk < first() ? Math.min(strength, strength(rule, chunk)) : strength;
+              Register note = register(rule + FROM + chunk);
+              if (value != note.value()) {
+                notes.put(rule + FROM + chunk, new Register(note.version() + 1, value));
+              }
+            });
+    return new DomainRules(notes);
+  }
+
+  /** Returns the second at which a lock ends, or the seconds for which values are surely kept. */
+  private long strength(String rule) {
+    if (!rule.equals(RuleChange.KEEP)) {
+      return value(rule);
+    }
+    return keepSize().isPresent() ? 0 : keep().map(Duration::toSeconds).orElse(FOR_GOOD);
+  }
+
+  /** Returns the strength that a rule got before a chunk expired, as far as it still has it. */
+  private long strength(String rule, long chunk) {
+    long strength = strength(rule);
+    // Earlier releases write no notes: their locks and times count for all chunks.
+    boolean lacksNote = strength != FOR_GOOD && noted(rule, Long.MAX_VALUE) < strength;
+    return lacksNote ? strength : Math.min(strength, noted(rule, chunk));
+  }
+
+  private long noted(String rule, long chunk) {
+    return numbers(rule + FROM)
+        .filter(from -> from <= chunk)
+        .map(from -> value(rule + FROM + from))
+        .reduce(0, Math::max);
   }
 
   /** Returns the time for which values are kept at least; empty for good. */
@@ -170,17 +218,18 @@ public record DomainRules(SortedMap<String, Register> registers) {
 
   /**
    * Whether these rules forbid the expiry of a chunk, which a part of the cluster may have decided
-   * by older rules or for other entries. One chunk does not show whether a domain is too large.
+   * by older rules or for other entries. One chunk does not show whether a domain is too large. A
+   * rule that was set after the chunk had expired does not count.
    *
    * @param newest the time of the chunk's newest entry, which does not count if it is in the future
    */
   public boolean protects(long chunk, Instant newest, Instant now) {
-    Register keptFrom = register(RuleChange.KEPT_FROM);
-    boolean isKept =
-        keep()
-            .map(age -> !newest.isAfter(now) && newest.plus(age).isAfter(now))
-            .orElse(keptFrom.version() > 0 && chunk >= keptFrom.value());
-    return now.isBefore(lockEnd()) || (isKept && keepSize().isEmpty());
+    // A chunk that stayed for a while may have been there when any of the rules was set.
+    long place = decisions(chunk) > 0 ? Long.MAX_VALUE : chunk;
+    long end = Math.max(strength(RuleChange.LOCK, place), strength(RuleChange.COMPLIANCE, place));
+    long kept = strength(RuleChange.KEEP, place);
+    long age = now.getEpochSecond() - newest.getEpochSecond();
+    return now.getEpochSecond() < end || kept == FOR_GOOD || (age >= 0 && age < kept);
   }
 
   /** Returns the number of decisions whether an old chunk stays: it stays if that is odd. */
@@ -234,8 +283,12 @@ public record DomainRules(SortedMap<String, Register> registers) {
 
   /** Returns the numbers of old chunks that stay, or stayed for a while. */
   LongStream decided() {
-    return registers.tailMap(RuleChange.CHUNK).keySet().stream()
-        .takeWhile(rule -> rule.startsWith(RuleChange.CHUNK))
-        .mapToLong(rule -> Long.parseLong(rule.substring(RuleChange.CHUNK.length())));
+    return numbers(RuleChange.CHUNK);
+  }
+
+  private LongStream numbers(String prefix) {
+    return registers.tailMap(prefix).keySet().stream()
+        .takeWhile(rule -> rule.startsWith(prefix))
+        .mapToLong(rule -> Long.parseLong(rule.substring(prefix.length())));
   }
 }

@@ -13,10 +13,6 @@ public record RuleChange(String rule, long value) {
   static final String COMPLIANCE = "compliance";
   static final String HOLD = "hold ";
   static final String FIRST = "first";
-
-  /** The oldest chunk that had not expired when a limit of time or size was last turned off. */
-  static final String KEPT_FROM = "kept-from";
-
   static final String CHUNK = "chunk ";
 
   /** Keeps values at least for a time, and not much longer; for good if it is zero. */
@@ -52,10 +48,6 @@ public record RuleChange(String rule, long value) {
   /** Decides again whether an expired chunk stays; see {@link DomainRules#decisions}. */
   static RuleChange chunk(long chunk, long decisions) {
     return new RuleChange(CHUNK + chunk, decisions);
-  }
-
-  boolean endsLimit() {
-    return value == 0 && (rule.equals(KEEP) || rule.equals(KEEP_SIZE));
   }
 
   /** Whether no change can lower the value of the rule. */

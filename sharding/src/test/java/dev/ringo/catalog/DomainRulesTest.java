@@ -3,6 +3,7 @@ package dev.ringo.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.catalog.DomainRules.Register;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -10,7 +11,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class DomainRulesTest {
@@ -64,6 +69,47 @@ final class DomainRulesTest {
     DomainRules merged = ended.merge(rules(RuleChange.first(5)));
     assertThat(merged.protects(2, soon, soon)).isFalse();
     assertThat(merged.protects(3, soon, soon)).isTrue();
+  }
+
+  /** Returns which of the chunks 2 to 5 are protected, if their newest entries are an hour old. */
+  private List<Long> protectedBy(DomainRules rules) {
+    Instant now = soon.minusSeconds(100);
+    return Stream.of(2L, 3L, 4L, 5L)
+        .filter(chunk -> rules.protects(chunk, now.minusSeconds(3600), now))
+        .toList();
+  }
+
+  @Test
+  void aStricterRuleProtectsOnlyTheChunksThatHadNotExpired() {
+    RuleChange minute = RuleChange.keep(Duration.ofMinutes(1));
+    DomainRules before = rules(minute, RuleChange.first(3));
+    DomainRules alone = before.with(List.of(RuleChange.first(5)));
+    for (LongFunction<RuleChange> rule :
+        List.<LongFunction<RuleChange>>of(
+            days -> RuleChange.lock(soon.plus(Duration.ofDays(days))),
+            days -> RuleChange.comply(soon.plus(Duration.ofDays(days))),
+            days -> RuleChange.keep(Duration.ofDays(days)))) {
+      List<RuleChange> longer = List.of(rule.apply(2));
+      DomainRules strict = before.with(List.of(rule.apply(1)));
+      assertThat(protectedBy(strict.merge(alone))).containsExactly(3L, 4L, 5L);
+      assertThat(protectedBy(strict.merge(alone).with(longer))).containsExactly(3L, 4L, 5L);
+      assertThat(protectedBy(strict.merge(alone.with(longer)))).containsExactly(3L, 4L, 5L);
+      assertThat(protectedBy(before.with(before.expire(2, true)).with(longer))).contains(2L);
+
+      // The last release writes only the rule itself.
+      Register plain = new Register(9, rule.apply(1).value());
+      DomainRules old = new DomainRules(new TreeMap<>(Map.of(rule.apply(1).rule(), plain)));
+      assertThat(protectedBy(alone.merge(old))).hasSize(4);
+      assertThat(protectedBy(alone.merge(old).with(longer))).hasSize(4);
+    }
+    List<RuleChange> lock = List.of(RuleChange.lock(soon));
+    DomainRules lifted = before.with(lock).with(List.of(RuleChange.lock(Instant.EPOCH)));
+    assertThat(protectedBy(lifted.merge(alone).with(lock))).containsExactly(5L);
+    DomainRules small = rules(RuleChange.keep(Duration.ofDays(1)), RuleChange.keepSize(1));
+    assertThat(
+            protectedBy(
+                small.with(List.of(RuleChange.first(5))).with(List.of(RuleChange.keepSize(0)))))
+        .containsExactly(5L);
   }
 
   @Test
@@ -126,7 +172,8 @@ final class DomainRulesTest {
     assertThat(text)
         .isEqualTo(
             "{\"letters\":{\"registers\":{\"first\":{\"version\":3,\"value\":3},"
-                + "\"keep\":{\"version\":1,\"value\":86400}}}}");
+                + "\"keep\":{\"version\":1,\"value\":86400},"
+                + "\"keep from 0\":{\"version\":1,\"value\":86400}}}}");
     assertThat(json.readValue(text, RuleSet.class)).isEqualTo(rules);
   }
 }
