@@ -286,8 +286,16 @@ final class ExpiryTest {
             create("for-good", RuleChange.keep(Duration.ZERO)));
     for (DomainName domain : domains) {
       put(1, domain, "fresh", "v");
-      await(catalog.askForName(domain));
-      catalog.expire(domain, 0, false, catalog.rules(domain));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                DomainRules seen = change(domain);
+                if (seen.first() == 0) {
+                  catalog.expire(domain, 0, false, seen);
+                }
+                return seen.first() == 1;
+              });
     }
     for (DomainName domain : domains) {
       Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(domain).first() == 1);
@@ -308,10 +316,16 @@ final class ExpiryTest {
     }
     ChunkId lost = ChunkId.of(0, domain);
     ActorSystem<Void> holder = cluster.system(cluster.onlyHolderOf(lost));
-    PublishedCopy copy = LocalCopies.get(holder).copyOf(lost).orElseThrow();
-    DropCopy drop = new DropCopy(copy.replica(), lost, copy.promised());
-    ClusterView.get(holder).tell(copy.replica().node(), ReplicaHost.NAME, drop);
-    Awaitility.await().atMost(PATIENCE).until(() -> LocalCopies.get(holder).copyOf(lost).isEmpty());
+    NodeId node = ClusterView.get(holder).self().orElseThrow().id();
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              Optional<PublishedCopy> copy = LocalCopies.get(holder).copyOf(lost);
+              copy.map(left -> new DropCopy(left.replica(), lost, left.promised()))
+                  .ifPresent(drop -> ClusterView.get(holder).tell(node, ReplicaHost.NAME, drop));
+              return copy.isEmpty();
+            });
     change(domain, RuleChange.keep(Duration.ofSeconds(1)));
     Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 1);
   }
