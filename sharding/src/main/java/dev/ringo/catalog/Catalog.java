@@ -22,6 +22,8 @@ import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,9 @@ public final class Catalog extends CatalogView implements Extension {
   /** Time for the answer of one node; longer than a deletion takes. */
   private static final Duration ATTEMPT = Duration.ofSeconds(15);
 
+  /** Time after which a member without copies asks again which chunks have expired. */
+  private static final Duration RULES_AGE = Duration.ofSeconds(10);
+
   private static final ExtensionId<Catalog> ID = new OnePerSystem<>(Catalog::new);
 
   private final Duration majorityTimeout;
@@ -57,6 +62,9 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Names that are being asked for by {@link #isDeletedOrAsk}. */
   private final Set<DomainName> asked = ConcurrentHashMap.newKeySet();
+
+  /** The time when {@link #rulesOrAsk} last asked for each given name, in nanoseconds. */
+  private final Map<DomainName, Long> rulesAsked = new ConcurrentHashMap<>();
 
   /** Domains of which a chunk is about to expire. */
   private final Set<DomainName> expiring = ConcurrentHashMap.newKeySet();
@@ -90,6 +98,23 @@ public final class Catalog extends CatalogView implements Extension {
       askForName(kept.given()).whenComplete((name, failure) -> asked.remove(kept));
     }
     return isDeleted(kept);
+  }
+
+  /**
+   * Returns the known rules of a domain. As an expired chunk can come back, a member without copies
+   * asks the nodes from time to time, so that a later call knows.
+   */
+  public DomainRules rulesOrAsk(DomainName kept) {
+    DomainRules known = rules(kept);
+    if (!isKept() && known.first() > 0) {
+      long now = System.nanoTime();
+      Long last = rulesAsked.get(kept.given());
+      boolean isOld = last == null || now - last >= RULES_AGE.toNanos();
+      if (isOld && Objects.equals(last, rulesAsked.put(kept.given(), now))) {
+        askForName(kept.given());
+      }
+    }
+    return known;
   }
 
   /** Whether a chunk is gone for good: its domain or table was deleted, or it has expired. */

@@ -91,7 +91,7 @@ final class ClusterClient extends StatusClient implements Extension {
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
     mostOfOneGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
-    chunks = new KnownChunks(catalog::find, catalog::rules);
+    chunks = new KnownChunks(catalog::find, catalog::rulesOrAsk);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
     puts = new Puts(system, chunks, limits);

@@ -290,6 +290,7 @@ final class ExpiryTest {
           .atMost(PATIENCE)
           .until(
               () -> {
+                // The member without copies learns of the expiry here.
                 DomainRules seen = change(domain);
                 if (seen.first() == 0) {
                   catalog.expire(domain, 0, false, seen);
@@ -302,6 +303,7 @@ final class ExpiryTest {
       Awaitility.await().atMost(PATIENCE).until(() -> !catalog.rules(domain).isExpired(0));
       put(1, domain, "later", "v");
       assertThat(keys(1, domain, ScanCursor.START)).containsExactly("fresh", "later");
+      Awaitility.await().atMost(PATIENCE).until(() -> values(0, domain, "fresh") == 1);
       change(domain, RuleChange.lock(Instant.EPOCH), RuleChange.keep(Duration.ofSeconds(1)));
     }
     domains.forEach(domain -> awaitGone(domain, "fresh"));
