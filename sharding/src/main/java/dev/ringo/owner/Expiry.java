@@ -44,7 +44,7 @@ final class Expiry {
   /** The time for all nodes to learn that a chunk has expired, before its copies are dropped. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  /** The pause before a domain that was not too large is measured again. */
+  /** The pause before a domain that was not too large is measured again, or a chunk sought. */
   private static final Duration REST = Duration.ofSeconds(10);
 
   private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -71,6 +71,9 @@ final class Expiry {
 
   /** The time when the size from each chunk on was last found not too large, in nanoseconds. */
   private final Map<ChunkId, Long> measured = new HashMap<>();
+
+  /** The time when each chunk was last sought and not found to be lost, in nanoseconds. */
+  private final Map<ChunkId, Long> sought = new HashMap<>();
 
   Expiry(ActorSystem<?> system) {
     this.view = ClusterView.get(system);
@@ -108,7 +111,8 @@ final class Expiry {
     Stream.of(began, ahead, leaving, searched)
         .forEach(chunks -> chunks.keySet().removeIf(isHere.negate()));
     long now = System.nanoTime();
-    measured.values().removeIf(then -> now - then >= REST.toNanos());
+    Stream.of(measured, sought)
+        .forEach(times -> times.values().removeIf(then -> now - then >= REST.toNanos()));
   }
 
   /** Lets a chunk expire if that is due. Returns whether the chunk has to be closed first. */
@@ -182,6 +186,8 @@ final class Expiry {
       catalog.expire(domain, number, hasHeldKey(copy, rules), rules);
     } else if (number > rules.first()
         && rules.holds().isEmpty()
+        && view.missingNodes().isEmpty()
+        && !sought.containsKey(ChunkId.of(rules.first(), domain))
         && LongStream.range(rules.first(), number)
             .allMatch(earlier -> local.copyOf(ChunkId.of(earlier, domain)).isEmpty())
         && isDue(copy, rules)
@@ -193,8 +199,13 @@ final class Expiry {
 
   /** Whether no node is missing, and each one answers that it has no copy of a chunk. */
   private boolean isLost(ChunkId chunk) {
-    return view.missingNodes().isEmpty()
-        && view.membership().addresses().keySet().stream().allMatch(node -> lacks(node, chunk));
+    boolean isLost =
+        view.missingNodes().isEmpty()
+            && view.membership().addresses().keySet().stream().allMatch(node -> lacks(node, chunk));
+    if (!isLost) {
+      sought.put(chunk, System.nanoTime());
+    }
+    return isLost;
   }
 
   private boolean lacks(NodeId node, ChunkId chunk) {
