@@ -96,7 +96,6 @@ final class CommitLog implements AutoCloseable {
     }
     if (hasFailed || (end > 0 && end + length > limit)) {
       takeTheOtherHalf();
-      hasFailed = false;
       append(records);
       return;
     }
@@ -126,12 +125,17 @@ final class CommitLog implements AutoCloseable {
     active = other;
     generation++;
     end = 0;
+    hasFailed = false;
   }
 
-  /** Switches to the other half, and overwrites this one once its data files are synced. */
-  CompletableFuture<Void> clear() throws IOException {
-    Half full = halves.get(active);
-    takeTheOtherHalf();
+  /** Overwrites half 0 or 1 once its data files are synced. Records go to the other meanwhile. */
+  CompletableFuture<Void> clear(int number) throws IOException {
+    Half full = halves.get(number);
+    if (number == active) {
+      takeTheOtherHalf();
+    } else if (full.onDisk.isCompletedExceptionally()) {
+      awaitOnDisk(full);
+    }
     full.onDisk = full.onDisk.thenRunAsync(() -> overwrite(full.channel), checkpointer);
     return full.onDisk;
   }

@@ -101,12 +101,12 @@ final class Committer implements AutoCloseable {
   CompletableFuture<Void> clearLog() {
     return log.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : clearHalf().thenCompose(done -> clearHalf());
+        : clearHalf(0).thenCompose(done -> clearHalf(1));
   }
 
-  private CompletableFuture<Void> clearHalf() {
+  private CompletableFuture<Void> clearHalf(int number) {
     AtomicReference<CompletableFuture<Void>> cleared = new AtomicReference<>();
-    return run(() -> cleared.set(log.get().clear())).thenCompose(done -> cleared.get());
+    return run(() -> cleared.set(log.get().clear(number))).thenCompose(done -> cleared.get());
   }
 
   private CompletableFuture<Void> add(Request request) {

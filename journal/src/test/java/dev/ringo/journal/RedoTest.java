@@ -145,10 +145,33 @@ final class RedoTest {
       log.append(List.of(record(file, (int) JournalSettings.LEAST_COMMIT_LOG)));
       write(log, file);
       byte[] whole = Files.readAllBytes(file.path());
-      log.clear().join();
+      log.clear(1).join();
       Redo.run(directory);
       assertThat(file.path()).hasBinaryContent(whole);
     }
+  }
+
+  @Test
+  void bothHalvesAreOverwrittenEvenIfAppendsSwitchThemMeanwhile() throws IOException {
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    file.create();
+    int half = (int) JournalSettings.LEAST_COMMIT_LOG;
+    try (CommitLog log = openLog();
+        Committer committer = new Committer(Optional.of(log), 1, new WriteFailures())) {
+      for (int length : List.of(1, half, 1)) {
+        log.append(List.of(record(file, length)));
+      }
+      CompletableFuture<CompletableFuture<Void>> cleared = new CompletableFuture<>();
+      committer.runLater(
+          () -> {
+            cleared.complete(committer.clearLog());
+            committer.runLater(() -> log.append(List.of(record(file, 1))));
+            committer.runLater(() -> log.append(List.of(record(file, half))));
+          });
+      cleared.join().join();
+    }
+    byte[] second = Files.readAllBytes(Redo.pathOf(directory, 1));
+    assertThat(Arrays.copyOfRange(second, half - 8, half)).containsOnly(0);
   }
 
   private CommitLog openLog() throws IOException {
