@@ -224,10 +224,15 @@ public final class FileSnapshots extends SnapshotStore {
   }
 
   private static Void delete(Path directory, Predicate<Stored> those) throws IOException {
-    for (Stored snapshot : stored(directory)) {
+    List<Stored> all = stored(directory);
+    for (Stored snapshot : all) {
       if (those.test(snapshot)) {
         Files.deleteIfExists(snapshot.file());
       }
+    }
+    if (all.stream().allMatch(those) && Files.isDirectory(directory)) {
+      // No newer snapshot would hide one that came back after the loss of power.
+      Disk.forceDirectory(directory);
     }
     return null;
   }

@@ -31,6 +31,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -215,6 +217,23 @@ final class FileSnapshotsTest {
     Files.write(directory().resolve("snapshot-2-1" + Disk.UNFINISHED), new byte[100]);
     assertThat(loaded()).isEqualTo("one");
     assertThat(bytesOfUnfinished()).isZero();
+  }
+
+  @Test
+  void onlyTheDeletionOfTheLastSnapshotIsSynced() throws Exception {
+    save(1, "one");
+    save(2, "two");
+    Path recorded = directory().resolveSibling("syncs.jfr");
+    try (Recording syncs = new Recording()) {
+      syncs.enable("jdk.FileForce").withoutThreshold();
+      syncs.start();
+      FileSnapshots.deleteBefore(system, WrittenEvents.ID, 2).toCompletableFuture().join();
+      FileSnapshots.deleteBefore(system, WrittenEvents.ID, 3).toCompletableFuture().join();
+      syncs.dump(recorded);
+    }
+    assertThat(RecordingFile.readAllEvents(recorded))
+        .extracting(sync -> sync.getString("path"))
+        .containsOnlyOnce(directory().toString());
   }
 
   @Test
