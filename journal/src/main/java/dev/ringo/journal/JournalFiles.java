@@ -7,6 +7,8 @@ import akka.actor.Extension;
 import com.typesafe.config.Config;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,6 +64,10 @@ final class JournalFiles implements Extension, AutoCloseable {
     root = settings.directory();
     lock = lock(root);
     try {
+      deleteUnfinished(root, Redo.KEPT);
+      try (Stream<Path> found = Files.list(root)) {
+        found.filter(EventReader::isIn).forEach(directory -> deleteUnfinished(directory, ""));
+      }
       String before =
           InfoFile.read(root)
               .filter(info -> info.hasPath("fsync"))
@@ -111,6 +117,18 @@ final class JournalFiles implements Extension, AutoCloseable {
                       root + " is in use by another process, or by another actor system"));
     } catch (IOException e) {
       throw new JournalException(e.getMessage(), e);
+    }
+  }
+
+  /** Deletes files that a process was writing when it ended: no erasure would find their data. */
+  private static void deleteUnfinished(Path directory, String prefix) {
+    try (DirectoryStream<Path> found =
+        Files.newDirectoryStream(directory, prefix + "*" + Disk.UNFINISHED)) {
+      for (Path file : found) {
+        Files.delete(file);
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.warn("unfinished files in {} cannot be deleted: {}", directory, e.toString());
     }
   }
 

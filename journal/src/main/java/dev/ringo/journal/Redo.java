@@ -31,7 +31,7 @@ final class Redo implements AutoCloseable {
   private static final int MOST_OPEN = 500;
 
   /** Prefix of files with records for the data file in the directory that the rest names. */
-  private static final String KEPT = "commit.";
+  static final String KEPT = "commit.";
 
   private static final class Target {
     final Path file;

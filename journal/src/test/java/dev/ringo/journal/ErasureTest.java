@@ -82,6 +82,24 @@ final class ErasureTest {
         .allMatch(event -> event.state() == EventReader.State.WHOLE);
   }
 
+  @Test
+  void aStartDeletesUnfinishedFilesOfTheJournalAndNoOthers() throws IOException {
+    Path copy = new DataFile(directory, WrittenEvents.ID, false).path().getParent();
+    Path aside = directory.resolve(FileJournal.ASIDE + "copy");
+    for (Path each : List.of(copy, aside)) {
+      Files.createFile(Files.createDirectory(each).resolve(DataFile.NAME));
+      Files.writeString(each.resolve("keys.new"), SECRET);
+    }
+    Files.writeString(directory.resolve("commit." + copy.getFileName() + ".new"), SECRET);
+    Path tls = Files.createDirectory(directory.resolve("tls"));
+    Path key = Files.createFile(tls.resolve("key.new"));
+    Path members = Files.createFile(directory.resolve("members.new"));
+
+    new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER)).close();
+    assertThat(isSecretInAnyFile()).isFalse();
+    assertThat(List.of(key, members, aside.resolve(DataFile.NAME))).allMatch(Files::exists);
+  }
+
   /** Cuts off the writes at different places. */
   @Test
   void theNextStartCompletesAnErasure() throws IOException {
