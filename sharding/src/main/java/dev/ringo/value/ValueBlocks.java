@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import org.slf4j.Logger;
@@ -33,6 +34,9 @@ final class ValueBlocks {
   /** Largest number of times that each node is asked for a block. */
   private static final int ROUNDS = 2;
 
+  /** Number of timeouts after which a late answer is not taken any more. */
+  private static final int MOST_TIMEOUTS = 5;
+
   private final ActorSystem<?> system;
   private final ValueNodes nodes;
   private final Duration timeout;
@@ -47,8 +51,11 @@ final class ValueBlocks {
   /** The number of the node that gave the last block, and is asked first for the next one. */
   private final AtomicInteger preferred = new AtomicInteger();
 
+  /** The wait for a node. Longer after a late block, as more requests slow a slow link further. */
+  private volatile long waitNanos;
+
   /**
-   * @param timeout time that a node has to answer
+   * @param timeout time without an answer after which the next node is asked, too
    * @param pull names the value, and the nodes that are asked before all others
    * @param showsDamage whether a node's answer without the right block means that its file is
    *     damaged
@@ -62,6 +69,7 @@ final class ValueBlocks {
     this.system = system;
     this.nodes = nodes;
     this.timeout = timeout;
+    this.waitNanos = timeout.toNanos();
     this.pull = pull;
     this.value = pull.value();
     this.first = pull.from();
@@ -74,44 +82,42 @@ final class ValueBlocks {
 
   /** Returns a block; fails with an {@link IOException} if no node has it. */
   CompletionStage<byte[]> get(int block) {
-    return get(block, 1);
+    CompletableFuture<byte[]> found = new CompletableFuture<>();
+    askInRounds(block, 1, found)
+        .whenComplete(
+            (done, failure) -> {
+              if (!found.isDone()) {
+                String lack =
+                    "no node has block %d of %s of %s".formatted(block, value, pull.chunk());
+                found.completeExceptionally(new IOException(lack, failure));
+              }
+            });
+    return found;
   }
 
   /** Looks up the nodes for each round, as copies may move while a large value is read. */
-  private CompletionStage<byte[]> get(int block, int round) {
-    return askAll(block, nodes.startingWith(first, pull.chunk()), preferred.get(), 0)
-        .thenCompose(
-            found -> {
-              if (found.isEmpty() && round < ROUNDS) {
-                return get(block, round + 1);
-              }
-              return found
-                  .map(CompletableFuture::completedFuture)
-                  .orElseGet(
-                      () ->
-                          CompletableFuture.failedFuture(
-                              new IOException(
-                                  "no node has block %d of %s of %s"
-                                      .formatted(block, value, pull.chunk()))));
-            });
+  private CompletionStage<Void> askInRounds(int block, int round, CompletableFuture<byte[]> found) {
+    if (found.isDone() || round > ROUNDS) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return askAll(block, nodes.startingWith(first, pull.chunk()), preferred.get(), 0, found)
+        .thenCompose(done -> askInRounds(block, round + 1, found));
   }
 
-  private CompletionStage<Optional<byte[]>> askAll(
-      int block, List<NodeId> among, int from, int failures) {
+  private CompletionStage<Void> askAll(
+      int block, List<NodeId> among, int from, int failures, CompletableFuture<byte[]> found) {
     if (failures == among.size()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+      return CompletableFuture.completedFuture(null);
     }
     int asked = from + failures;
-    NodeId node = among.get(asked % among.size());
-    return ask(node, block)
+    return ask(among.get(asked % among.size()), block, found)
         .thenCompose(
-            answer -> {
-              if (answer.isPresent() && value.isBlock(block, answer.get().bytes())) {
-                return CompletableFuture.completedFuture(answer.map(BlockRead::bytes));
+            done -> {
+              if (found.isDone()) {
+                return CompletableFuture.completedFuture(null);
               }
-              answer.ifPresent(wrong -> checkIfDamaged(node, wrong));
               preferred.compareAndSet(asked, asked + 1);
-              return askAll(block, among, from, failures + 1);
+              return askAll(block, among, from, failures + 1, found);
             });
   }
 
@@ -123,21 +129,40 @@ final class ValueBlocks {
     }
   }
 
-  /** Asks a node; empty if it is gone, or does not answer. */
-  private CompletionStage<Optional<BlockRead>> ask(NodeId node, int block) {
+  /** Asks a node; ends with its answer or after the wait. A right answer counts even if late. */
+  private CompletionStage<Void> ask(NodeId node, int block, CompletableFuture<byte[]> found) {
     Optional<ActorRef<ValueHost.Command>> host = nodes.hostOn(node);
     if (host.isEmpty()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+      return CompletableFuture.completedFuture(null);
     }
     long from = value.startOf(block);
     int length = value.lengthOf(block);
-    return AskPattern.<ValueHost.Command, BlockRead>ask(
-            host.get(),
-            replyTo ->
-                new ReadBlock(
-                    pull.chunk(), pull.alsoIn(), value.name(), from, length, block, replyTo),
-            timeout,
-            system.scheduler())
-        .handleAsync((answer, failure) -> Optional.ofNullable(answer), system.executionContext());
+    long began = System.nanoTime();
+    CompletableFuture<BlockRead> answer =
+        AskPattern.<ValueHost.Command, BlockRead>ask(
+                host.get(),
+                replyTo ->
+                    new ReadBlock(
+                        pull.chunk(), pull.alsoIn(), value.name(), from, length, block, replyTo),
+                timeout.multipliedBy(MOST_TIMEOUTS),
+                system.scheduler())
+            .toCompletableFuture()
+            .copy();
+    // An unanswered request must not keep the block of another node in memory.
+    var unused = found.whenComplete((bytes, failure) -> answer.cancel(false));
+    return answer
+        .thenAcceptAsync(
+            read -> {
+              if (value.isBlock(block, read.bytes())) {
+                long took = System.nanoTime() - began;
+                waitNanos = took > timeout.toNanos() ? 2 * took : timeout.toNanos();
+                found.complete(read.bytes());
+              } else {
+                checkIfDamaged(node, read);
+              }
+            },
+            system.executionContext())
+        .exceptionally(failure -> null)
+        .completeOnTimeout(null, waitNanos, TimeUnit.NANOSECONDS);
   }
 }

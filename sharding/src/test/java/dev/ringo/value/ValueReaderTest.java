@@ -2,7 +2,7 @@ package dev.ringo.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Sink;
@@ -17,22 +17,20 @@ import dev.ringo.ring.RingPosition;
 import dev.ringo.value.ValueHost.BlockRead;
 import dev.ringo.value.ValueHost.ReadBlock;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Streams of values from nodes that may disappear and return. */
-final class ValueReaderTest {
+final class ValueReaderTest extends NodesWithValues {
 
   private static final NodeId GONE = new NodeId(new RingPosition(1, 0));
   private static final NodeId LATE = new NodeId(new RingPosition(2, 0));
-
-  @AutoClose("shutdownTestKit")
-  private final ActorTestKit testKit = ActorTestKit.create();
 
   private ActorRef<ValueHost.Command> hostWith(byte[] bytes) {
     return testKit.spawn(
@@ -43,6 +41,24 @@ final class ValueReaderTest {
               }
               return Behaviors.same();
             }));
+  }
+
+  @Test
+  void aBlockThatArrivesAfterTheNextNodeWasAskedIsTaken() throws Exception {
+    byte[] bytes = random(3);
+    ExternalValue value = receive(start(1), bytes).value();
+    TestProbe<ValueHost.Command> slow = testKit.createTestProbe();
+    List.of(1, 2, 3).forEach(number -> hosts.put(node(number), slow.ref()));
+    ValueHost.Pull pull =
+        new ValueHost.Pull(CHUNK, List.of(), value, List.of(), false, testKit.system().ignoreRef());
+    CompletionStage<byte[]> block =
+        new ValueBlocks(
+                testKit.system(), nodes, Duration.ofSeconds(1), pull, (node, wrong) -> false)
+            .get(0);
+    ReadBlock first = slow.expectMessageClass(ReadBlock.class, LIMIT);
+    slow.expectMessageClass(ReadBlock.class, LIMIT);
+    first.replyTo().tell(new BlockRead(first.request(), bytes, false));
+    assertThat(block).succeedsWithin(LIMIT).isEqualTo(bytes);
   }
 
   @Test
