@@ -72,6 +72,9 @@ public final class CopyKeeper {
   private final Nodes nodes;
   private final Map<ReplicaId, Owed> owed = new HashMap<>();
 
+  /** The entry that each learner has to reach in its current round. */
+  private final Map<ReplicaId, Owed> rounds = new HashMap<>();
+
   /**
    * Creates the keeper of an ownership.
    *
@@ -88,6 +91,8 @@ public final class CopyKeeper {
   /** Takes the next step. Must be called at a fixed period until {@link #isSettled}. */
   public void tick() {
     giveUpLost();
+    rounds.keySet().retainAll(ownership.quorum.learners);
+    ownership.learners().forEach(this::awaitIfClose);
     excuse();
     if (ownership.phase() == Ownership.Phase.SERVING && ownership.isListCommitted()) {
       Optional<Step> next = plan().next();
@@ -112,6 +117,23 @@ public final class CopyKeeper {
     away.forEach(there::remove);
     if (!ownership.copies().hasMajority(there)) {
       away.forEach(ownership::gone);
+    }
+  }
+
+  /**
+   * Lets commits wait for a learner while its rounds are short. A round ends when the learner has
+   * what was committed at its start. Otherwise a learner that is slower than the copies would never
+   * have all committed entries.
+   */
+  private void awaitIfClose(ReplicaId learner, long match) {
+    Owed round = rounds.get(learner);
+    if (round == null || nodes.now() - round.since() > stragglerAfter) {
+      ownership.quorum.awaited.remove(learner);
+    } else if (match >= round.index()) {
+      ownership.quorum.awaited.add(learner);
+    }
+    if (round == null || match >= round.index()) {
+      rounds.put(learner, new Owed(ownership.committed(), nodes.now()));
     }
   }
 

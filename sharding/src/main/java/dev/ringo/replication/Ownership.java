@@ -308,6 +308,7 @@ public class Ownership extends OwnershipState {
   public void dropLearner(ReplicaId replica) {
     if (quorum.learners.remove(replica) && phase != Phase.LOST) {
       close(replica);
+      reconsider();
     }
   }
 

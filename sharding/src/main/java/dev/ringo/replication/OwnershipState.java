@@ -70,6 +70,9 @@ abstract class OwnershipState {
    */
   final boolean commitReached() {
     long reached = quorum.settled(quorum::matchOf);
+    for (ReplicaId learner : quorum.awaited) {
+      reached = Math.min(reached, matchOf(learner));
+    }
     long all = copies().reachedByAll(quorum::matchOf);
     boolean isMore = reached >= barrier && reached > committed;
     if (isMore) {

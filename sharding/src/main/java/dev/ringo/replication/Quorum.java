@@ -29,6 +29,9 @@ public class Quorum {
   /** Copies that are fed but have no vote yet. */
   final Set<ReplicaId> learners = new TreeSet<>();
 
+  /** Learners that commits wait for, so that they can catch up while writes go on. */
+  final Set<ReplicaId> awaited = new TreeSet<>();
+
   final Set<ReplicaId> gone = new TreeSet<>();
 
   /** The index up to which the log was committed when a learner began. */
@@ -73,6 +76,7 @@ public class Quorum {
     inForce = list;
     required = all;
     learners.removeAll(list.copies().members());
+    awaited.retainAll(learners);
   }
 
   final void committed(long index) {
@@ -106,6 +110,7 @@ public class Quorum {
 
   final void close(ReplicaId copy) {
     fed.remove(copy);
+    awaited.remove(copy);
     begun.remove(copy);
     matched.remove(copy);
     full.remove(copy);

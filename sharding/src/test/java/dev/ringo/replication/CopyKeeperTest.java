@@ -4,6 +4,7 @@ import static dev.ringo.replication.Scripts.A;
 import static dev.ringo.replication.Scripts.B;
 import static dev.ringo.replication.Scripts.C;
 import static dev.ringo.replication.Scripts.first;
+import static dev.ringo.replication.Scripts.frames;
 import static dev.ringo.replication.Scripts.granted;
 import static dev.ringo.replication.Scripts.log;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,6 +64,41 @@ final class CopyKeeperTest extends OwnershipScript implements CopyKeeper.Nodes {
     keeper.tick();
     assertThat(happened()).containsExactly("confirmed 1");
     assertThat(keeper.isSettled()).isFalse();
+  }
+
+  @Test
+  void aLearnerThatIsAlwaysOneWriteBehindIsAdmittedWithAllThatIsCommitted() {
+    serve();
+    ownership.changeCopies(new Copies(List.of(A, B)));
+    write();
+    ReplicaId learner = ownership.learners().keySet().iterator().next();
+    write();
+    now += 2;
+    ownership.matched(learner, 4, false);
+    write();
+    assertThat(write()).as("a slow learner is not waited for").isEqualTo(6);
+
+    ownership.matched(learner, 5, false);
+    keeper.tick();
+    assertThat(write()).as("one that keeps pace is").isEqualTo(6);
+    now += 2;
+    assertThat(write()).as("but not for long").isEqualTo(8);
+
+    for (int i = 0; i < 5 && !ownership.copies().contains(learner); i++) {
+      ownership.matched(learner, ownership.log().last(), false);
+      write();
+    }
+    assertThat(ownership.copies().members()).contains(learner);
+    assertThat(ownership.matchOf(learner)).isEqualTo(ownership.committed());
+  }
+
+  /** Lets A and B store one more entry before the next tick. Returns the committed index. */
+  private long write() {
+    long index = ownership.append(frames(1, 1), 1);
+    ownership.matched(A, index, false);
+    ownership.matched(B, index, false);
+    keeper.tick();
+    return ownership.committed();
   }
 
   @Override
