@@ -36,6 +36,9 @@ final class KnownEntriesLoader {
   /** The time after which incomplete answers are accepted: copies may only be busy. */
   private static final Duration ALL_WANTED = Duration.ofSeconds(1);
 
+  /** The longest pause before a request is repeated: about half of the takeover timeout. */
+  private static final int MOST_TICKS = 10;
+
   private final ClusterView view;
   private final ClusterClock clock;
   private final ChunkId chunk;
@@ -57,8 +60,12 @@ final class KnownEntriesLoader {
   private long through;
   private long bytes;
   private long last;
-  private boolean waitedOneTick;
   private long lastPageNanos = System.nanoTime();
+  private long waitsSinceNanos = lastPageNanos;
+  private int waitedTicks;
+
+  /** The ticks before a request is repeated. Never falls: a duplicate delays the next page. */
+  private int pause = 2;
 
   /** The copies that were asked since the last page arrived. */
   private final Set<ReplicaId> asked = new HashSet<>();
@@ -94,6 +101,7 @@ final class KnownEntriesLoader {
     }
     last = lastIndex;
     lastPageNanos = System.nanoTime();
+    waitsSinceNanos = lastPageNanos;
     ask(holders);
   }
 
@@ -134,17 +142,17 @@ final class KnownEntriesLoader {
     return bytes;
   }
 
-  /** Returns the time when the last page arrived, or when the reading began. */
-  long lastPageNanos() {
-    return lastPageNanos;
+  /** Returns the time of the last request that was no repetition: each copy gets the full time. */
+  long waitsSinceNanos() {
+    return waitsSinceNanos;
   }
 
-  /** Asks again, perhaps another copy, if no page came since the last call. */
+  /** Asks again, perhaps another copy, if no page came for a while. Called at each tick. */
   void resume(List<ReplicaId> holders) {
-    if (last > 0 && !isLoaded() && waitedOneTick) {
+    if (last > 0 && !isLoaded() && ++waitedTicks >= pause && !holders.isEmpty()) {
+      pause = Math.min(2 * pause, MOST_TICKS);
       ask(holders);
     }
-    waitedOneTick = true;
   }
 
   private void ask(List<ReplicaId> holders) {
@@ -156,16 +164,18 @@ final class KnownEntriesLoader {
     if (others.isEmpty() && isLate && !evenSome) {
       evenSome = true;
       // The copies get the same time again.
-      lastPageNanos = System.nanoTime();
+      waitsSinceNanos = System.nanoTime();
     }
     List<ReplicaId> from = others.isEmpty() ? holders : others;
     source = from.get(ThreadLocalRandom.current().nextInt(from.size()));
-    asked.add(source);
     askSource();
   }
 
   private void askSource() {
-    waitedOneTick = false;
+    waitedTicks = 0;
+    if (asked.add(source)) {
+      waitsSinceNanos = System.nanoTime();
+    }
     long allFrom = Math.max(1, last - limits.entries() + 1);
     view.tell(
         source.node(),

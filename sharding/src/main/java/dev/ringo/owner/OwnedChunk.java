@@ -101,7 +101,7 @@ final class OwnedChunk implements Ownership.Effects {
           && now - progressNanos > chunk.settings().stalledAfter().toNanos();
     }
     boolean isReading = ownership.phase() == Ownership.Phase.SERVING;
-    long since = isReading ? chunk.known().lastPageNanos() : startedNanos;
+    long since = isReading ? chunk.known().waitsSinceNanos() : startedNanos;
     return now - since > takeoverTimeout.toNanos();
   }
 
