@@ -70,6 +70,11 @@ public final class CopyFeed {
    */
   public record Limits(int batchBytes, int queueBytes) {}
 
+  /** The size of an append that adds a tick to the longest pause between its resends. */
+  private static final int BYTES_PER_TICK = 64 * 1024;
+
+  private static final int MOST_TICKS = 8;
+
   private Claim claim;
   private final Limits limits;
   private final Effects effects;
@@ -89,9 +94,16 @@ public final class CopyFeed {
 
   private Append inFlight;
   private boolean fetching;
-  private boolean waitedOneTick;
 
-  /** Whether the copy last reported a full store. It is asked at each tick until it has room. */
+  /** The ticks until the append or fetch is resent, and between its last two resends. */
+  private long ticksLeft;
+
+  private long pause;
+
+  /** The size of the last append, which is also the guess for the answer to a fetch. */
+  private long sentBytes;
+
+  /** Whether the copy last reported a full store. It is asked again until it has room. */
   private boolean full;
 
   private long committed;
@@ -221,7 +233,7 @@ public final class CopyFeed {
     }
     if (inFlight != null && inFlight.end().index() <= match) {
       inFlight = null;
-      waitedOneTick = false;
+      beginWait();
     }
     full = accepted.full();
     committedTold = accepted.committed();
@@ -308,7 +320,7 @@ public final class CopyFeed {
       send(batches);
     } else if (!fetching) {
       fetching = true;
-      waitedOneTick = false;
+      beginWait();
       effects.fetch(next);
     }
   }
@@ -316,8 +328,17 @@ public final class CopyFeed {
   private void send(List<Batch> batches) {
     inFlight = new Append(claim.epoch(), log.positionAt(next - 1), batches, committed, heldByAll);
     next = inFlight.end().index() + 1;
-    waitedOneTick = false;
+    beginWait();
+    sentBytes = 0;
+    for (Batch batch : batches) {
+      sentBytes += batch.bytes().length;
+    }
     effects.append(inFlight);
+  }
+
+  private void beginWait() {
+    ticksLeft = 2;
+    pause = 1;
   }
 
   /** Whether {@link #tick} must be called. */
@@ -347,12 +368,15 @@ public final class CopyFeed {
         next = match + 1;
         send(List.of());
       }
-    } else if (!waitedOneTick) {
-      waitedOneTick = true;
-    } else if (inFlight != null) {
-      effects.append(inFlight);
-    } else {
-      effects.fetch(next);
+    } else if (--ticksLeft <= 0) {
+      // Large resends at each tick would keep a slow network slow.
+      pause = Math.min(2 * pause, Math.min(1 + sentBytes / BYTES_PER_TICK, MOST_TICKS));
+      ticksLeft = pause;
+      if (inFlight != null) {
+        effects.append(inFlight);
+      } else {
+        effects.fetch(next);
+      }
     }
   }
 }

@@ -21,6 +21,7 @@ import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.Protocol.Mismatch;
 import dev.ringo.replication.Protocol.NoRoom;
 import dev.ringo.ring.DomainName;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +88,29 @@ class CopyFeedTest {
     feed.tick();
     feed.tick();
     assertThat(happened()).isEmpty();
+  }
+
+  @Test
+  void onlyLargeAppendsAndTheFetchesAfterThemAreResentLessAndLessOften() {
+    begin(log(), log(1, 1));
+    feed.fetched(List.of(new Batch(epoch(1), 1, 1, Batch.Kind.DATA, new byte[1 << 20])));
+    assertThat(ticksThatResend(24)).containsExactly(2, 4, 8, 16, 24);
+    accept(1);
+    assertThat(ticksThatResend(8)).containsExactly(2, 4, 8);
+    feed.fetched(List.of(data(1, 2, 1)));
+    assertThat(ticksThatResend(5)).containsExactly(2, 3, 4, 5);
+  }
+
+  private List<Integer> ticksThatResend(int ticks) {
+    List<Integer> resending = new ArrayList<>();
+    happened();
+    for (int tick = 1; tick <= ticks; tick++) {
+      feed.tick();
+      if (!happened().isEmpty()) {
+        resending.add(tick);
+      }
+    }
+    return resending;
   }
 
   @Test
