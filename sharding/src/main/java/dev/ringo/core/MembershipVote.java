@@ -92,12 +92,17 @@ public class MembershipVote {
     final Map<Voter, Optional<Vote>> promises = new HashMap<>();
     final Set<Voter> votes = new HashSet<>();
     Optional<Change> proposed = Optional.empty();
+    int repeats;
 
     Attempt(Ballot ballot, Change wanted, Set<Voter> needed, Set<Voter> lost) {
       this.ballot = ballot;
       this.wanted = wanted;
       this.needed = Set.copyOf(needed);
       this.lost = Set.copyOf(lost);
+    }
+
+    boolean isFor(Change change, Set<Voter> nowNeeded, Set<Voter> nowLost) {
+      return wanted.equals(change) && needed.equals(nowNeeded) && lost.equals(nowLost);
     }
 
     /** Returns the change that may have been decided already, otherwise the wanted one. */
@@ -110,10 +115,19 @@ public class MembershipVote {
     }
   }
 
+  /** The limit of {@link #patience}. */
+  private static final int MOST_PATIENCE = 32;
+
   private final Voter self;
   private State state;
   private long highestRound;
   private Optional<Attempt> attempt = Optional.empty();
+
+  /** The number of calls of {@link #propose} for which an attempt lasts. */
+  private int patience = 1;
+
+  /** The voters that answered any ballot of this store since {@link #patience} was set. */
+  private final Set<Voter> answering = new HashSet<>();
 
   /**
    * Creates the part of a store from its saved state.
@@ -155,12 +169,23 @@ public class MembershipVote {
    * while, as messages may be lost and other stores may propose at the same time. A store without a
    * vote may propose too.
    *
+   * <p>If enough voters answer and still nothing is decided, their disks are slow or proposers
+   * disturb each other. Then attempts last for twice as many calls. A minority never slows down, so
+   * it is quick when a cut ends.
+   *
    * @param needed stores that must answer before the vote begins: those that stay while living ones
    *     are removed. A store that notices a cut late may want to keep the wrong ones
    * @param lost stores whose processes are proven dead, or that an operator gave up
    * @return the messages to send
    */
   public List<Sent> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
+    if (attempt.filter(one -> one.isFor(wanted, needed, lost)).isEmpty()) {
+      setPatience(1);
+    } else if (++attempt.get().repeats < patience) {
+      return List.of();
+    } else if (answering.containsAll(needed) && roster().isDecidedBy(answering, lost)) {
+      setPatience(Math.min(2 * patience, MOST_PATIENCE));
+    }
     Ballot ballot = new Ballot(++highestRound, self);
     attempt = Optional.of(new Attempt(ballot, wanted, needed, lost));
     return toVoters(new Ask(self, roster(), ballot));
@@ -172,6 +197,12 @@ public class MembershipVote {
    */
   public void withdraw() {
     attempt = attempt.filter(one -> one.proposed.isPresent());
+    setPatience(1);
+  }
+
+  private void setPatience(int calls) {
+    patience = calls;
+    answering.clear();
   }
 
   /** Takes a message, and returns the messages to send after {@link #state} is stored. */
@@ -182,6 +213,9 @@ public class MembershipVote {
       return message instanceof News && message.from().equals(self)
           ? List.of()
           : List.of(new Sent(message.from(), new News(self, roster())));
+    }
+    if (message instanceof Promise || message instanceof Voted || message instanceof Refused) {
+      answering.add(message.from());
     }
     if (message instanceof Ask ask) {
       return asked(ask);

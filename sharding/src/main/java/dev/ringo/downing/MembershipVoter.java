@@ -46,7 +46,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   private static final Duration BUSY = Duration.ofMillis(100);
   private static final Duration REST = Duration.ofSeconds(5);
 
-  /** Interval of a store's attempts. */
+  /** Shortest interval of a store's attempts. */
   private static final Duration ATTEMPT = Duration.ofMillis(500);
 
   /** Interval between the first attempts of two stores. */
@@ -379,7 +379,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
           .getLog()
           .warn(
               "Most of the {} stores that vote have to agree before members can be removed, and too"
-                  + " few of them can be reached",
+                  + " few of them can be reached, or their disks are slow",
               vote.roster().voters().size());
     }
   }

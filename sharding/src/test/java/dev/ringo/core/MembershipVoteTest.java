@@ -8,16 +8,21 @@ import dev.ringo.core.MembershipVote.State;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MembershipVoteTest {
 
@@ -113,6 +118,58 @@ final class MembershipVoteTest {
         1,
         2);
     assertThat(stores.values()).allMatch(store -> store.roster().number() == 1);
+  }
+
+  /** Otherwise it would be in a long pause when the cut ends. */
+  @Test
+  void aMinorityNeverSkipsAnAttempt() {
+    start(5);
+    Change change = new Change(voters(1, 2), Set.of(3L));
+    for (int i = 0; i < 20; i++) {
+      List<Sent> first = stores.get(voter(1)).propose(change, voters(1, 2), Set.of());
+      List<Sent> second = stores.get(voter(2)).propose(change, voters(1, 2), Set.of());
+      assertThat(List.of(first, second)).noneMatch(List::isEmpty);
+      deliver(second, 1, 2);
+      deliver(first, 1, 2);
+    }
+  }
+
+  /** All stores but the last propose every 500 ms, and do nothing else while they write. */
+  @ParameterizedTest
+  @CsvSource({"3, 300, 5000", "5, 300, 10000", "3, 2000, 30000"})
+  void storesWithSlowDisksDecide(int count, int writeMillis, int limitMillis) {
+    start(count);
+    Change change = new Change(voters(IntStream.range(1, count).toArray()), Set.of(99L));
+    Map<Sent, Integer> arrivals = new LinkedHashMap<>();
+    int[] freeAt = new int[count];
+    int[] dueAt = IntStream.range(0, count).map(i -> 150 * i).toArray();
+    for (int now = 0; now < limitMillis && stores.get(voter(1)).roster().number() == 1; now += 10) {
+      for (int i = 1; i < count; i++) {
+        Voter self = voter(i);
+        MembershipVote store = stores.get(self);
+        State before = store.state();
+        List<Sent> messages = List.of();
+        if (now >= freeAt[i] && now >= dueAt[i] && store.roster().number() == 1) {
+          dueAt[i] = now + 500;
+          messages = store.propose(change, Set.of(), Set.of());
+        } else if (now >= freeAt[i]) {
+          int time = now;
+          Optional<Sent> next =
+              arrivals.keySet().stream()
+                  .filter(sent -> sent.to().equals(self) && arrivals.get(sent) <= time)
+                  .min(Comparator.comparing(arrivals::get));
+          next.ifPresent(arrivals::remove);
+          messages = next.map(sent -> store.receive(sent.message())).orElse(List.of());
+          freeAt[i] = store.state().equals(before) ? now : now + writeMillis;
+        }
+        for (Sent sent : messages) {
+          if (change.voters().contains(sent.to())) {
+            arrivals.putIfAbsent(sent, Math.max(now, freeAt[i]));
+          }
+        }
+      }
+    }
+    assertThat(stores.get(voter(1)).roster().voters()).isEqualTo(change.voters());
   }
 
   /** Store 2 has not noticed yet that it cannot reach 3. It would remove 1 to keep 3. */
