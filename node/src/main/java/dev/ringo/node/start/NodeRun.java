@@ -180,8 +180,9 @@ final class NodeRun {
   }
 
   private void serve(OrderlyStop stop, PrintStream out) {
-    waiting.within(setting("start-timeout"));
     startStore();
+    // The replay of the commit log may have taken long, and does not count.
+    waiting.within(setting("start-timeout"));
     Cluster cluster = Cluster.get(system);
     // Before it joins, the node has no cluster to leave.
     stop.covers(system);
