@@ -3,10 +3,12 @@ package dev.ringo.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 
 /** Changes of files that are complete or without effect, also after a crash. */
@@ -40,6 +42,15 @@ public final class Disk {
     write(fresh, contents);
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     forceDirectory(file.toAbsolutePath().getParent());
+  }
+
+  /** Creates or replaces a file that only its owner may read, and syncs it. */
+  public static void replaceSecret(Path file, String text) throws IOException {
+    Path fresh = file.resolveSibling(file.getFileName() + UNFINISHED);
+    Files.deleteIfExists(fresh);
+    Files.createFile(
+        fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Writes a whole file, and syncs it. After a failure, it takes no room. */

@@ -1,12 +1,11 @@
 package dev.ringo.tls;
 
+import dev.ringo.journal.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
@@ -28,6 +27,10 @@ import javax.crypto.spec.SecretKeySpec;
 public record Authority(String certificates, String key) {
 
   private static final String KEY = "ca.key";
+
+  /** The name of the key until {@code ca.crt} is written. */
+  private static final String NEW_KEY = "ca.key.new";
+
   private static final String HMAC = "HmacSHA256";
 
   /** Returns the authority whose key a directory has; empty if it has none. */
@@ -53,15 +56,38 @@ public record Authority(String certificates, String key) {
   /** Makes the directory if necessary, and writes both files. */
   public void write(Path directory) throws IOException {
     Files.createDirectories(directory);
-    Files.writeString(directory.resolve(KeyFiles.AUTHORITIES), certificates);
-    writeSecret(directory.resolve(KEY), key);
+    Disk.replaceSecret(directory.resolve(NEW_KEY), key);
+    Disk.replace(
+        directory.resolve(KeyFiles.AUTHORITIES), certificates.getBytes(StandardCharsets.UTF_8));
+    finishWrite(directory);
+  }
+
+  private static void finishWrite(Path directory) throws IOException {
+    Files.move(directory.resolve(NEW_KEY), directory.resolve(KEY), StandardCopyOption.ATOMIC_MOVE);
+    Disk.forceDirectory(directory);
+  }
+
+  /** Whether a crash kept {@link #write} from its last step. */
+  private static boolean isUnfinished(Path directory) {
+    try {
+      String trusted = Files.readString(directory.resolve(KeyFiles.AUTHORITIES));
+      new Authority(trusted, Files.readString(directory.resolve(NEW_KEY))).certificate();
+      return true;
+    } catch (IOException missingOrUnrelated) {
+      return false;
+    }
   }
 
   /**
    * Writes both files into a directory without {@link #hasCertificates certificates}. Fails if
-   * that, or the node's first certificate, would overwrite an operator's file.
+   * that, or the node's first certificate, would overwrite an operator's file. If a crash
+   * interrupted an earlier write, completes that one instead.
    */
   public void writeFirst(Path directory) throws IOException {
+    if (isUnfinished(directory)) {
+      finishWrite(directory);
+      return;
+    }
     Path trusted = directory.resolve(KeyFiles.AUTHORITIES);
     boolean hasKey = Files.exists(directory.resolve(KeyFiles.KEY));
     if (hasKey || (Files.exists(trusted) && !Files.readString(trusted).equals(certificates))) {
@@ -75,17 +101,7 @@ public record Authority(String certificates, String key) {
 
   /** Writes the key of a node's certificate. */
   public static void writeNodeKey(Path directory, String key) throws IOException {
-    writeSecret(directory.resolve(KeyFiles.KEY), key);
-  }
-
-  private static void writeSecret(Path file, String text) throws IOException {
-    // A crash must not leave half a key, with which the node could not start.
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    Files.createFile(
-        fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(fresh, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    Disk.replaceSecret(directory.resolve(KeyFiles.KEY), key);
   }
 
   /** Returns the certificate that belongs to the key. */

@@ -74,6 +74,17 @@ final class EncryptionTest {
     assertThat(Authority.in(directory)).contains(authority);
   }
 
+  @Test
+  void aFirstNodeStartsAfterACrashBetweenTheTwoFiles() throws IOException {
+    Authority authority = OwnCertificates.newAuthority();
+    // A directory in the place of the key stops the write before its last step.
+    Path obstacle = Files.createDirectory(directory.resolve("ca.key"));
+    assertThatThrownBy(() -> authority.write(directory)).isInstanceOf(IOException.class);
+    Files.delete(obstacle);
+    assertThat(prepare("ringo.tls.directory=" + directory)).isPresent();
+    assertThat(Authority.in(directory)).contains(authority);
+  }
+
   /** A node that has only lost its certificates must not make a second authority. */
   @Test
   void aNodeOfAClusterBeginsToEncryptOnlyWithAGivenAuthority() throws IOException {
