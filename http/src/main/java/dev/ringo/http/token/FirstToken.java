@@ -1,14 +1,13 @@
 package dev.ringo.http.token;
 
+import dev.ringo.journal.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,14 +19,11 @@ final class FirstToken {
 
   static final String NAME = "admin";
 
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
-
   /** The file with the offered secret, until it is known whether the table took the offer. */
   private final Optional<Path> offer;
 
   private final CompletableFuture<String> made = new CompletableFuture<>();
-  private Optional<String> offered = Optional.empty();
+  private Optional<String> offered;
 
   /**
    * Creates the first token of a node.
@@ -36,6 +32,7 @@ final class FirstToken {
    */
   FirstToken(Optional<Path> directory) {
     this.offer = directory.map(path -> path.resolve("admin-token.offered"));
+    this.offered = offer.filter(Files::exists).flatMap(FirstToken::read);
   }
 
   /** Completes with the secret if the table took this node's offer. */
@@ -64,11 +61,21 @@ final class FirstToken {
     }
   }
 
+  /** Reads the offer of an earlier process. Ignores an incomplete file. */
+  private static Optional<String> read(Path path) {
+    try {
+      String line = Files.readString(path, StandardCharsets.ISO_8859_1);
+      return line.startsWith(NAME) && line.endsWith("\n")
+          ? Optional.of(line.strip())
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static void write(Path path, String secret) {
     try {
-      Files.deleteIfExists(path);
-      Files.createFile(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
-      Files.writeString(path, secret + "\n");
+      Disk.replaceSecret(path, secret + "\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

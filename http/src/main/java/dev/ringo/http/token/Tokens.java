@@ -224,7 +224,8 @@ public final class Tokens implements Extension {
     if (change instanceof Put<String, Token> put) {
       TokenHolder holder = TokenHolder.of(put.key(), put.value());
       tokens.put(put.key(), holder);
-      if (put.key().equals(FirstToken.NAME)) {
+      // Until the watch has caught up, the token may be an older one than this node's offer.
+      if (known == tokens && put.key().equals(FirstToken.NAME)) {
         first.found(holder);
       }
     } else if (change instanceof Deleted<String, Token> deleted) {
@@ -233,6 +234,7 @@ public final class Tokens implements Extension {
       tokens.keySet().removeIf(reset.covers());
     } else if (change instanceof CaughtUp<String, Token>) {
       known = tokens;
+      Optional.ofNullable(tokens.get(FirstToken.NAME)).ifPresent(first::found);
       if (tokens.isEmpty() && administrator.isEmpty()) {
         return makeFirst();
       }
