@@ -133,7 +133,10 @@ public final class CopyKeeper {
       ownership.quorum.awaited.add(learner);
     }
     if (round == null || match >= round.index()) {
-      rounds.put(learner, new Owed(ownership.committed(), nodes.now()));
+      // A learner that is waited for has what is committed, even if it has fallen silent.
+      boolean isAwaited = ownership.quorum.awaited.contains(learner);
+      long index = isAwaited ? ownership.log().last() : ownership.committed();
+      rounds.put(learner, new Owed(index, nodes.now()));
     }
   }
 

@@ -92,6 +92,28 @@ final class CopyKeeperTest extends OwnershipScript implements CopyKeeper.Nodes {
     assertThat(ownership.matchOf(learner)).isEqualTo(ownership.committed());
   }
 
+  /**
+   * The learner cannot be admitted before the list is committed, and that waits for the learner.
+   */
+  @Test
+  void aLearnerThatFallsSilentWithAllThatIsCommittedIsNotWaitedForForEver() {
+    serve();
+    ownership.changeCopies(new Copies(List.of(A, B)));
+    long committed = write();
+    ReplicaId learner = ownership.learners().keySet().iterator().next();
+    ownership.changeCopies(new Copies(List.of(A)));
+    ownership.matched(learner, committed, false);
+    keeper.tick();
+    keeper.tick();
+    assertThat(write()).isEqualTo(committed);
+
+    for (int i = 0; i < 5; i++) {
+      now++;
+      keeper.tick();
+    }
+    assertThat(ownership.committed()).isGreaterThan(committed);
+  }
+
   /** Lets A and B store one more entry before the next tick. Returns the committed index. */
   private long write() {
     long index = ownership.append(frames(1, 1), 1);
