@@ -127,7 +127,8 @@ public final class CopyKeeper {
    */
   private void awaitIfClose(ReplicaId learner, long match) {
     Owed round = rounds.get(learner);
-    if (round == null || nodes.now() - round.since() > stragglerAfter) {
+    boolean isOut = ownership.isExcused(learner) || nodes.isOutOfReach(learner);
+    if (round == null || isOut || nodes.now() - round.since() > stragglerAfter) {
       ownership.quorum.awaited.remove(learner);
     } else if (match >= round.index()) {
       ownership.quorum.awaited.add(learner);

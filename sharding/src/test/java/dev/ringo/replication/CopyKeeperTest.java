@@ -114,6 +114,20 @@ final class CopyKeeperTest extends OwnershipScript implements CopyKeeper.Nodes {
     assertThat(ownership.committed()).isGreaterThan(committed);
   }
 
+  @Test
+  void aFullLearnerIsNotWaitedFor() {
+    serve();
+    ownership.changeCopies(new Copies(List.of(A, B)));
+    long committed = write();
+    ReplicaId learner = ownership.learners().keySet().iterator().next();
+    write();
+    ownership.matched(learner, committed, true);
+    keeper.tick();
+
+    assertThat(write()).isEqualTo(ownership.log().last());
+    assertThat(ownership.copies().members()).doesNotContain(learner);
+  }
+
   /** Lets A and B store one more entry before the next tick. Returns the committed index. */
   private long write() {
     long index = ownership.append(frames(1, 1), 1);
