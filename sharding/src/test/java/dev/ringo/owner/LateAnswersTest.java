@@ -122,11 +122,7 @@ final class LateAnswersTest {
 
   @BeforeEach
   void startOwner() {
-    startOwner(INFO);
-  }
-
-  private void startOwner(ChunkInfo chunk) {
-    startOwner(chunk, "60 s");
+    startOwner(INFO, "60 s");
   }
 
   private void startOwner(ChunkInfo chunk, String answerWithin) {
@@ -382,7 +378,7 @@ final class LateAnswersTest {
   @Test
   void aVersionThatWasAskedForInAnEarlierOwnershipDecidesNothing() throws Exception {
     kit.shutdownTestKit();
-    startOwner(TABLE);
+    startOwner(TABLE, "60 s");
     TestProbe<TableWritten> replies = kit.createTestProbe(TableWritten.class);
     long[] onlyIfAbsent = {TableWrite.ABSENT};
     TableWrite write = new TableWrite(1, TABLE.id(), frames("k", 1), onlyIfAbsent, replies.ref());
