@@ -319,10 +319,12 @@ public final class Catalog extends CatalogView implements Extension {
    * Lets a domain's oldest chunk expire, or decides again whether an expired chunk stays.
    *
    * @param isHeld whether the chunk stays, as it has a held key or is not due
+   * @param newest the time of the newest entry in the copy that decides
    * @param seen the rules on which this is based; if there are newer ones, nothing is done
    */
-  public void expire(DomainName kept, long chunk, boolean isHeld, DomainRules seen) {
-    List<RuleChange> changes = seen.expire(chunk, isHeld);
+  public void expire(
+      DomainName kept, long chunk, boolean isHeld, Instant newest, DomainRules seen) {
+    List<RuleChange> changes = seen.expire(chunk, isHeld, newest);
     if (!changes.isEmpty() && expiring.add(kept)) {
       shared
           .orElseThrow()

@@ -218,18 +218,32 @@ public record DomainRules(SortedMap<String, Register> registers) {
 
   /**
    * Whether these rules forbid the expiry of a chunk, which a part of the cluster may have decided
-   * by older rules or for other entries. One chunk does not show whether a domain is too large. A
-   * rule that was set after the chunk had expired does not count.
+   * by older rules or for other entries. A rule that was set after the chunk had expired does not
+   * count.
    *
-   * @param newest the time of the chunk's newest entry, which does not count if it is in the future
+   * @param newest the time of a copy's newest entry, which does not count if it is in the future
    */
   public boolean protects(long chunk, Instant newest, Instant now) {
     // A chunk that stayed for a while may have been there when any of the rules was set.
     long place = decisions(chunk) > 0 ? Long.MAX_VALUE : chunk;
     long end = Math.max(strength(RuleChange.LOCK, place), strength(RuleChange.COMPLIANCE, place));
     long kept = strength(RuleChange.KEEP, place);
-    long age = now.getEpochSecond() - newest.getEpochSecond();
-    return now.getEpochSecond() < end || kept == FOR_GOOD || (age >= 0 && age < kept);
+    long second = now.getEpochSecond();
+    return second < end
+        || kept == FOR_GOOD
+        || LongStream.of(newest.getEpochSecond(), value(RuleChange.NEWEST + chunk))
+            .filter(entry -> entry <= second)
+            .anyMatch(entry -> second - entry < kept || isUnseen(chunk, entry, second));
+  }
+
+  /**
+   * Whether an entry is newer than all that have expired, and not too old. So it is not among the
+   * oldest of a domain that is too large.
+   */
+  private boolean isUnseen(long chunk, long entrySecond, long nowSecond) {
+    return chunk < value(RuleChange.SEEN_BEFORE)
+        && entrySecond > value(RuleChange.SEEN_SECOND)
+        && nowSecond - entrySecond < keep().map(Duration::toSeconds).orElse(FOR_GOOD);
   }
 
   /** Returns the number of decisions whether an old chunk stays: it stays if that is odd. */
@@ -241,11 +255,19 @@ public record DomainRules(SortedMap<String, Register> registers) {
     return decisions(chunk) % 2 == 1;
   }
 
-  /** Returns the changes by which a chunk expires, or stays for its held keys. */
-  List<RuleChange> expire(long chunk, boolean isHeldNow) {
+  /**
+   * Returns the changes by which a chunk expires, or stays.
+   *
+   * @param newest the time of the newest entry in the copy that decides
+   */
+  List<RuleChange> expire(long chunk, boolean isHeldNow, Instant newest) {
     List<RuleChange> changes = new ArrayList<>();
     if (chunk >= first()) {
       changes.add(RuleChange.first(chunk + 1));
+      changes.add(new RuleChange(RuleChange.SEEN_BEFORE, chunk + 1));
+      changes.add(new RuleChange(RuleChange.SEEN_SECOND, newest.getEpochSecond()));
+    } else if (isHeldNow && !isHeld(chunk)) {
+      changes.add(new RuleChange(RuleChange.NEWEST + chunk, newest.getEpochSecond()));
     }
     if (isHeld(chunk) != isHeldNow) {
       changes.add(RuleChange.chunk(chunk, decisions(chunk) + 1));

@@ -3,6 +3,7 @@ package dev.ringo.catalog;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /** A change of one of a domain's {@link DomainRules}. */
 public record RuleChange(String rule, long value) {
@@ -14,6 +15,14 @@ public record RuleChange(String rule, long value) {
   static final String HOLD = "hold ";
   static final String FIRST = "first";
   static final String CHUNK = "chunk ";
+
+  /** The second of the newest entry that has expired in the chunks before {@link #SEEN_BEFORE}. */
+  static final String SEEN_SECOND = "seen second";
+
+  static final String SEEN_BEFORE = "seen before";
+
+  /** With a chunk's number: the second of the newest entry of the copies that made it stay. */
+  static final String NEWEST = "newest ";
 
   /** Keeps values at least for a time, and not much longer; for good if it is zero. */
   public static RuleChange keep(Duration time) {
@@ -52,6 +61,8 @@ public record RuleChange(String rule, long value) {
 
   /** Whether no change can lower the value of the rule. */
   boolean onlyGrows() {
-    return rule.equals(COMPLIANCE) || rule.equals(FIRST) || rule.startsWith(CHUNK);
+    return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE).contains(rule)
+        || rule.startsWith(CHUNK)
+        || rule.startsWith(NEWEST);
   }
 }

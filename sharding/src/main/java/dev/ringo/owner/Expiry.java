@@ -19,6 +19,7 @@ import dev.ringo.store.LocalCopies;
 import dev.ringo.store.ReplicaHost;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,9 @@ final class Expiry {
 
   /** The pause before a domain that was not too large is measured again, or a chunk sought. */
   private static final Duration REST = Duration.ofSeconds(10);
+
+  /** How far an entry's time may be ahead in the rules: a wrong clock must not mislead for long. */
+  private static final Duration AHEAD = Duration.ofMinutes(1);
 
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
@@ -96,11 +100,10 @@ final class Expiry {
     boolean isGraceOver = now - leaving.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
     // Looks ahead at first: the node that let the chunk expire may have read a later time.
     Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
-    Instant newest = Instant.ofEpochSecond(copy.stored().newestSecond(copy.log().last()));
     DomainRules rules = catalog.rules(copy.info().domain());
-    if (rules.protects(copy.info().number(), newest, dropped)
+    if (rules.protects(copy.info().number(), newest(copy), dropped)
         || (isGraceOver && hasHeldKey(copy, rules))) {
-      catalog.expire(copy.info().domain(), copy.info().number(), true, rules);
+      decide(copy, copy.info().number(), true, rules);
       return false;
     }
     return isGraceOver;
@@ -161,11 +164,15 @@ final class Expiry {
     return clock.reached().filter(Instant.ofEpochSecond(second).plus(age)::isBefore).isPresent();
   }
 
+  private static Instant newest(PublishedCopy copy) {
+    return Instant.ofEpochSecond(copy.stored().newestSecond(copy.log().last()));
+  }
+
   /**
    * Returns the second of a closed chunk's newest entry. It may be too high after a wrong clock.
    */
   private long newestSecond(PublishedCopy copy) {
-    long newest = copy.stored().newestSecond(copy.log().last());
+    long newest = newest(copy).getEpochSecond();
     long now = clock.reached().map(Instant::getEpochSecond).orElse(newest);
     return newest <= now ? newest : ahead.computeIfAbsent(copy.info().id(), chunk -> now);
   }
@@ -175,15 +182,17 @@ final class Expiry {
     long number = copy.info().number();
     if (number < rules.first()) {
       // The chunk has expired, and stays because it had a held key or was not due.
-      if (!rules.equals(searched.get(copy.info().id())) && isDue(copy, rules)) {
+      if (!rules.equals(searched.get(copy.info().id()))
+          && clock.reached().filter(now -> !rules.protects(number, newest(copy), now)).isPresent()
+          && isDue(copy, rules)) {
         if (hasHeldKey(copy, rules)) {
           searched.put(copy.info().id(), rules);
         } else {
-          catalog.expire(domain, number, false, rules);
+          decide(copy, number, false, rules);
         }
       }
     } else if (number == rules.first() && isDue(copy, rules)) {
-      catalog.expire(domain, number, hasHeldKey(copy, rules), rules);
+      decide(copy, number, hasHeldKey(copy, rules), rules);
     } else if (number > rules.first()
         && rules.holds().isEmpty()
         && view.missingNodes().isEmpty()
@@ -193,8 +202,15 @@ final class Expiry {
         && isDue(copy, rules)
         && isLost(ChunkId.of(rules.first(), domain))) {
       // No node has a copy by which the oldest chunk could expire.
-      catalog.expire(domain, rules.first(), false, rules);
+      decide(copy, rules.first(), false, rules);
     }
+  }
+
+  /** Lets a chunk expire or stay, for the entries of a copy of it or of a later chunk. */
+  private void decide(PublishedCopy copy, long chunk, boolean stays, DomainRules rules) {
+    Instant latest = clock.reached().orElseGet(Instant::now).plus(AHEAD);
+    Instant newest = Collections.min(List.of(newest(copy), latest));
+    catalog.expire(copy.info().domain(), chunk, stays, newest, rules);
   }
 
   /** Whether no node is missing, and each one answers that it has no copy of a chunk. */

@@ -49,17 +49,17 @@ final class DomainRulesTest {
   void anExpiredChunkStaysWhileItHasAHeldKey() {
     DomainRules rules = DomainRules.NONE;
     for (long chunk = 0; chunk < 4; chunk++) {
-      rules = rules.with(rules.expire(chunk, chunk == 1));
+      rules = rules.with(rules.expire(chunk, chunk == 1, soon));
     }
     assertThat(rules.first()).isEqualTo(4);
     assertThat(rules.live(0, 7)).containsExactly(1L, 4L, 5L, 6L);
     assertThat(rules.live(2, 7)).containsExactly(4L, 5L, 6L);
-    assertThat(rules.expire(1, true)).isEmpty();
+    assertThat(rules.expire(1, true, soon)).isEmpty();
 
-    DomainRules released = rules.with(rules.expire(1, false));
+    DomainRules released = rules.with(rules.expire(1, false, soon));
     assertThat(released.live(0, 5)).containsExactly(4L);
     assertThat(rules.merge(released)).isEqualTo(released);
-    DomainRules heldAgain = released.with(released.expire(1, true));
+    DomainRules heldAgain = released.with(released.expire(1, true, soon));
     assertThat(heldAgain.merge(released).live(0, 5)).containsExactly(1L, 4L);
   }
 
@@ -69,6 +69,39 @@ final class DomainRulesTest {
     DomainRules merged = ended.merge(rules(RuleChange.first(5)));
     assertThat(merged.protects(2, soon, soon)).isFalse();
     assertThat(merged.protects(3, soon, soon)).isTrue();
+  }
+
+  @Test
+  void aDomainThatIsTooLargeKeepsEntriesThatAreNewerThanAllExpiredOnes() {
+    Instant fresh = soon.plusSeconds(1);
+    Instant now = soon.plusSeconds(100);
+    DomainRules rules = rules(RuleChange.keepSize(1));
+    rules = rules.with(rules.expire(0, false, soon));
+    // The next chunk has restored entries.
+    rules = rules.with(rules.expire(1, false, soon.minusSeconds(1000)));
+    assertThat(rules.protects(0, soon, now)).isFalse();
+    assertThat(rules.protects(0, fresh, now)).isTrue();
+    assertThat(rules.protects(0, now.plusSeconds(1), now)).as("from the future").isFalse();
+    List<RuleChange> minute = List.of(RuleChange.keep(Duration.ofMinutes(1)));
+    assertThat(rules.with(minute).protects(0, fresh, now)).as("too old").isFalse();
+    DomainRules byLastRelease = rules.with(List.of(RuleChange.first(3)));
+    assertThat(byLastRelease.protects(2, fresh, now)).isFalse();
+    assertThat(rules.with(rules.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
+  }
+
+  @Test
+  void aCopyWithoutTheFreshEntriesDoesNotReleaseTheChunk() {
+    Instant now = soon.plusSeconds(100);
+    for (RuleChange rule :
+        List.of(RuleChange.keepSize(1), RuleChange.keep(Duration.ofSeconds(60)))) {
+      DomainRules rules = rules(rule);
+      rules = rules.with(rules.expire(0, false, soon));
+      assertThat(rules.protects(0, soon, now)).isFalse();
+      rules = rules.with(rules.expire(0, true, now));
+      assertThat(rules.protects(0, soon, now)).isTrue();
+      assertThat(rules.with(rules.expire(1, false, now)).protects(0, soon, now.plusSeconds(60)))
+          .isFalse();
+    }
   }
 
   /** Returns which of the chunks 2 to 5 are protected, if their newest entries are an hour old. */
@@ -94,7 +127,7 @@ final class DomainRulesTest {
       assertThat(protectedBy(strict.merge(alone))).containsExactly(3L, 4L, 5L);
       assertThat(protectedBy(strict.merge(alone).with(longer))).containsExactly(3L, 4L, 5L);
       assertThat(protectedBy(strict.merge(alone.with(longer)))).containsExactly(3L, 4L, 5L);
-      assertThat(protectedBy(before.with(before.expire(2, true)).with(longer))).contains(2L);
+      assertThat(protectedBy(before.with(before.expire(2, true, soon)).with(longer))).contains(2L);
 
       // The last release writes only the rule itself.
       Register plain = new Register(9, rule.apply(1).value());
@@ -128,7 +161,7 @@ final class DomainRulesTest {
   void theLimitForHeldKeysForbidsOnlyMoreOfThem() {
     DomainRules full = rules(RuleChange.hold(new byte[65_530], true));
     for (long chunk = 0; chunk < 9; chunk++) {
-      full = full.with(full.expire(chunk, true));
+      full = full.with(full.expire(chunk, true, soon));
     }
     assertThat(full.check(List.of(RuleChange.hold(new byte[65_530], false))))
         .isEqualTo(Decision.DONE);

@@ -99,7 +99,7 @@ final class ErasedValuesTest {
             .isInstanceOf(Stored.class);
       }
       Catalog catalog = Catalog.get(cluster.system(0));
-      catalog.expire(NAME, 0, false, catalog.rules(NAME));
+      catalog.expire(NAME, 0, false, Instant.now(), catalog.rules(NAME));
       Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(NAME).first() == 1);
       for (int member : new int[] {1, 0}) {
         assertThat(await(cluster.client(member).erase(NAME, bytes("k"), PATIENCE)))

@@ -283,6 +283,7 @@ final class ExpiryTest {
         List.of(
             create("relocked", RuleChange.lock(Instant.now().plus(Duration.ofDays(1)))),
             create("longer", RuleChange.keep(Duration.ofDays(1))),
+            create("sized", RuleChange.keepSize(1_000_000)),
             create("for-good", RuleChange.keep(Duration.ZERO)));
     for (DomainName domain : domains) {
       put(1, domain, "fresh", "v");
@@ -293,7 +294,7 @@ final class ExpiryTest {
                 // The member without copies learns of the expiry here.
                 DomainRules seen = change(domain);
                 if (seen.first() == 0) {
-                  catalog.expire(domain, 0, false, seen);
+                  catalog.expire(domain, 0, false, Instant.now().minusSeconds(3600), seen);
                 }
                 return seen.first() == 1;
               });

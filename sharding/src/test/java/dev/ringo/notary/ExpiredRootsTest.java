@@ -13,6 +13,7 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.ring.DomainName;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -51,7 +52,7 @@ final class ExpiredRootsTest {
             .atMost(PATIENCE)
             .until(
                 () -> {
-                  catalog.expire(NAME, next - 1, false, catalog.rules(NAME));
+                  catalog.expire(NAME, next - 1, false, Instant.now(), catalog.rules(NAME));
                   return catalog.rules(NAME).first() == next;
                 });
       }
