@@ -82,14 +82,23 @@ public record Authority(String certificates, String key) {
    * Writes both files into a directory without {@link #hasCertificates certificates}. Fails if
    * that, or the node's first certificate, would overwrite an operator's file. If a crash
    * interrupted an earlier write, completes that one instead.
+   *
+   * @param isInvited whether this authority came with an invitation. It then replaces an unfinished
+   *     authority, which has signed nothing here
    */
-  public void writeFirst(Path directory) throws IOException {
-    if (isUnfinished(directory)) {
+  public void writeFirst(Path directory, boolean isInvited) throws IOException {
+    boolean isUnfinished = isUnfinished(directory);
+    if (isUnfinished && !isInvited) {
       finishWrite(directory);
       return;
     }
     Path trusted = directory.resolve(KeyFiles.AUTHORITIES);
     boolean hasKey = Files.exists(directory.resolve(KeyFiles.KEY));
+    if (isUnfinished && !hasKey) {
+      // After another crash, it would pass for an operator's file beside the new key.
+      Files.delete(trusted);
+      Disk.forceDirectory(directory);
+    }
     if (hasKey || (Files.exists(trusted) && !Files.readString(trusted).equals(certificates))) {
       throw new IOException(
           ("it has %1$s, but no tls.crt. Add the node's certificate as tls.crt, or move"

@@ -64,7 +64,7 @@ public final class Encryption {
     try {
       boolean isNew = !Authority.hasCertificates(directory);
       if (isNew) {
-        authority(directory, mayBegin, invitation).writeFirst(directory);
+        authority(directory, mayBegin, invitation).writeFirst(directory, invitation.isPresent());
       }
       Encryption made = new Encryption(directory, address, isNew && invitation.isEmpty());
       made.renew();

@@ -70,19 +70,34 @@ final class EncryptionTest {
   void theAuthoritysOwnCertificateIsNoObstacle() throws IOException {
     Authority authority = OwnCertificates.newAuthority();
     Files.writeString(directory.resolve("ca.crt"), authority.certificates());
-    authority.writeFirst(directory);
+    authority.writeFirst(directory, true);
     assertThat(Authority.in(directory)).contains(authority);
   }
 
-  @Test
-  void aFirstNodeStartsAfterACrashBetweenTheTwoFiles() throws IOException {
+  private Authority writeHalfAnAuthority() throws IOException {
     Authority authority = OwnCertificates.newAuthority();
     // A directory in the place of the key stops the write before its last step.
     Path obstacle = Files.createDirectory(directory.resolve("ca.key"));
     assertThatThrownBy(() -> authority.write(directory)).isInstanceOf(IOException.class);
     Files.delete(obstacle);
+    return authority;
+  }
+
+  @Test
+  void aFirstNodeStartsAfterACrashBetweenTheTwoFiles() throws IOException {
+    Authority authority = writeHalfAnAuthority();
     assertThat(prepare("ringo.tls.directory=" + directory)).isPresent();
     assertThat(Authority.in(directory)).contains(authority);
+  }
+
+  @Test
+  void anInvitationReplacesAnUnfinishedAuthorityButNoFinishedOne() throws IOException {
+    Authority own = writeHalfAnAuthority();
+    Authority inviting = OwnCertificates.newAuthority();
+    inviting.writeFirst(directory, true);
+    assertThat(Authority.in(directory)).contains(inviting);
+    assertThatThrownBy(() -> own.writeFirst(directory, true)).isInstanceOf(IOException.class);
+    assertThat(Authority.in(directory)).contains(inviting);
   }
 
   /** A node that has only lost its certificates must not make a second authority. */
