@@ -45,6 +45,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** The longest wait for missing answers to a survey. An unresponsive node is noticed earlier. */
   private static final Duration HEARD_WITHIN = Duration.ofSeconds(10);
 
+  /** The least time between claims that keep failing at once. */
+  private static final Duration CLAIM_PAUSE = Duration.ofMillis(500);
+
   private static final Duration TICK = Duration.ofMillis(100);
 
   /** The idle time after which the owner of a closed chunk stops. */
@@ -134,7 +137,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     this.settings = settings;
     this.shard = shard;
     this.catalog = Catalog.get(context.getSystem());
-    this.takeover = new Takeover(new SurveyedNodes(context, chunk), HEARD_WITHIN.toNanos());
+    this.takeover =
+        new Takeover(
+            new SurveyedNodes(context, chunk), HEARD_WITHIN.toNanos(), CLAIM_PAUSE.toNanos());
     this.waiting =
         new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
     restAfter(settings.idleAfter());

@@ -75,8 +75,12 @@ public final class Takeover {
   /** A wait for answers begins anew after a pause of more than this part of its limit. */
   private static final int PART_OF_WAIT = 5;
 
+  /** The number of claims in quick succession after which each further one waits for the pause. */
+  private static final int PROMPT_CLAIMS = 6;
+
   private final Nodes nodes;
   private final long heardWithin;
+  private final long claimPause;
   private Map<NodeId, ?> members = Map.of();
 
   /** The survey under way; null if there is none. */
@@ -114,20 +118,35 @@ public final class Takeover {
   /** The last time when the takeover had reason to wait for missing answers. */
   private long lastWaited;
 
+  /** The time of the last claim, and the number of claims in quick succession up to it. */
+  private long lastClaimed;
+
+  private int quickClaims;
+
   /**
    * Creates a takeover without a survey.
    *
    * @param heardWithin the longest wait for missing answers once a chunk is found
+   * @param claimPause the least time between claims that keep failing at once, as when two owners
+   *     compete: each claim is a write on every copy
    */
-  public Takeover(Nodes nodes, long heardWithin) {
+  public Takeover(Nodes nodes, long heardWithin, long claimPause) {
     this.nodes = nodes;
     this.heardWithin = heardWithin;
+    this.claimPause = claimPause;
   }
 
+  /**
+   * Starts a survey unless one is under way. During a pause, leaves that to a later {@link #tick}.
+   */
   public void survey(Optional<ChunkInfo> wanted) {
-    if (survey == null) {
+    if (survey == null && !isPausing()) {
       restart(wanted, floor);
     }
+  }
+
+  private boolean isPausing() {
+    return quickClaims >= PROMPT_CLAIMS && nodes.now() - lastClaimed < claimPause;
   }
 
   public void stop() {
@@ -189,6 +208,9 @@ public final class Takeover {
 
   /** Asks nodes that have not answered again. Must be called at a fixed period. */
   public Finding tick(Optional<ChunkInfo> wanted) {
+    if (isPausing()) {
+      return new NotYet();
+    }
     boolean isOutdated =
         survey == null
             || !members.equals(nodes.members())
@@ -255,6 +277,8 @@ public final class Takeover {
     survey = null;
     isForced = false;
     wasComplete = isComplete;
+    quickClaims = nodes.now() - lastClaimed < 2 * claimPause ? quickClaims + 1 : 1;
+    lastClaimed = nodes.now();
     return new Claimable(epoch, found.info(), found.copies(), holders, mayForce);
   }
 

@@ -63,7 +63,8 @@ final class TakeoverRulesTest {
               return 5;
             }
           },
-          10);
+          10,
+          5);
 
   private Takeover.Finding nothingOn(NodeId node, Epoch promised) {
     Answer answer = new Answer(new ReplicaId(node, 7, 0), Optional.empty(), promised);
@@ -133,6 +134,24 @@ final class TakeoverRulesTest {
       assertThat(takeover.tick(Optional.empty())).isInstanceOf(NotYet.class);
     }
     assertThat(takeover.tick(Optional.empty())).isInstanceOf(Claimable.class);
+  }
+
+  @Test
+  void onlyClaimsThatKeepFailingAtOnceWaitForThePause() {
+    areReachable = false;
+    // The first claims, and those after a claim that lasted.
+    for (now = 0; now <= 10; now += 10) {
+      for (int claim = 0; claim < 6; claim++) {
+        takeover.survey(Optional.empty());
+        assertThat(copyOn(COPY)).isInstanceOf(Claimable.class);
+      }
+      takeover.survey(Optional.empty());
+      takeover.tick(Optional.empty());
+      assertThat(copyOn(COPY)).isInstanceOf(NotYet.class);
+    }
+    now = 15;
+    takeover.tick(Optional.empty());
+    assertThat(copyOn(COPY)).isInstanceOf(Claimable.class);
   }
 
   @Test

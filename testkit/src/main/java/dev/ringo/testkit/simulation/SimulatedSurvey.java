@@ -15,6 +15,8 @@ import java.util.Optional;
 /** The nodes of the world, as the takeover of an owner sees them. */
 final class SimulatedSurvey implements Takeover.Nodes {
 
+  private static final int CLAIM_PAUSE_MILLIS = 200;
+
   private final World world;
   private final Chunk chunk;
   private final SimulatedOwner owner;
@@ -22,7 +24,7 @@ final class SimulatedSurvey implements Takeover.Nodes {
   /** The chunk to create if no node has it; empty if the owner may not create it. */
   private final Optional<ChunkInfo> creation;
 
-  private final Takeover takeover = new Takeover(this, Long.MAX_VALUE);
+  private final Takeover takeover = new Takeover(this, Long.MAX_VALUE, CLAIM_PAUSE_MILLIS);
 
   SimulatedSurvey(World world, Chunk chunk, SimulatedOwner owner, boolean mayCreate) {
     this.world = world;
