@@ -80,6 +80,11 @@ final class ValueBlocks {
     first = more;
   }
 
+  /** Returns the time after which a block that is requested now is asked of the next node. */
+  Duration waitForNode() {
+    return Duration.ofNanos(Math.min(waitNanos, MOST_TIMEOUTS * timeout.toNanos()));
+  }
+
   /** Returns a block; fails with an {@link IOException} if no node has it. */
   CompletionStage<byte[]> get(int block) {
     CompletableFuture<byte[]> found = new CompletableFuture<>();

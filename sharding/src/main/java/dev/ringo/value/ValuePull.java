@@ -35,10 +35,12 @@ final class ValuePull {
 
   private static final Duration ANSWER = Duration.ofSeconds(8);
 
-  /** Time to wait for the next block, after which the pull gives up. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /**
+   * Time that other nodes have for a block after the wait for the first, before the pull gives up.
+   */
+  private static final Duration FOR_OTHERS = Duration.ofSeconds(12);
 
-  private record Block(int number, CompletableFuture<byte[]> bytes) {}
+  private record Block(int number, Duration patience, CompletableFuture<byte[]> bytes) {}
 
   private final ValueFiles files;
   private final Pull pull;
@@ -130,10 +132,12 @@ final class ValuePull {
     while (missing.hasNext() || !asked.isEmpty()) {
       while (missing.hasNext() && asked.size() < WINDOW) {
         int number = missing.next();
-        asked.add(new Block(number, blocks.get(number).toCompletableFuture()));
+        Duration patience = blocks.waitForNode().plus(FOR_OTHERS);
+        asked.add(new Block(number, patience, blocks.get(number).toCompletableFuture()));
       }
       Block next = asked.remove();
-      byte[] bytes = next.bytes().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+      byte[] bytes =
+          next.bytes().orTimeout(next.patience().toMillis(), TimeUnit.MILLISECONDS).join();
       // Other values may have taken the room meanwhile.
       files.checkRoomFor(bytes.length);
       part.write(next.number(), bytes);

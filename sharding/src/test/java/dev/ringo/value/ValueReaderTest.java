@@ -51,14 +51,15 @@ final class ValueReaderTest extends NodesWithValues {
     List.of(1, 2, 3).forEach(number -> hosts.put(node(number), slow.ref()));
     ValueHost.Pull pull =
         new ValueHost.Pull(CHUNK, List.of(), value, List.of(), false, testKit.system().ignoreRef());
-    CompletionStage<byte[]> block =
-        new ValueBlocks(
-                testKit.system(), nodes, Duration.ofSeconds(1), pull, (node, wrong) -> false)
-            .get(0);
+    Duration timeout = Duration.ofSeconds(1);
+    ValueBlocks blocks =
+        new ValueBlocks(testKit.system(), nodes, timeout, pull, (node, wrong) -> false);
+    CompletionStage<byte[]> block = blocks.get(0);
     ReadBlock first = slow.expectMessageClass(ReadBlock.class, LIMIT);
     slow.expectMessageClass(ReadBlock.class, LIMIT);
     first.replyTo().tell(new BlockRead(first.request(), bytes, false));
     assertThat(block).succeedsWithin(LIMIT).isEqualTo(bytes);
+    assertThat(blocks.waitForNode()).isBetween(timeout.multipliedBy(2), timeout.multipliedBy(5));
   }
 
   @Test
