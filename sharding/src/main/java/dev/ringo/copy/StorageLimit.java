@@ -1,6 +1,10 @@
 package dev.ringo.copy;
 
 import dev.ringo.replication.Batch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The limit for the memory of a node's copies, and for its disk. From {@code maxBytes} on the store
  * is full, and owners take no more puts. Entries that they have accepted already still find room,
- * up to an eighth more; in a takeover, which gets wait for too, up to a quarter more. Thread-safe.
+ * up to an eighth more; in a takeover, which gets wait for too, up to a quarter more. Likewise,
+ * they may use a half and three quarters of the disk's reserve. Thread-safe.
  */
 public final class StorageLimit {
 
@@ -18,22 +23,37 @@ public final class StorageLimit {
   /** Approximate memory of an entry in the index, and in the state of the owner. */
   private static final int ENTRY_OVERHEAD = 64;
 
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+
   private final long maxBytes;
   private final boolean entriesOnDisk;
-  private final Optional<DiskReserve> disk;
+  private final Optional<Path> disk;
+  private final long keptFree;
   private final AtomicLong stored = new AtomicLong();
+
+  /** The free bytes of the disk, and the time of the next look at it. */
+  private volatile long free;
+
+  private volatile long lookNanos;
 
   /**
    * @param entriesOnDisk whether the entries are on disk, so that only their index takes memory
    */
   public StorageLimit(long maxBytes, boolean entriesOnDisk) {
-    this(maxBytes, entriesOnDisk, Optional.empty());
+    this(maxBytes, entriesOnDisk, Optional.empty(), 0);
   }
 
-  public StorageLimit(long maxBytes, boolean entriesOnDisk, Optional<DiskReserve> disk) {
+  /**
+   * @param disk a directory on the disk
+   * @param keptFree bytes of the disk that the node needs to restart and to serve its data
+   */
+  public StorageLimit(long maxBytes, boolean entriesOnDisk, Optional<Path> disk, long keptFree) {
     this.maxBytes = maxBytes;
     this.entriesOnDisk = entriesOnDisk;
     this.disk = disk;
+    this.keptFree = keptFree;
+    this.free = disk.map(StorageLimit::look).orElse(Long.MAX_VALUE);
+    this.lookNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
   }
 
   /** Returns an estimate of the memory that batches take. */
@@ -52,7 +72,7 @@ public final class StorageLimit {
 
   /** Returns the bytes of the disk that are kept free of values. */
   public long keptFree() {
-    return disk.map(DiskReserve::bytes).orElse(0L);
+    return keptFree;
   }
 
   public long stored() {
@@ -68,21 +88,38 @@ public final class StorageLimit {
     if (stored.get() >= maxBytes) {
       return Optional.of("its memory for copies is full: see ringo.memory.max-bytes");
     }
-    return disk.filter(DiskReserve::isReached)
-        .map(full -> "its disk is full: see ringo.store.keep-free");
+    return free() < keptFree
+        ? Optional.of("its disk is full: see ringo.store.keep-free")
+        : Optional.empty();
   }
 
   boolean hasRoomFor(long bytes) {
-    return stored.get() + bytes <= maxBytes + maxBytes / 8
-        && disk.filter(DiskReserve::isHalfUsed).isEmpty();
+    return stored.get() + bytes <= maxBytes + maxBytes / 8 && free() >= keptFree / 2;
   }
 
   boolean hasRoomInTakeoverFor(long bytes) {
-    return stored.get() + bytes <= maxBytes + maxBytes / 4
-        && disk.filter(DiskReserve::isMostlyUsed).isEmpty();
+    return stored.get() + bytes <= maxBytes + maxBytes / 4 && free() >= keptFree / 4;
   }
 
   void add(long bytes) {
     stored.addAndGet(bytes);
+  }
+
+  private long free() {
+    if (disk.isPresent() && System.nanoTime() - lookNanos >= 0) {
+      long next = System.nanoTime() + LOOK_AGAIN.toNanos();
+      free = look(disk.get());
+      lookNanos = next;
+    }
+    return free;
+  }
+
+  /** Returns the free bytes. If they are unknown, only a write shows that the disk is full. */
+  private static long look(Path directory) {
+    try {
+      return Files.getFileStore(directory).getUsableSpace();
+    } catch (IOException e) {
+      return Long.MAX_VALUE;
+    }
   }
 }

@@ -9,7 +9,6 @@ import akka.actor.typed.Props;
 import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Membership;
-import dev.ringo.copy.DiskReserve;
 import dev.ringo.copy.NodeResources;
 import dev.ringo.copy.NodeStore;
 import dev.ringo.copy.StorageLimit;
@@ -109,8 +108,7 @@ public final class LocalCopies implements Extension {
       return new StorageLimit(maxBytes, false);
     }
     long kept = system.settings().config().getBytes("ringo.store.keep-free");
-    Path directory = FileJournal.directory(system);
-    return new StorageLimit(maxBytes, true, Optional.of(new DiskReserve(directory, kept)));
+    return new StorageLimit(maxBytes, true, Optional.of(FileJournal.directory(system)), kept);
   }
 
   /** Returns the names of the values that the entries in a copy's directory need. */
