@@ -61,7 +61,12 @@ record CopyClaims(
    * until the node restarts.
    */
   private void reserve(AskForCopy ask, Epoch epoch) {
-    long note = keeper.promise(new Promises.Reserved(ask.chunk(), epoch), () -> answer(ask));
+    Promises.Reserved reserved = new Promises.Reserved(ask.chunk(), epoch);
+    if (keeper.isWaiting(reserved)) {
+      // The question was resent. The claim that follows the answer would wait for a second write.
+      return;
+    }
+    long note = keeper.promise(reserved, () -> answer(ask));
     if (node.store().onDisk()) {
       context.scheduleOnce(
           DISK_PATIENCE, context.getSelf(), new ReplicaHost.Step(() -> keeper.goOn(note)));

@@ -87,6 +87,11 @@ final class PromiseKeeper {
     return notes;
   }
 
+  /** Whether a promise and its next step wait for the disk. */
+  boolean isWaiting(Fact fact) {
+    return waiting.values().stream().anyMatch(pending -> pending.fact().equals(fact));
+  }
+
   /** Takes over the promises from before this start. */
   void received(PromiseLedger.Remembered remembered) {
     remembered.facts().forEach(promises::apply);

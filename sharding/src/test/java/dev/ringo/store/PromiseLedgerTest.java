@@ -192,7 +192,14 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     ChunkId chunk = ChunkId.of(0, DomainName.of("other"));
     TestProbe<ReplicaHost.Answered> answers = testKit.createTestProbe();
     host.tell(new ReplicaHost.AskForCopy(chunk, 1, Optional.of(EPOCH), answers.ref()));
-    assertThat(answers.receiveMessage(LIMIT).answer().promised()).isEqualTo(EPOCH);
+    // A resent question is neither written nor answered again while its promise waits for the disk.
+    host.tell(new ReplicaHost.AskForCopy(chunk, 1, Optional.of(EPOCH), answers.ref()));
+    ChunkId third = ChunkId.of(0, DomainName.of("third"));
+    host.tell(new ReplicaHost.AskForCopy(third, 2, Optional.of(EPOCH), answers.ref()));
+    assertThat(answers.receiveSeveralMessages(2, LIMIT))
+        .allSatisfy(answered -> assertThat(answered.answer().promised()).isEqualTo(EPOCH))
+        .extracting(ReplicaHost.Answered::survey)
+        .containsExactlyInAnyOrder(1L, 2L);
     assertThat(FileJournal.trouble(testKit.system())).isPresent();
     Files.move(away, promises());
   }
