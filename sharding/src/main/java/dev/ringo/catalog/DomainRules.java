@@ -241,7 +241,8 @@ public record DomainRules(SortedMap<String, Register> registers) {
    * oldest of a domain that is too large.
    */
   private boolean isUnseen(long chunk, long entrySecond, long nowSecond) {
-    return chunk < value(RuleChange.SEEN_BEFORE)
+    return keepSize().isPresent()
+        && chunk < value(RuleChange.SEEN_BEFORE)
         && entrySecond > value(RuleChange.SEEN_SECOND)
         && nowSecond - entrySecond < keep().map(Duration::toSeconds).orElse(FOR_GOOD);
   }

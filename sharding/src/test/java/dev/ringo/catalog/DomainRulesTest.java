@@ -84,6 +84,7 @@ final class DomainRulesTest {
     assertThat(rules.protects(0, now.plusSeconds(1), now)).as("from the future").isFalse();
     List<RuleChange> minute = List.of(RuleChange.keep(Duration.ofMinutes(1)));
     assertThat(rules.with(minute).protects(0, fresh, now)).as("too old").isFalse();
+    assertThat(rules.with(List.of(RuleChange.keepSize(0))).protects(0, fresh, now)).isFalse();
     DomainRules byLastRelease = rules.with(List.of(RuleChange.first(3)));
     assertThat(byLastRelease.protects(2, fresh, now)).isFalse();
     assertThat(rules.with(rules.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
