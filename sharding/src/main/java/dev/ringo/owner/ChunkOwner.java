@@ -50,15 +50,6 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** The idle time after which the owner of a closed chunk stops. */
-  private static final Duration SOON = Duration.ofSeconds(10);
-
-  /** The number of owners of an open chunk after which one more stays twice as long when idle. */
-  private static final int FEW_OWNERS = 10;
-
-  /** The longest idle time of an owner. Akka's timers take no more than 248 days. */
-  private static final Duration LONGEST = Duration.ofDays(100);
-
   public static final EntityTypeKey<OwnerMessage> TYPE_KEY =
       EntityTypeKey.create(OwnerMessage.class, "domain");
 
@@ -123,6 +114,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   /** The idle time after which this entity ends. */
   private Duration idleAfter;
+
+  /** The number of claims in a row that were too slow. */
+  private int lateClaims;
 
   private ChunkOwner(
       ActorContext<OwnerMessage> context,
@@ -257,7 +251,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
       passivate();
     } else if (finding instanceof Takeover.Claimable claimable) {
-      owned = new OwnedChunk(getContext(), claimable, settings, limits);
+      owned = new OwnedChunk(getContext(), claimable, settings, limits, lateClaims);
     } else if (finding instanceof Takeover.Nowhere) {
       waiting.refuseAsNowhere();
       // Clients may ask for any number of names that do not exist.
@@ -294,7 +288,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       giveUp();
     } else if (owned.serves()) {
       owned.advance();
-      restAfter(owned.ownership().isClosed() ? min(settings.idleAfter(), SOON) : idleWhileOpen());
+      restAfter(owned.idleAfter());
       if (waiting.hasRequests()) {
         catalog.publish(owned.info(), owned.info().chunksAtLeast());
         waiting.serve(owned.isReadyForPuts(), this::serve);
@@ -302,26 +296,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     }
   }
 
-  /**
-   * Returns the idle time after which the owner of an open chunk stops. Each owner leaves a run in
-   * the chunk's log, which all copies keep in memory: a chunk that is used now and then gets an
-   * owner that stays.
-   */
-  private Duration idleWhileOpen() {
-    int owners = owned.ownership().log().runs().size();
-    long millis = settings.idleAfter().toMillis() * (FEW_OWNERS + owners) / FEW_OWNERS;
-    return min(Duration.ofMillis(millis), LONGEST);
-  }
-
   private void restAfter(Duration idle) {
     if (!idle.equals(idleAfter)) {
       idleAfter = idle;
       getContext().setReceiveTimeout(idle, Idle.INSTANCE);
     }
-  }
-
-  private static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 
   private boolean isOver() {
@@ -334,6 +313,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    * Waiting requests are tried again or time out.
    */
   private void giveUp() {
+    lateClaims = owned.wasTooSlow() ? lateClaims + 1 : 0;
     owned.close();
     takeover.claimAbove(owned.lostTo());
     owned = null;

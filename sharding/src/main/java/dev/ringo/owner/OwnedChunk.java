@@ -19,9 +19,11 @@ import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
 import dev.ringo.store.ReplicaHost;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -30,6 +32,18 @@ import java.util.function.Consumer;
  * ChunkService} that serves the chunk's clients.
  */
 final class OwnedChunk implements Ownership.Effects {
+
+  /** The idle time after which the owner of a closed chunk stops. */
+  private static final Duration SOON = Duration.ofSeconds(10);
+
+  /** The number of owners of an open chunk after which one more stays twice as long when idle. */
+  private static final int FEW_OWNERS = 10;
+
+  /** The longest idle time of an owner. Akka's timers take no more than 248 days. */
+  private static final Duration LONGEST = Duration.ofDays(100);
+
+  /** How often the time for a takeover doubles at most. */
+  private static final int MOST_DOUBLINGS = 3;
 
   private final ChunkInfo info;
   private final ChunkId id;
@@ -50,12 +64,17 @@ final class OwnedChunk implements Ownership.Effects {
 
   private Epoch lostTo = Epoch.NONE;
 
-  /** Claims a chunk, with all copies that were found. */
+  /**
+   * Claims a chunk, with all copies that were found.
+   *
+   * @param lateClaims the number of claims before it that were {@link #wasTooSlow too slow}
+   */
   OwnedChunk(
       ActorContext<OwnerMessage> context,
       Takeover.Claimable found,
       OwnerSettings settings,
-      NodeLimits limits) {
+      NodeLimits limits,
+      int lateClaims) {
     this.info = found.info();
     this.id = info.id();
     this.ownership = new Ownership(found.epoch(), info, found.copies(), this);
@@ -64,7 +83,8 @@ final class OwnedChunk implements Ownership.Effects {
     this.placement = new CopyPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
     // Two entities that compete for a chunk need different timeouts.
-    Duration timeout = settings.takeoverTimeout();
+    Duration timeout =
+        settings.takeoverTimeout().multipliedBy(1L << Math.min(lateClaims, MOST_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
     ownership.start(found.others(), found.mayForce());
@@ -94,6 +114,16 @@ final class OwnedChunk implements Ownership.Effects {
     return isLate() && !ownership.waitsForRoom();
   }
 
+  /** Whether the time to start has run out although most copies can be reached. */
+  boolean wasTooSlow() {
+    Set<NodeId> reachable = chunk.view().membership().reachable();
+    return ownership.phase() != Ownership.Phase.LOST
+        && !serves()
+        && isLate()
+        && ownership.copies().reachedByMajority(copy -> reachable.contains(copy.node()) ? 1 : 0)
+            > 0;
+  }
+
   private boolean isLate() {
     long now = System.nanoTime();
     if (serves()) {
@@ -103,6 +133,20 @@ final class OwnedChunk implements Ownership.Effects {
     boolean isReading = ownership.phase() == Ownership.Phase.SERVING;
     long since = isReading ? chunk.known().waitsSinceNanos() : startedNanos;
     return now - since > takeoverTimeout.toNanos();
+  }
+
+  /**
+   * Returns the idle time after which the owner stops. Each owner leaves a run in the chunk's log,
+   * which all copies keep in memory: an open chunk that is used now and then gets an owner that
+   * stays.
+   */
+  Duration idleAfter() {
+    long usual = chunk.settings().idleAfter().toMillis();
+    long longer = usual * (FEW_OWNERS + ownership.log().runs().size()) / FEW_OWNERS;
+    return Duration.ofMillis(
+        ownership.isClosed()
+            ? Math.min(usual, SOON.toMillis())
+            : Math.min(longer, LONGEST.toMillis()));
   }
 
   /** Whether nothing is under way, and no client has read the chunk since the last call. */
