@@ -184,10 +184,10 @@ def half(reply: Iterator[bytes]) -> Iterator[bytes]:
 
 
 def slowly(reply: Iterator[bytes]) -> Iterator[bytes]:
-    """A reply whose body takes a while, though some of it comes all the time."""
+    """A reply whose body takes 14 seconds, though some of it comes all the time."""
     yield next(reply)
     body = b"".join(reply)
-    size = len(body) // 7 + 1
+    size = len(body) // 14 + 1
     for place in range(0, len(body), size):
         time.sleep(1)
         yield body[place : place + size]

@@ -46,6 +46,7 @@ class GatewayStub(socketserver.ThreadingTCPServer):
     """Answers request after request, the last answer again and again."""
 
     daemon_threads = True
+    request_queue_size = 128
 
     def __init__(self, *answers: Answer, address: Tuple[str, int] = ("127.0.0.1", 0)) -> None:
         super().__init__(address, _Connection)

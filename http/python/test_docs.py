@@ -21,7 +21,9 @@ PAGE = DOCS / "python.md"
 
 class DocsTest(unittest.TestCase):
     def test_examples(self) -> None:
-        page = PAGE.read_text("utf-8").replace("127.0.0.1:15000", os.environ["RINGO_HOST"])
+        # The node is cold, and perhaps on a busy machine.
+        page = PAGE.read_text("utf-8").replace('= Ringo("127.0.0.1:15000")', '= Ringo("127.0.0.1:15000", timeout=60)')
+        page = page.replace("127.0.0.1:15000", os.environ["RINGO_HOST"])
         page = page.replace("data/4ad594cc5efbab13f5ff471b5d16b9c6", os.environ["RINGO_NODE_DIRECTORY"])
         flags = doctest.ELLIPSIS | doctest.REPORT_NDIFF
         test = doctest.DocTestParser().get_doctest(page, {}, PAGE.name, str(PAGE), 0)

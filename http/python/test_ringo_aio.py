@@ -50,7 +50,7 @@ class EndlessWatchTest(unittest.TestCase):
                 await asyncio.gather(*(changes.__anext__() for changes in watches))
                 waiting = [asyncio.ensure_future(changes.__anext__()) for changes in watches]
                 await asyncio.sleep(0)
-                self.assertEqual({}, await asyncio.wait_for(ringo.health(), 20))
+                self.assertEqual({}, await asyncio.wait_for(ringo.health(timeout=20), 20))
                 for each in waiting:
                     each.cancel()
                 await asyncio.wait(waiting)

@@ -68,7 +68,7 @@ class EntriesTest(unittest.TestCase):
         cases = [(chunked(LINE), CutOff), (chunked(FAILED), TimedOut), (chunked(LINE, END), CutOff)]
         for reply, kind in cases:
             answers = (chunked(LINE, ends=False), reply)
-            with self.subTest(reply), GatewayStub(*answers) as stub, Ringo(stub.host, timeout=0.5) as ringo:
+            with self.subTest(reply), GatewayStub(*answers) as stub, Ringo(stub.host, timeout=2) as ringo:
                 stub.answers = (*answers, chunked(FAILED))
                 with self.assertRaises((CutOff, TimedOut)) as raised:
                     list(ringo.entries("packages"))

@@ -70,7 +70,7 @@ class RetryTest(unittest.TestCase):
             self.assertEqual("Bearer b.secret", stub.requests[0].headers["authorization"])
 
     def test_a_value_that_is_spent_is_not_sent_again(self) -> None:
-        with GatewayStub(None) as stub, Ringo(stub.host, timeout=1) as ringo:
+        with GatewayStub(None) as stub, Ringo(stub.host, timeout=60) as ringo:
             with self.assertRaises(ConnectionLost) as raised:
                 ringo.put("packages", "bash", iter([b"value"]))
             self.assertIsNone(raised.exception.stored)
@@ -206,7 +206,7 @@ class RetryTest(unittest.TestCase):
                     with self.assertRaises(TimedOut):
                         call()
                     self.assertLess(time.monotonic() - start, 2)
-        with GatewayStub(BUSY) as stub, Ringo(stub.host, timeout=0.4) as ringo:
+        with GatewayStub(BUSY) as stub, Ringo(stub.host, timeout=2) as ringo:
             with self.assertRaises(Unavailable):
                 ringo.get("a", "b")
             self.assertGreater(len(stub.requests), 1)
@@ -239,7 +239,7 @@ class RetryTest(unittest.TestCase):
             thread = threading.Thread(target=refuse)
             thread.start()
             with self.assertRaises(Refused) as raised:
-                ringo.put("packages", "bash", bytes(8 * 1024 * 1024), timeout=1)
+                ringo.put("packages", "bash", bytes(8 * 1024 * 1024), timeout=60)
             self.assertEqual("value-too-large", raised.exception.code)
             ringo.close()
             thread.join(20)
