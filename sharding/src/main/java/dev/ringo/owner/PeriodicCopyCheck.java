@@ -74,7 +74,7 @@ final class PeriodicCopyCheck {
       // The catalog is rebuilt from the copies that the nodes have.
       catalog.publish(copy.info(), copy.info().chunksAtLeast());
       boolean isDoubted = local.doubted().remove(copy.info().id());
-      boolean mustClose = expiry.mustClose(copy);
+      boolean mustClose = expiry.mustClose(copy) || isLeftOpen(copy);
       if (mustClose || isDoubted || local.newer().isMissedBy(copy) || !isInOrder(copy)) {
         woken++;
         owners.accept(
@@ -90,6 +90,13 @@ final class PeriodicCopyCheck {
     last = Optional.empty();
     expiry.retain(chunk -> local.copyOf(chunk).isPresent());
     wakeOwnersOfLost();
+  }
+
+  /** Whether an open chunk has a successor: its seal was lost with the copies that had it. */
+  private boolean isLeftOpen(PublishedCopy copy) {
+    return !copy.info().isTable()
+        && !copy.isSealed()
+        && catalog.find(copy.info().domain()).filter(of -> of.chunks() > copy.chunks()).isPresent();
   }
 
   private void drop(PublishedCopy copy) {

@@ -10,6 +10,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateResult.AlreadyExists;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutResult.NotStored;
@@ -23,22 +24,27 @@ import dev.ringo.health.HealthHost;
 import dev.ringo.health.HealthHost.AskForHealth;
 import dev.ringo.health.NodeHealth;
 import dev.ringo.notary.Proofs;
+import dev.ringo.owner.CreateChunk;
+import dev.ringo.owner.CreateChunk.CreateReply;
 import dev.ringo.owner.Owners;
 import dev.ringo.owner.PutBatch;
 import dev.ringo.owner.PutReply;
 import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.store.LocalCopies;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -282,5 +288,27 @@ final class RingoClientTest {
     assertThat(await(Proofs.get(cluster.system(3)).ofKey(domain, key, PATIENCE)))
         .singleElement()
         .satisfies(proof -> assertThat(proof.values()).hasSizeBetween(100, 199));
+  }
+
+  /** Puts a value into chunk 0, and creates chunk 1 as the other part of a split cluster does. */
+  private static DomainName withNextChunk(String name) throws Exception {
+    DomainName domain =
+        cluster.create(name, new CreateOptions(OptionalInt.empty(), true, false, PATIENCE));
+    await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
+    ChunkInfo first =
+        LocalCopies.get(cluster.system(0)).copyOf(ChunkId.of(0, domain)).orElseThrow().info();
+    TestProbe<CreateReply> made = TestProbe.create(cluster.system(0));
+    Owners.get(cluster.system(0)).tell(new CreateChunk(1, first.at(1), made.ref()));
+    made.receiveMessage(PATIENCE);
+    return domain;
+  }
+
+  @Test
+  void anOpenChunkBeforeAnotherIsClosedWithoutAPut() throws Exception {
+    DomainName domain = withNextChunk("left-open");
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> Catalog.get(cluster.system(0)).find(domain).orElseThrow().chunks() == 2);
+    assertThat(values(await(cluster.client(0).get(domain, bytes("k"), GET)))).containsExactly("v");
   }
 }
