@@ -118,7 +118,8 @@ record Gets(
             && any.options().times().equals(TimeSpan.ALWAYS)
             && any.options().read() != GetOptions.Read.ANY
             && chunks.areKeysCached(any.domain());
-    if (!isWorthIt || reads.stream().anyMatch(read -> read.outcome().get() instanceof Failed)) {
+    // Failures and answers from the cache tell of no chunks. The cache must not renew itself.
+    if (!isWorthIt || reads.stream().anyMatch(read -> chunksToldBy(read) == 0)) {
       return;
     }
     List<Read> sealed = reads.subList(0, reads.size() - 1);

@@ -2,14 +2,15 @@ package dev.ringo.client;
 
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * A cache of the sealed chunks that have a key, for the keys read last. It stays valid, because
- * sealed chunks never change. Thread-safe.
+ * A cache of the sealed chunks that have a key, for the keys read last. Its entries expire: when
+ * the parts of a split cluster merge, another log may replace that of a sealed chunk. Thread-safe.
  */
 final class KeyCache {
 
@@ -18,8 +19,13 @@ final class KeyCache {
    *
    * @param chunks how many of the domain's first chunks were searched
    * @param with the numbers of those that have the key, ascending
+   * @param untilNanos the time at which this expires
    */
-  record Known(long chunks, long[] with) {
+  record Known(long chunks, long[] with, long untilNanos) {
+
+    Known(long chunks, long[] with) {
+      this(chunks, with, System.nanoTime() + LIFETIME.toNanos());
+    }
 
     /** Whether a chunk is known to lack the key. */
     boolean isWithout(long number) {
@@ -31,6 +37,7 @@ final class KeyCache {
 
   private static final int MOST_KEY_BYTES = 256;
   private static final int MOST_CHUNKS = 16;
+  private static final Duration LIFETIME = Duration.ofMinutes(1);
 
   private final Map<Key, Known> newestLast;
 
@@ -50,7 +57,8 @@ final class KeyCache {
   }
 
   synchronized Optional<Known> find(DomainName domain, byte[] key) {
-    return Optional.ofNullable(newestLast.get(new Key(domain, ByteBuffer.wrap(key))));
+    return Optional.ofNullable(newestLast.get(new Key(domain, ByteBuffer.wrap(key))))
+        .filter(known -> System.nanoTime() - known.untilNanos() < 0);
   }
 
   /** Remembers the result of a get, unless it would take much memory. */

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -310,5 +311,24 @@ final class RingoClientTest {
         .atMost(PATIENCE)
         .until(() -> Catalog.get(cluster.system(0)).find(domain).orElseThrow().chunks() == 2);
     assertThat(values(await(cluster.client(0).get(domain, bytes("k"), GET)))).containsExactly("v");
+  }
+
+  /** The cache may have learned from a log that lost against another one later. */
+  @Test
+  void theKeyCacheForgetsAKeyThoughItIsReadAllTheTime() throws Exception {
+    DomainName domain = withNextChunk("cached");
+    Catalog catalog = Catalog.get(cluster.system(0));
+    KnownChunks chunks = new KnownChunks(catalog::find, catalog::rules);
+    chunks.learn(domain, 2);
+    KeyCache keys = new KeyCache(1);
+    Gets gets = new Gets(chunks, keys, new ChunkReads(cluster.system(0), chunks), null, null);
+    keys.put(
+        domain, bytes("k"), new KeyCache.Known(1, new long[0], System.nanoTime() + 500_000_000));
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, PATIENCE);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> values(await(gets.get(domain, bytes("k"), 1, GET, budget))),
+            List.of("v")::equals);
   }
 }
