@@ -210,9 +210,12 @@ final class ChunksTest {
       found.addAll(numbers(key % MEMBERS, domain, "k" + key, GET));
     }
     assertThat(found).hasSize(1_000).doesNotHaveDuplicates();
+    // A chunk can exceed its size by a batch of puts. This node may hear of the next one late.
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> Catalog.get(cluster.system(0)).find(domain).orElseThrow().chunks() > 1);
     assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
         .filteredOn(status -> status.domain().equals(domain))
-        // A chunk can exceed its size by a batch of puts.
         .allSatisfy(status -> assertThat(status.chunks()).isGreaterThan(1));
   }
 
