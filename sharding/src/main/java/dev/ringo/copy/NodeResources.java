@@ -1,10 +1,13 @@
 package dev.ringo.copy;
 
+import akka.actor.typed.ActorSystem;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.value.LocalValues;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The resources that the copies of a node share.
@@ -18,4 +21,17 @@ public record NodeResources(
     NodeStore store,
     NavigableMap<ChunkId, PublishedCopy> published,
     StorageLimit limit,
-    Optional<LocalValues> values) {}
+    Optional<LocalValues> values) {
+
+  /** Deletes what is left of a copy that was erased before this start. */
+  public CompletionStage<Void> eraseLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
+    return eraseValues(system, chunk, TableReplica.chunkOf(id).isPresent())
+        .thenCompose(done -> store.deleteEmpty(system, id));
+  }
+
+  public CompletionStage<Void> eraseValues(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
+    return CompletableFuture.runAsync(
+        () -> values.filter(here -> !isTable).ifPresent(here -> here.files().erase(chunk)),
+        system.dispatchers().lookup(NodeStore.VALUE_THREADS));
+  }
+}

@@ -11,6 +11,8 @@ import dev.ringo.read.TableRequest;
 import dev.ringo.read.TableWatchRequest;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.store.ReplicaHost;
+import dev.ringo.store.ReplicaHost.PutAside;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -87,10 +89,22 @@ final class OwnedTable implements ChunkService {
     appender.tick();
   }
 
-  /** Hands in nothing: two parts of a table that both went on alone cannot be merged. */
+  /**
+   * Hands in nothing: two parts of a table that both went on alone cannot be merged. A copy of the
+   * other part is put aside, so that no takeover elects it and its node can take a copy of this
+   * log.
+   */
   @Override
   public boolean mayDrop(ChunkOwner.LookAfter ask) {
-    return ownership.mayDrop(ask.replica(), ask.promised(), ask.log(), ask.forced(), () -> false);
+    ReplicaId copy = ask.replica();
+    boolean mayDrop = ownership.mayDrop(copy, ask.promised(), ask.log(), ask.forced(), () -> false);
+    if (ownership.isRival(copy, ask.log())) {
+      PutAside.Rival rival = new PutAside.Rival(copy, chunk.info(), ownership.epoch());
+      chunk
+          .view()
+          .tell(copy.node(), ReplicaHost.NAME, new PutAside(ask.chunk(), Optional.of(rival)));
+    }
+    return mayDrop;
   }
 
   /** Answers a read: at once from a copy on this node, as the values of keys are in memory. */

@@ -254,4 +254,17 @@ abstract class OwnershipState {
     return common == other.last()
         || (common > 0 && common >= copiesAt().forced().index() && log.holds(forced));
   }
+
+  /**
+   * Whether the owner serves, and a copy in no list belongs to another creation of the chunk.
+   *
+   * @param other the copy's log; empty if it has no entries of users. These follow a committed
+   *     barrier, which every later log of the same creation holds
+   */
+  public boolean isRival(ReplicaId copy, EpochRuns other) {
+    return phase == Phase.SERVING
+        && !quorum.fed.contains(copy)
+        && other.last() > 0
+        && log.commonWith(other) == 0;
+  }
 }

@@ -1,11 +1,14 @@
 package dev.ringo.replication;
 
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,6 +20,10 @@ import java.util.stream.Stream;
  * <p>A survey that may create the chunk carries the claimant's epoch, and a member without a copy
  * that answers it refuses every lower epoch from then on (the promise of Paxos, Lamport 1998). So
  * of two creators, the later one sees the earlier one's chunk, or the earlier one fails.
+ *
+ * <p>Two parts of a split cluster may each create a table. The two logs of a partition cannot be
+ * merged, so the survey chooses a list, and the copies of the other log are not claimed: otherwise
+ * the order of the grants would decide, at each takeover anew.
  *
  * <p>Pure; one thread at a time.
  */
@@ -58,7 +65,37 @@ public final class Survey {
   public Optional<Found> found() {
     return finds()
         .max((a, b) -> a.copies().compareTo(b.copies()))
-        .filter(newest -> complete() || newest.copies().copies().hasMajority(holders()));
+        .map(this::orLongerRival)
+        .filter(newest -> complete() || listOf(newest).hasMajority(holdersOf(any -> true)));
+  }
+
+  /**
+   * Prefers a longer list of another creation of the table, as the larger part of the cluster made
+   * it. An earlier list of the same log never qualifies: each majority of it has a copy that stored
+   * the next list. The chosen list is the newest after the takeover, so it wins again.
+   */
+  private Found orLongerRival(Found newest) {
+    Comparator<Found> byLength = Comparator.comparingInt(found -> listOf(found).members().size());
+    return finds()
+        .filter(rival -> areApart(rival, newest) && byLength.compare(rival, newest) > 0)
+        .filter(rival -> isHeldByMajority(listOf(rival)))
+        .max(byLength.thenComparing(Found::copies))
+        .orElse(newest);
+  }
+
+  private boolean isHeldByMajority(Copies list) {
+    return list.hasMajority(holdersOf(found -> listOf(found).equals(list)));
+  }
+
+  /** Whether two copies of a table have lists without a common member. */
+  private static boolean areApart(Found one, Found other) {
+    return one.info().isTable()
+        && other.info().isTable()
+        && Collections.disjoint(listOf(one).members(), listOf(other).members());
+  }
+
+  private static Copies listOf(Found found) {
+    return found.copies().copies();
   }
 
   /** Whether no member has a copy, so that the chunk does not exist. */
@@ -87,9 +124,18 @@ public final class Survey {
     return Set.copyOf(answers.keySet());
   }
 
+  /**
+   * Returns the copies to claim. Omits a table's copies whose lists are apart from the list that is
+   * found: they belong to another creation, or were replaced long ago. Their nodes report them.
+   */
   public Set<ReplicaId> holders() {
+    Optional<Found> chosen = found();
+    return holdersOf(copy -> chosen.filter(list -> areApart(copy, list)).isEmpty());
+  }
+
+  private Set<ReplicaId> holdersOf(Predicate<Found> isWanted) {
     return answers.values().stream()
-        .filter(answer -> answer.found().isPresent())
+        .filter(answer -> answer.found().filter(isWanted).isPresent())
         .map(Answer::replica)
         .collect(Collectors.toUnmodifiableSet());
   }

@@ -116,6 +116,23 @@ record CopyClaims(
     }
   }
 
+  /**
+   * Puts a copy from another creation of a table aside. Keeps a copy in memory, whose values would
+   * be destroyed, and a copy of a domain or of a table with other parameters.
+   */
+  void giveWay(ReplicaHost.PutAside.Rival rival) {
+    ChunkId chunk = rival.served().id();
+    PublishedCopy copy = node.published().get(chunk);
+    if (node.store().onDisk()
+        && copy != null
+        && copy.info().equals(rival.served())
+        && keeper.promises().madeFor(chunk).equals(Optional.of(rival.replica()))) {
+      String what = "Two parts of the cluster created the table {}: its copy of {} here gives way";
+      context.getLog().error(what, copy.info().domain(), chunk);
+      replicas.putRivalAside(chunk, rival.epoch());
+    }
+  }
+
   /** Whether the owner takes a copy for an existing one, and does not want to make it. */
   private static boolean wasMade(Protocol.Claim claim) {
     return claim.round() > 0 || claim.copies().copies().contains(claim.copy());

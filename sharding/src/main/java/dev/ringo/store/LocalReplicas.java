@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.copy.NodeResources;
-import dev.ringo.copy.NodeStore;
 import dev.ringo.copy.Promises;
 import dev.ringo.copy.Replica;
 import dev.ringo.copy.TableReplica;
@@ -15,6 +14,7 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.log.IndexKeeper;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.store.ReplicaHost.Step;
@@ -91,6 +91,9 @@ final class LocalReplicas {
 
   /** Chunks whose files are about to be renamed. */
   private final Set<ChunkId> puttingAside = new HashSet<>();
+
+  /** Chunks whose copy is put aside when its replica agrees to be dropped. */
+  private final Set<ChunkId> rivals = new HashSet<>();
 
   /**
    * @param doubted receives the chunks whose copy here is lost
@@ -242,7 +245,7 @@ final class LocalReplicas {
     } else if (empty.remove(chunk)) {
       erasing.add(chunk);
       context.pipeToSelf(
-          eraseLeftovers(context.getSystem(), chunk),
+          node.eraseLeftovers(context.getSystem(), chunk, persistenceIdOf(chunk)),
           (done, failure) -> new Step(() -> erasing.remove(chunk)));
     } else {
       // The copy may have events all the same.
@@ -267,8 +270,19 @@ final class LocalReplicas {
     }
   }
 
+  /** Puts a readable copy aside, unless it follows a higher epoch. */
+  void putRivalAside(ChunkId chunk, Epoch epoch) {
+    rivals.add(chunk);
+    tell(chunk, new Replica.Drop(epoch, onDropping));
+  }
+
   private void dropped(Replica.Dropping dropping) {
     ChunkId chunk = dropping.chunk().id();
+    node.published().remove(chunk);
+    if (rivals.remove(chunk)) {
+      putAside(chunk);
+      return;
+    }
     erasing.add(chunk);
     keeper.promise(
         new Promises.Gone(chunk, dropping.replica(), dropping.promised()),
@@ -276,7 +290,6 @@ final class LocalReplicas {
           notedAsGone.put(chunk, dropping.chunk());
           eraseIfReady(chunk);
         });
-    node.published().remove(chunk);
     context.getLog().debug("dropped the copy {} of {}", dropping.replica(), chunk);
   }
 
@@ -292,21 +305,8 @@ final class LocalReplicas {
         erasures
             .exceptionally(failed -> null)
             .thenCompose(next -> node.store().erase(system, id, isTable))
-            .thenCompose(done -> eraseValues(chunk, isTable));
+            .thenCompose(done -> node.eraseValues(system, chunk, isTable));
     context.pipeToSelf(erasures, (done, failure) -> new Step(() -> erased(info, failure)));
-  }
-
-  /** Deletes what is left of a copy that was erased before this start. */
-  private CompletionStage<Void> eraseLeftovers(ActorSystem<?> system, ChunkId chunk) {
-    String id = persistenceIdOf(chunk);
-    return eraseValues(chunk, tables.contains(chunk))
-        .thenCompose(done -> node.store().deleteEmpty(system, id));
-  }
-
-  private CompletionStage<Void> eraseValues(ChunkId chunk, boolean isTable) {
-    return CompletableFuture.runAsync(
-        () -> node.values().filter(here -> !isTable).ifPresent(here -> here.files().erase(chunk)),
-        context.getSystem().dispatchers().lookup(NodeStore.VALUE_THREADS));
   }
 
   /** Tries again if the disk failed or is full: no other copy can be made before. */
@@ -346,7 +346,7 @@ final class LocalReplicas {
     }
   }
 
-  /** Stops a replica that could not read its events, and then puts its files aside. */
+  /** Stops a replica that has no published copy, and then puts its files aside. */
   void putAside(ChunkId chunk) {
     if (has(chunk) && !hasPublished(chunk) && puttingAside.add(chunk)) {
       hold(chunk);
@@ -371,9 +371,7 @@ final class LocalReplicas {
       return;
     }
     health.quarantined();
-    String what =
-        "The copy of {} cannot be read any more: it is put aside as {}, its long values stay";
-    context.getLog().error(what, chunk, name);
+    context.getLog().error("The copy of {} is put aside as {}, its long values stay", chunk, name);
     loseIfMade(chunk);
   }
 

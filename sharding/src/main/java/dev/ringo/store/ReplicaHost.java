@@ -117,8 +117,20 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /** Passes a command to the present replica of a chunk, if there is one. */
   public record ForReplica(ChunkId chunk, Replica.Command command) implements Command {}
 
-  /** Puts the files of an unreadable copy aside, as the copy may be given up. */
-  public record PutAside(ChunkId chunk) implements Command {}
+  /**
+   * Puts the files of a copy aside, as the copy may be given up.
+   *
+   * @param rival empty for an unreadable copy. Earlier releases ignore it, and keep a readable copy
+   */
+  public record PutAside(ChunkId chunk, Optional<Rival> rival) implements Command {
+
+    /** A copy from another creation of a table than the one that the owner of an epoch serves. */
+    public record Rival(ReplicaId replica, ChunkInfo served, Epoch epoch) {}
+
+    public PutAside(ChunkId chunk) {
+      this(chunk, Optional.empty());
+    }
+  }
 
   /** Asks whether all copies from before the node's start are read. For senders on the node. */
   public record AreAllRead(ActorRef<Boolean> replyTo) implements Command {}
@@ -213,7 +225,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(ReadAnew.class, does(message -> replicas.readAnew(message.chunk())))
         .onMessage(
             ForReplica.class, does(message -> replicas.tell(message.chunk(), message.command())))
-        .onMessage(PutAside.class, does(message -> replicas.putAside(message.chunk())))
+        .onMessage(PutAside.class, does(this::putAside))
         .onMessage(PromisesDamaged.class, does(damaged -> keeper.renew()))
         .onMessage(Step.class, does(message -> message.step().run()))
         .build();
@@ -224,6 +236,10 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       step.accept(message);
       return this;
     };
+  }
+
+  private void putAside(PutAside command) {
+    command.rival().ifPresentOrElse(claims::giveWay, () -> replicas.putAside(command.chunk()));
   }
 
   private void onLedgerSaid(PromiseLedger.Said said) {

@@ -36,7 +36,7 @@ public final class StoreHealth implements Extension {
    * @param mended damaged places that were mended since the start
    * @param damaged places that are known to be damaged and are not mended yet
    * @param differing entries that are intact in the copy here and in another one, but not equal
-   * @param quarantined copies that could not be read and were put aside since the start
+   * @param quarantined copies that were put aside since the start
    */
   public record Report(
       Optional<String> trouble,

@@ -10,9 +10,14 @@ import dev.ringo.log.PersistedEvent;
 import dev.ringo.log.TableLog;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Protocol.CopyGone;
+import dev.ringo.replication.Protocol.Granted;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.store.ReplicaHost.PutAside;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -120,6 +125,35 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     start();
     ask(Optional.empty());
     assertThat(valueIn("c")).isEqualTo("after the snapshot");
+  }
+
+  private void putAside(ReplicaId copy, ChunkInfo served, Epoch epoch) {
+    host.tell(new PutAside(PARTITION.id(), Optional.of(new PutAside.Rival(copy, served, epoch))));
+  }
+
+  @Test
+  void aCopyOfAnotherCreationKeepsItsFilesAndMakesRoom() throws IOException {
+    append(EPOCH, 0, entry("a", "of the other part"));
+    ReplicaId next = new ReplicaId(NODE, 1, 2);
+    Epoch later = EPOCH.next(1);
+    putAside(next, PARTITION, later);
+    putAside(COPY, PARTITION, new Epoch(1, 1));
+    assertThat(claim(COPY, EPOCH).reply()).isInstanceOf(Granted.class);
+
+    putAside(COPY, PARTITION, later);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> directory.toFile().list((in, name) -> name.startsWith("damaged.")).length == 1);
+    assertThat(((Granted) claim(next, later).reply()).log().last()).isZero();
+    restart();
+    assertThat(claim(COPY, later).reply()).isInstanceOf(CopyGone.class);
+    assertThat(((Granted) claim(next, later).reply()).log().last()).isZero();
+    Path aside =
+        directory.toFile().listFiles((in, name) -> name.startsWith("damaged."))[0].toPath();
+    assertThat(aside.resolve("data"))
+        .content(StandardCharsets.ISO_8859_1)
+        .contains("of the other part");
   }
 
   @Test

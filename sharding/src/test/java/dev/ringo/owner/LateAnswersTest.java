@@ -201,5 +201,11 @@ final class LateAnswersTest extends OwnerWithPlayedCopies {
 
     assertThat(replies.receiveMessage(PATIENCE).statuses()).containsExactly(TableStatus.STORED);
     assertThat(done).containsExactly("k0");
+
+    // Only A has no entry in common with the owner's log: another part of the cluster created it.
+    owner.tell(new LookAfter(TABLE.id(), B, epoch(3), log(1, 3), LogPosition.ORIGIN, false));
+    owner.tell(new LookAfter(TABLE.id(), A, epoch(3), log(3, 3), LogPosition.ORIGIN, false));
+    Awaitility.await().atMost(PATIENCE).until(() -> done.size() > 1);
+    assertThat(done).containsExactly("k0", "put aside A");
   }
 }

@@ -170,7 +170,9 @@ abstract class OwnerWithPlayedCopies {
                       new Replica.ClaimReply(log.reply(ask.claim()), replica);
                   claimAnswers.accept(() -> ask.replyTo().tell(reply));
                 } else if (message instanceof ReplicaHost.DropCopy drop) {
-                  done.add(nameOf(drop.replica()));
+                  done.add("dropped " + nameOf(drop.replica()));
+                } else if (message instanceof ReplicaHost.PutAside aside) {
+                  done.add("put aside " + nameOf(aside.rival().orElseThrow().replica()));
                 }
                 return Behaviors.same();
               });
@@ -178,7 +180,7 @@ abstract class OwnerWithPlayedCopies {
   }
 
   private static String nameOf(ReplicaId copy) {
-    return "dropped " + (copy.equals(A) ? "A" : "B");
+    return copy.equals(A) ? "A" : "B";
   }
 
   private void append(ReplicaLog log, Append append) {

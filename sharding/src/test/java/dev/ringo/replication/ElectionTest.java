@@ -14,8 +14,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Quorum.Source;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The choice of the log that a new owner continues. */
 final class ElectionTest extends OwnershipScript {
@@ -168,6 +171,35 @@ final class ElectionTest extends OwnershipScript {
     assertThat(informed.phase()).isEqualTo(Phase.CLAIMING);
     informed.granted(C, wentOnAlone(log(1, 1, 2), 3, C));
     assertThat(informed.log()).isEqualTo(log(1, 1, 2, 5));
+  }
+
+  /** Each letter is a copy. The first part created the table in epoch 1, the second in epoch 2. */
+  @ParameterizedTest
+  @CsvSource({"A,BC,ABC,2", "A,BC,BCA,2", "BC,A,ABC,1", "BC,A,BCA,1", "A,B,AB,2", "A,B,BA,2"})
+  void ofATableThatTwoPartsCreatedTheLongerOrNewerListWinsInAnyOrder(
+      String one, String two, String order, int winner) {
+    ChunkInfo table = ChunkInfo.ofTable(Scripts.INFO.domain(), 0, 2, 4);
+    CopiesAt older = listed(1, 1, named(one));
+    CopiesAt newer = listed(2, 1, named(two));
+    Survey survey = new Survey(List.of(named(order)));
+    for (ReplicaId copy : named(order)) {
+      CopiesAt list = older.copies().contains(copy) ? older : newer;
+      Survey.Found found = new Survey.Found(table, list, list.position().epoch());
+      survey.answered(copy, new Survey.Answer(copy, Optional.of(found), Epoch.NONE));
+    }
+    Ownership next = owner(survey.found().orElseThrow().copies());
+    next.start(survey.holders(), false);
+    for (ReplicaId copy : named(order)) {
+      if (next.fed().contains(copy)) {
+        boolean isOlder = older.copies().contains(copy);
+        next.granted(copy, granted(5, isOlder ? log(1, 1) : log(2, 2), isOlder ? older : newer));
+      }
+    }
+    assertThat(next.log()).isEqualTo(log(winner, winner, 5));
+  }
+
+  private static ReplicaId[] named(String letters) {
+    return letters.chars().mapToObj(at -> Scripts.replica(at - 'A' + 1)).toArray(ReplicaId[]::new);
   }
 
   @Test

@@ -20,8 +20,10 @@ class SurveyTest {
 
   private final Survey survey = new Survey(List.of(A, B, C, D));
 
+  private ChunkInfo info = INFO;
+
   private void has(ReplicaId member, CopiesAt copies, int promised) {
-    Found found = new Found(INFO, copies, epoch(promised));
+    Found found = new Found(info, copies, epoch(promised));
     survey.answered(member, new Answer(member, Optional.of(found), Epoch.NONE));
   }
 
@@ -47,6 +49,24 @@ class SurveyTest {
     assertThat(survey.found()).isEmpty();
     has(C, first(A, B, C), 1);
     assertThat(survey.found()).map(Found::copies).contains(listed(2, 7, B, C, D));
+  }
+
+  @Test
+  void aLongerListThatATableHasMovedAwayFromDoesNotCount() {
+    info = ChunkInfo.ofTable(INFO.domain(), 0, 0, 4);
+    has(A, first(A, B, C), 1);
+    has(B, listed(1, 5, B, C), 1);
+    has(D, listed(1, 9, D), 1);
+    assertThat(survey.found()).map(Found::copies).contains(listed(1, 9, D));
+  }
+
+  @Test
+  void allCopiesOfADomainThatTwoPartsCreatedAreClaimed() {
+    has(A, listed(2, 1, A), 2);
+    has(B, first(B, C), 1);
+    has(C, first(B, C), 1);
+    assertThat(survey.found()).map(Found::copies).contains(listed(2, 1, A));
+    assertThat(survey.holders()).containsExactlyInAnyOrder(A, B, C);
   }
 
   @Test

@@ -256,6 +256,8 @@ final class DataSerializerTest {
             3),
         new ReplicaHost.ClaimCopy(new Protocol.Claim(replica, epoch, info, copies, 3), ref()),
         new ReplicaHost.DropCopy(replica, chunk, epoch),
+        new ReplicaHost.PutAside(
+            chunk, Optional.of(new ReplicaHost.PutAside.Rival(replica, partition, epoch))),
         new ChunkOwner.LookAfter(chunk, replica, epoch, log, log.lastPosition(), true),
         new ReplicaHost.ListCopies(Optional.empty(), Optional.of(chunk), ref()),
         new CopyList(

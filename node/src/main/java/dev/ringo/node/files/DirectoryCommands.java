@@ -100,7 +100,7 @@ public final class DirectoryCommands {
             .map(path -> path.getFileName().toString())
             .filter(name -> name.startsWith(FileJournal.ASIDE))
             .sorted()
-            .forEach(name -> System.out.println("put aside, for it could not be read: " + name));
+            .forEach(name -> System.out.println("put aside: " + name));
       }
     }
   }
