@@ -25,10 +25,11 @@ import dev.ringo.table.TableChange;
 import dev.ringo.table.TableClient;
 import dev.ringo.table.TableCursor;
 import dev.ringo.table.TableOptions;
-import dev.ringo.table.TableVersions;
 import dev.ringo.wire.ControlMessage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -63,6 +64,14 @@ public final class Eraser {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+  /**
+   * The time after which the table is read from its start again, and what each erasure adds to it.
+   * A watch does not notice that the table of another part of the cluster has replaced its own.
+   */
+  private static final Duration WATCH = Duration.ofMinutes(1);
+
+  private static final Duration WATCH_EACH = Duration.ofMillis(10);
+
   public record AskForProgress(ActorRef<Progress> replyTo) implements ControlMessage {}
 
   /** The version up to which the erasures are complete in all copies of the node. */
@@ -73,7 +82,7 @@ public final class Eraser {
   private final ActorRef<ReplicaHost.Command> host;
   private boolean isFollowing;
 
-  /** The newest version at the last pass, and the pause after it if it failed. */
+  /** {@link ErasedKeys#learned} at the last pass, and the pause after it if it failed. */
   private long tried;
 
   private Duration rest = REST;
@@ -119,13 +128,14 @@ public final class Eraser {
       isFollowing = true;
       follow();
     }
-    long newest = erased.newest();
-    boolean isNew = newest != tried;
-    if (hasCaughtUp && newest > erased.done() && (isNew || System.nanoTime() - restUntil >= 0)) {
+    long learned = erased.learned();
+    boolean isNew = learned != tried;
+    boolean isDue = isNew || System.nanoTime() - restUntil >= 0;
+    if (hasCaughtUp && isDue && !erased.unfinished().isEmpty()) {
       rest = isNew ? REST : rest.multipliedBy(2);
-      tried = newest;
+      tried = learned;
       try {
-        new ErasurePass(system, host, erased, newest).run();
+        new ErasurePass(system, host, erased).run();
       } catch (IOException | RuntimeException e) {
         rest = rest.compareTo(LONGEST_REST) < 0 ? rest : LONGEST_REST;
         restUntil = System.nanoTime() + rest.toNanos();
@@ -139,33 +149,36 @@ public final class Eraser {
     RestartSettings restarts =
         RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2)
             .withLogSettings(RestartSettings.createLogSettings(Logging.DebugLevel()));
-    RestartSource.withBackoff(
-            restarts,
-            () ->
-                Source.completionStage(table.create(options(PATIENCE)))
-                    .flatMapConcat(created -> table.watch(TableCursor.START))
-                    .mapAsync(1, change -> learn(change, table)))
-        .runWith(Sink.ignore(), system);
+    RestartSource.withBackoff(restarts, () -> watch(table)).runWith(Sink.ignore(), system);
+  }
+
+  private Source<Done, ?> watch(Table<String, ErasedKey> table) {
+    Set<Erasure> listed = new HashSet<>();
+    return Source.completionStage(table.create(options(PATIENCE)))
+        .flatMapConcat(created -> table.watch(TableCursor.START))
+        .takeWithin(WATCH.plus(WATCH_EACH.multipliedBy(erased.all().count())))
+        .mapAsync(1, change -> learn(change, table, listed));
   }
 
   private CompletionStage<Done> learn(
-      TableChange<String, ErasedKey> change, Table<String, ErasedKey> table) {
+      TableChange<String, ErasedKey> change, Table<String, ErasedKey> table, Set<Erasure> listed) {
     if (change instanceof TableChange.Put<String, ErasedKey> put) {
       DomainName domain = new DomainName(put.value().domain());
-      erased.add(new Erasure(domain, put.key(), put.value().upTo(), put.version()));
+      Erasure erasure = new Erasure(domain, put.key(), put.value().upTo(), put.version());
+      listed.add(erasure);
+      erased.add(erasure);
     } else if (change instanceof TableChange.CaughtUp<String, ErasedKey>) {
+      erased.readUpTo(listed.stream().mapToLong(Erasure::version).max().orElse(0));
       hasCaughtUp = true;
-      // Earlier tables were deleted when most of their copies were lost.
-      long before = TableVersions.of(TABLE.after(change.next().deletions())).before();
       return Source.fromJavaStream(erased::all)
-          .filter(erasure -> erasure.version() <= before)
+          .filterNot(listed::contains)
           .mapAsync(AT_ONCE, erasure -> repeat(erasure, table))
           .runWith(Sink.ignore(), system);
     }
     return CompletableFuture.completedFuture(Done.getInstance());
   }
 
-  /** Adds an erasure of an earlier table, for nodes that were away. */
+  /** Adds an erasure of a deleted table, or of the table of another part of the cluster. */
   private static CompletionStage<Done> repeat(Erasure erasure, Table<String, ErasedKey> table) {
     ErasedKey known = new ErasedKey(erasure.domain().latin1(), erasure.upTo(), erasure.upTo());
     return table

@@ -15,6 +15,7 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.log.ChunkFile;
 import dev.ringo.log.ErasedKeys;
+import dev.ringo.log.Erasure;
 import dev.ringo.log.IndexKeeper;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.ChunkInfo;
@@ -62,7 +63,8 @@ final class ErasurePass {
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
-  private final long version;
+  private final List<Erasure> known;
+  private final Set<Erasure> unfinished;
   private final LocalCopies local;
   private final ActorRef<ReplicaHost.Command> host;
   private final Set<DomainName> domains;
@@ -70,15 +72,15 @@ final class ErasurePass {
   /** The failure of the first copy that could not be read or written. */
   private Optional<IOException> failure = Optional.empty();
 
-  /** Creates a pass for all erasures up to a version. */
-  ErasurePass(
-      ActorSystem<?> system, ActorRef<ReplicaHost.Command> host, ErasedKeys erased, long version) {
+  /** Creates a pass for all erasures that are known now. */
+  ErasurePass(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host, ErasedKeys erased) {
     this.system = system;
     this.erased = erased;
-    this.version = version;
+    this.known = erased.all().toList();
+    this.unfinished = erased.unfinished();
     this.local = LocalCopies.get(system);
     this.host = host;
-    this.domains = erased.unfinished();
+    this.domains = unfinished.stream().map(Erasure::domain).collect(Collectors.toSet());
   }
 
   /** Runs the pass. Ends early if the actor system ends; the next start then repeats the pass. */
@@ -100,7 +102,7 @@ final class ErasurePass {
       eraseOnDisk();
     }
     if (!isStopped()) {
-      erased.finished(version);
+      erased.finished(known, unfinished);
     }
   }
 

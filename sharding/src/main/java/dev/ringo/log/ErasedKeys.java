@@ -10,9 +10,9 @@ import dev.ringo.journal.CheckedFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +35,11 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** The node's directory; empty if the node stores its copies in memory. */
   private final Optional<Path> node;
 
+  /** Versions do not tell which these are: two parts of a cluster may have used the same ones. */
+  private final Set<Erasure> unfinished = new HashSet<>();
+
   private volatile long newest;
-  private volatile long done;
+  private volatile long learned;
 
   private ErasedKeys(ActorSystem<?> system) {
     boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
@@ -48,7 +51,9 @@ public final class ErasedKeys extends ErasureList implements Extension {
     } catch (IOException e) {
       LOG.warn("All erasures are carried out again: {}", e.toString());
     }
-    done = newest;
+    unfinished.clear();
+    // The versions in the file may be those of another table.
+    newest = 0;
   }
 
   public static ErasedKeys get(ActorSystem<?> system) {
@@ -56,40 +61,54 @@ public final class ErasedKeys extends ErasureList implements Extension {
   }
 
   @Override
-  public void add(Erasure erasure) {
-    super.add(erasure);
+  public synchronized boolean add(Erasure erasure) {
+    boolean isNew = super.add(erasure);
+    if (isNew) {
+      unfinished.add(erasure);
+      learned++;
+    }
     newest = Math.max(newest, erasure.version());
+    return isNew;
   }
 
-  /** Returns the newest known version. */
+  /** Returns a number that rises with each erasure that covers more entries. */
+  public long learned() {
+    return learned;
+  }
+
+  /** Returns the newest version that was read from the table of erasures. */
   public long newest() {
     return newest;
   }
 
+  /** Notes the newest version of the table, which is lower if another table has replaced it. */
+  public synchronized void readUpTo(long version) {
+    newest = version;
+  }
+
   /** Returns the version up to which the erasures are complete in all copies of this node. */
-  public long done() {
-    return done;
+  public synchronized long done() {
+    return unfinished.stream().mapToLong(open -> open.version() - 1).reduce(newest, Math::min);
   }
 
-  /** Returns the domains whose copies may still have entries to be erased. */
-  public Set<DomainName> unfinished() {
-    return all()
-        .filter(erasure -> erasure.version() > done)
-        .map(Erasure::domain)
-        .collect(Collectors.toSet());
+  /** Returns the erasures whose entries may still be in copies of this node. */
+  public synchronized Set<Erasure> unfinished() {
+    return new HashSet<>(unfinished);
   }
 
-  /** Notes, for later starts too, that the erasures up to a version are complete on this node. */
-  public void finished(long version) throws IOException {
+  /**
+   * Notes, for later starts too, that erasures are complete on this node.
+   *
+   * @param known the result of {@link #all} before {@link #unfinished} returned {@code completed}
+   */
+  public void finished(List<Erasure> known, Set<Erasure> completed) throws IOException {
     if (node.isPresent()) {
-      String lines =
-          all()
-              .filter(erasure -> erasure.version() <= version)
-              .map(Erasure::line)
-              .collect(Collectors.joining());
+      String lines = known.stream().map(Erasure::line).collect(Collectors.joining());
       CheckedFile.replace(node.get().resolve(FILE), lines);
     }
-    done = version;
+    synchronized (this) {
+      unfinished.removeAll(completed);
+    }
   }
 
   /** Returns batches of a chunk, with erased entries reduced to their remains. */

@@ -21,9 +21,11 @@ public class ErasureList {
     private final Map<String, Erasure> byKey = new ConcurrentHashMap<>();
     private volatile long newest;
 
-    synchronized void add(Erasure erasure) {
+    synchronized boolean add(Erasure erasure) {
+      Erasure known = byKey.get(erasure.key());
       byKey.merge(erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
       newest = Math.max(newest, erasure.upTo());
+      return known == null || known.upTo() < erasure.upTo();
     }
   }
 
@@ -45,8 +47,9 @@ public class ErasureList {
     }
   }
 
-  public void add(Erasure erasure) {
-    domains.computeIfAbsent(erasure.domain(), fresh -> new OfDomain()).add(erasure);
+  /** Adds an erasure. Returns whether it covers entries that no known erasure did. */
+  public boolean add(Erasure erasure) {
+    return domains.computeIfAbsent(erasure.domain(), fresh -> new OfDomain()).add(erasure);
   }
 
   public final Stream<Erasure> all() {

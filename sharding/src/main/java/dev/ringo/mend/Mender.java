@@ -126,11 +126,11 @@ final class Mender {
   private void mend(Repair repair, MendingRound round) {
     String id = Replica.persistenceIdOf(repair.copy().info().id()).id();
     long file = FileJournal.fileId(system, id);
-    long erasures = erased.newest();
+    long erasures = erased.learned();
     // An erasure passes over damaged entries, so none may come between the two steps.
     Optional<String> obstacle =
         isFetched(repair)
-            ? write(repair, id, file, () -> erased.newest() == erasures)
+            ? write(repair, id, file, () -> erased.learned() == erasures)
             : Optional.of("no other copy gives what belongs there");
     if (obstacle.isEmpty()) {
       round.mended(repair.isGap());

@@ -12,7 +12,9 @@ import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.copy.Replica;
+import dev.ringo.entry.EntryId;
 import dev.ringo.erase.Eraser;
+import dev.ringo.journal.CheckedFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.Erasure;
@@ -25,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
@@ -162,6 +165,40 @@ final class ErasedValuesTest {
                   assertThat(await(client.erasures(PATIENCE)))
                       .hasSize(4)
                       .allMatch(report -> report.working().isEmpty()));
+    }
+  }
+
+  /** The node was in a part of the cluster whose own table of erasures is not served any more. */
+  @Test
+  @Tag("system")
+  void theErasuresOfTwoPartsHoldOnAllNodes(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      for (long second : new long[] {100, 101}) {
+        PutOptions options = PutOptions.within(PATIENCE).withId(EntryId.at(second));
+        await(client.put(NAME, bytes("k"), bytes("v" + second), options));
+      }
+      Path list = node.path().resolve("erased");
+      String name = HexFormat.of().formatHex(NAME.bytes());
+      CheckedFile.replace(list, "9 100 " + Erasure.hash(creation, bytes("k")) + " " + name + "\n");
+      cluster.join(node);
+
+      ErasureReport report = ((Erased) await(client.erase(NAME, bytes("j"), PATIENCE))).report();
+      assertThat(report.done()).hasSize(2);
+      assertThat(Files.readString(list)).contains(Erasure.hash(creation, bytes("j")));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(await(client.erasures(PATIENCE)))
+                      .hasSize(2)
+                      .allMatch(erasure -> erasure.done().size() == 2));
+      assertThat(((Found<Value>) await(client.get(NAME, bytes("k"), CONFIRMED))).values())
+          .extracting(Value::bytes)
+          .containsExactly(bytes("v101"));
     }
   }
 
