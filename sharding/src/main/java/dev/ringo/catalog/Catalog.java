@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -115,6 +116,21 @@ public final class Catalog extends CatalogView implements Extension {
       }
     }
     return known;
+  }
+
+  /**
+   * Returns the rules that this node has stored for a domain, also for a deleted one; empty if they
+   * cannot be read now. Never fails.
+   */
+  public CompletionStage<Optional<DomainRules>> storedRules(DomainName kept) {
+    AtomicReference<RuleSet> found = new AtomicReference<>(RuleSet.EMPTY);
+    return shared
+        .orElseThrow()
+        .read(SharedKeys.RULES.of(kept.given()), Replicator.readLocal(), DECIDE_TIMEOUT, found::set)
+        .thenApply(
+            isRead ->
+                Optional.of(found.get().domains().getOrDefault(kept.latin1(), DomainRules.NONE))
+                    .filter(rules -> isRead));
   }
 
   /** Whether a chunk is gone for good: its domain or table was deleted, or it has expired. */

@@ -98,7 +98,7 @@ final class SharedData {
         .thenApply(isRead -> isRead && nodes.contains(view.self().orElseThrow().id()));
   }
 
-  private <D extends ReplicatedData> CompletionStage<Boolean> read(
+  <D extends ReplicatedData> CompletionStage<Boolean> read(
       Key<D> key, ReadConsistency consistency, Duration timeout, Consumer<D> found) {
     return ask(
         (ActorRef<GetResponse<D>> replyTo) -> new Get<>(key, consistency, replyTo),

@@ -3,6 +3,7 @@ package dev.ringo.owner;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.catalog.Decision;
 import dev.ringo.catalog.DomainRules;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
@@ -21,14 +22,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The expiry of the oldest chunks of domains, one by one, by their {@link DomainRules}.
@@ -41,6 +46,8 @@ import java.util.stream.Stream;
  * <p>One thread at a time.
  */
 final class Expiry {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
 
   /** The time for all nodes to learn that a chunk has expired, before its copies are dropped. */
   private static final Duration GRACE = Duration.ofSeconds(10);
@@ -79,6 +86,9 @@ final class Expiry {
   /** The time when each chunk was last sought and not found to be lost, in nanoseconds. */
   private final Map<ChunkId, Long> sought = new HashMap<>();
 
+  /** The chunks of deleted domains that the log has named, as their copies stay. */
+  private final Set<ChunkId> warned = new HashSet<>();
+
   Expiry(ActorSystem<?> system) {
     this.view = ClusterView.get(system);
     this.catalog = Catalog.get(system);
@@ -93,11 +103,14 @@ final class Expiry {
     ahead.remove(chunk);
     Optional<Instant> reached = clock.reached();
     boolean isDeleted = catalog.isDeleted(copy.info().domain());
-    if (isDeleted || reached.isEmpty()) {
-      return isDeleted;
+    if (!isDeleted && reached.isEmpty()) {
+      return false;
     }
     long now = System.nanoTime();
     boolean isGraceOver = now - leaving.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
+    if (isDeleted) {
+      return mayDropDeleted(copy.info(), reached, isGraceOver);
+    }
     // Looks ahead at first: the node that let the chunk expire may have read a later time.
     Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
     DomainRules rules = catalog.rules(copy.info().domain());
@@ -109,10 +122,34 @@ final class Expiry {
     return isGraceOver;
   }
 
+  /**
+   * Whether the rules allow the deletion, which a part of the cluster may have decided by older
+   * ones. Warns only after a while: the release of a hold may arrive later than the deletion.
+   */
+  private boolean mayDropDeleted(ChunkInfo chunk, Optional<Instant> now, boolean warns) {
+    Decision allowed =
+        catalog
+            .storedRules(chunk.domain())
+            .toCompletableFuture()
+            .join()
+            .map(rules -> rules.removal(Optional.empty(), now))
+            .orElse(Decision.UNAVAILABLE);
+    if (warns
+        && (allowed == Decision.LOCKED || allowed == Decision.HELD)
+        && warned.add(chunk.id())) {
+      LOG.warn(
+          "{} was deleted by nodes that did not know of its lock or legal hold: the copy {} stays",
+          chunk.domain(),
+          chunk.id().directoryName());
+    }
+    return allowed == Decision.DONE;
+  }
+
   /** Forgets the chunks that have no copy here any more, and measurements that are too old. */
   void retain(Predicate<ChunkId> isHere) {
     Stream.of(began, ahead, leaving, searched)
         .forEach(chunks -> chunks.keySet().removeIf(isHere.negate()));
+    warned.removeIf(isHere.negate());
     long now = System.nanoTime();
     Stream.of(measured, sought)
         .forEach(times -> times.values().removeIf(then -> now - then >= REST.toNanos()));

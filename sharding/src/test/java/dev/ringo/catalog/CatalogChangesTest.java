@@ -2,6 +2,7 @@ package dev.ringo.catalog;
 
 import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
+import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
@@ -9,14 +10,21 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.LocalCluster;
+import dev.ringo.client.RingoClient;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.store.LocalCopies;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +61,32 @@ final class CatalogChangesTest {
       meanwhile = () -> node.delete(NAME, false, PATIENCE);
       assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.DONE);
       assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.NO_SUCH_DOMAIN);
+    }
+  }
+
+  /** The test deletes as a part of the cluster does that went on alone with older rules. */
+  @Test
+  void theCopiesOfADeletedDomainStayWhileALockOrAHoldProtectsThem() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      ActorSystem<?> system = cluster.system(0);
+      Catalog node = Catalog.get(system);
+      Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+      List<RuleChange> rules =
+          List.of(RuleChange.hold(bytes("k"), true), RuleChange.comply(tomorrow), KEEP.get(0));
+      List<DomainName> names = Stream.of("held", "locked", "free").map(DomainName::of).toList();
+      Predicate<DomainName> hasCopy =
+          name -> LocalCopies.get(system).copyOf(ChunkId.of(0, name)).isPresent();
+      for (int i = 0; i < names.size(); i++) {
+        await(RingoClient.get(system).create(names.get(i), CreateOptions.within(PATIENCE)));
+        await(node.changeRules(names.get(i), List.of(rules.get(i)), PATIENCE));
+        node.delete(names.get(i));
+      }
+      Awaitility.await().atMost(PATIENCE).until(() -> !hasCopy.test(names.get(2)));
+      assertThat(names.subList(0, 2)).allMatch(hasCopy);
+
+      await(node.here().update(names.get(0), List.of(RuleChange.hold(bytes("k"), false))));
+      Awaitility.await().atMost(PATIENCE).until(() -> !hasCopy.test(names.get(0)));
+      assertThat(names.get(1)).matches(hasCopy);
     }
   }
 

@@ -225,6 +225,9 @@ public final class ClusterCommands {
     System.out.println("Without " + String.join(", ", nodes) + ":");
     losses(health).forEach(loss -> System.out.println("  " + loss));
     if (!isSure) {
+      System.out.println(
+          "Make sure that they are off. If they go on too, a deletion on either side later"
+              + " deletes what the other side has under that name.");
       System.out.println("Nothing is done yet. Add --yes to go on without them.");
       return;
     }
