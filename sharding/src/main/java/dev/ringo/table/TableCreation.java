@@ -16,6 +16,7 @@ import dev.ringo.table.CreateTableResult.TableCreated;
 import dev.ringo.table.CreateTableResult.TableExists;
 import dev.ringo.table.CreateTableResult.TableNotCreated;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -42,17 +43,25 @@ record TableCreation(
 
   /** Looks for a chunk. */
   static CompletionStage<Found> find(RequestSender requests, ChunkId chunk, long deadlineNanos) {
+    return find(requests, chunk, deadlineNanos, Set.of(PutStatus.NO_SUCH_DOMAIN));
+  }
+
+  /** Looks for a chunk until it is found, or one of some refusals says that no node has it. */
+  private static CompletionStage<Found> find(
+      RequestSender requests, ChunkId chunk, long deadlineNanos, Set<PutStatus> nowhere) {
     return requests
         .<TableFound>ask(
             deadlineNanos,
             (number, messenger) ->
                 messenger.toOwner(new AskForTable(number, chunk, messenger.replyTo())),
-            reply -> reply.refused().filter(why -> why != PutStatus.NO_SUCH_DOMAIN).isEmpty())
+            reply -> reply.refused().map(nowhere::contains).orElse(true))
         .thenApply(reply -> new Found(reply.flatMap(TableFound::info), reply.isPresent()));
   }
 
   CompletionStage<CreateTableResult> begin() {
-    return find(requests, name, deadlineNanos)
+    // The owners refuse the creation if the table is listed, or missing nodes may have all copies.
+    Set<PutStatus> nowhere = Set.of(PutStatus.NO_SUCH_DOMAIN, PutStatus.NO_COPY);
+    return find(requests, ChunkId.of(0, name), deadlineNanos, nowhere)
         .thenCompose(
             found ->
                 found.info().isPresent() || !found.inTime()

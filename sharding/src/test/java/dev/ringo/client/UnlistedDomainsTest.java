@@ -18,6 +18,10 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.NodeDirectory;
+import dev.ringo.table.CreateTableResult.TableCreated;
+import dev.ringo.table.CreateTableResult.TableNotCreated;
+import dev.ringo.table.Table;
+import dev.ringo.table.TableOptions;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +96,7 @@ final class UnlistedDomainsTest {
 
   /** A second domain of the name would hide the values of the first one. */
   @Test
-  void aDomainIsNotCreatedWhileMissingNodesMayHaveAllItsCopies() throws Exception {
+  void nothingIsCreatedWhileMissingNodesMayHaveAllItsCopies() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       ClusterView view = ClusterView.get(cluster.system(0));
       view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
@@ -101,6 +105,11 @@ final class UnlistedDomainsTest {
           .isInstanceOf(CreateFailed.class);
       assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2))))
           .isInstanceOf(Created.class);
+      Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
+      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(1))))
+          .isInstanceOf(TableNotCreated.class);
+      assertThat(await(table.create(TableOptions.within(PATIENCE).withReplicas(2))))
+          .isInstanceOf(TableCreated.class);
     }
   }
 
