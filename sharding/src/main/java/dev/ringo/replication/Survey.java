@@ -65,19 +65,21 @@ public final class Survey {
   public Optional<Found> found() {
     return finds()
         .max((a, b) -> a.copies().compareTo(b.copies()))
-        .map(this::orLongerRival)
+        .map(this::orRival)
         .filter(newest -> complete() || listOf(newest).hasMajority(holdersOf(any -> true)));
   }
 
   /**
-   * Prefers a longer list of another creation of the table, as the larger part of the cluster made
-   * it. An earlier list of the same log never qualifies: each majority of it has a copy that stored
-   * the next list. The chosen list is the newest after the takeover, so it wins again.
+   * Prefers a list of another creation of the table if it is longer, as the larger part of the
+   * cluster made it, or if the newest list has lost its majority. An earlier list of the same log
+   * never qualifies: each majority of it has a copy that stored the next list. The chosen list is
+   * the newest after the takeover, so it wins again.
    */
-  private Found orLongerRival(Found newest) {
+  private Found orRival(Found newest) {
     Comparator<Found> byLength = Comparator.comparingInt(found -> listOf(found).members().size());
+    boolean isLost = complete() && !listOf(newest).hasMajority(holdersOf(any -> true));
     return finds()
-        .filter(rival -> areApart(rival, newest) && byLength.compare(rival, newest) > 0)
+        .filter(rival -> areApart(rival, newest) && (isLost || byLength.compare(rival, newest) > 0))
         .filter(rival -> isHeldByMajority(listOf(rival)))
         .max(byLength.thenComparing(Found::copies))
         .orElse(newest);

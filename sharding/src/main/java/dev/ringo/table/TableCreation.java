@@ -59,8 +59,11 @@ record TableCreation(
   }
 
   CompletionStage<CreateTableResult> begin() {
-    // The owners refuse the creation if the table is listed, or missing nodes may have all copies.
-    Set<PutStatus> nowhere = Set.of(PutStatus.NO_SUCH_DOMAIN, PutStatus.NO_COPY);
+    // Missing nodes may have the table, unless all nodes keep it. Owners never create a listed one.
+    Set<PutStatus> nowhere =
+        replicas == ChunkInfo.ALL
+            ? Set.of(PutStatus.NO_SUCH_DOMAIN, PutStatus.NO_COPY)
+            : Set.of(PutStatus.NO_SUCH_DOMAIN);
     return find(requests, ChunkId.of(0, name), deadlineNanos, nowhere)
         .thenCompose(
             found ->

@@ -106,9 +106,9 @@ final class UnlistedDomainsTest {
       assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2))))
           .isInstanceOf(Created.class);
       Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
-      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(1))))
+      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(2))))
           .isInstanceOf(TableNotCreated.class);
-      assertThat(await(table.create(TableOptions.within(PATIENCE).withReplicas(2))))
+      assertThat(await(table.create(TableOptions.within(PATIENCE).onAllNodes())))
           .isInstanceOf(TableCreated.class);
     }
   }

@@ -61,6 +61,17 @@ class SurveyTest {
   }
 
   @Test
+  void aLastCopyOfAnotherCreationDoesNotBlockATable() {
+    info = ChunkInfo.ofTable(INFO.domain(), 0, 1, 4);
+    has(A, listed(7, 1, A, D), 7);
+    has(B, first(B, C), 1);
+    has(C, first(B, C), 1);
+    hasNot(D, Epoch.NONE);
+    assertThat(survey.found()).map(Found::copies).contains(first(B, C));
+    assertThat(survey.holders()).containsExactlyInAnyOrder(B, C);
+  }
+
+  @Test
   void allCopiesOfADomainThatTwoPartsCreatedAreClaimed() {
     has(A, listed(2, 1, A), 2);
     has(B, first(B, C), 1);
