@@ -213,7 +213,9 @@ final class ChunksTest {
     // A chunk can exceed its size by a batch of puts. This node may hear of the next one late.
     Awaitility.await()
         .atMost(PATIENCE)
-        .until(() -> Catalog.get(cluster.system(0)).find(domain).orElseThrow().chunks() > 1);
+        .until(
+            () -> Catalog.get(cluster.system(0)).find(domain),
+            listed -> listed.filter(entry -> entry.chunks() > 1).isPresent());
     assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
         .filteredOn(status -> status.domain().equals(domain))
         .allSatisfy(status -> assertThat(status.chunks()).isGreaterThan(1));

@@ -24,8 +24,6 @@ import dev.ringo.health.HealthHost;
 import dev.ringo.health.HealthHost.AskForHealth;
 import dev.ringo.health.NodeHealth;
 import dev.ringo.notary.Proofs;
-import dev.ringo.owner.CreateChunk;
-import dev.ringo.owner.CreateChunk.CreateReply;
 import dev.ringo.owner.Owners;
 import dev.ringo.owner.PutBatch;
 import dev.ringo.owner.PutReply;
@@ -37,7 +35,6 @@ import dev.ringo.request.GetOptions;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.store.LocalCopies;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -295,12 +292,16 @@ final class RingoClientTest {
   private static DomainName withNextChunk(String name) throws Exception {
     DomainName domain =
         cluster.create(name, new CreateOptions(OptionalInt.empty(), true, false, PATIENCE));
-    await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
-    ChunkInfo first =
-        LocalCopies.get(cluster.system(0)).copyOf(ChunkId.of(0, domain)).orElseThrow().info();
-    TestProbe<CreateReply> made = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0)).tell(new CreateChunk(1, first.at(1), made.ref()));
-    made.receiveMessage(PATIENCE);
+    await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT));
+    ChunkInfo next =
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> Catalog.get(cluster.system(0)).find(domain), Optional::isPresent)
+            .orElseThrow()
+            .firstChunk()
+            .at(1);
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    assertThat(await(RequestSender.get(cluster.system(0)).create(next, deadline))).isPresent();
     return domain;
   }
 
@@ -309,7 +310,7 @@ final class RingoClientTest {
     DomainName domain = withNextChunk("left-open");
     Awaitility.await()
         .atMost(PATIENCE)
-        .until(() -> Catalog.get(cluster.system(0)).find(domain).orElseThrow().chunks() == 2);
+        .until(() -> Catalog.get(cluster.system(0)).findByChunk(ChunkId.of(1, domain)).isPresent());
     assertThat(values(await(cluster.client(0).get(domain, bytes("k"), GET)))).containsExactly("v");
   }
 
