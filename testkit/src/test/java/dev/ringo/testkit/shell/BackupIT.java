@@ -71,7 +71,8 @@ final class BackupIT {
         interrupted.awaitEnd();
       }
       assertThat(files("backups")).isEmpty();
-      List<Path> kept = files("objects");
+      List<Path> kept = notedObjects();
+      assertThat(kept).isNotEmpty();
       awaitPuts(2 * PUTS);
       before = IntStream.range(0, WRITERS).map(acknowledged::get).toArray();
       Launcher backup = run(cluster, "backup", "../backups");
@@ -141,6 +142,19 @@ final class BackupIT {
     try (Stream<Path> files = Files.list(of)) {
       return files.toList();
     }
+  }
+
+  /**
+   * Returns the objects that a backup has noted. A kill can come between an object and its note.
+   */
+  private List<Path> notedObjects() throws IOException {
+    StringBuilder notes = new StringBuilder();
+    for (Path note : files("loose")) {
+      notes.append(Files.readString(note));
+    }
+    return files("objects").stream()
+        .filter(object -> notes.indexOf(object.getFileName().toString()) >= 0)
+        .toList();
   }
 
   private void awaitPuts(int atLeast) {
