@@ -211,7 +211,12 @@ abstract class CopyActor<S extends CopyState>
     state.release();
     command
         .replyTo()
-        .tell(new Dropping(state.log().info(), state.log().self(), state.log().promised()));
+        .tell(
+            new Dropping(
+                state.log().info(),
+                state.log().self(),
+                state.log().promised(),
+                command.keepsFiles()));
     return Effect().stop();
   }
 

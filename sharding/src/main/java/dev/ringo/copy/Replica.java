@@ -84,10 +84,11 @@ public final class Replica extends CopyActor<ReplicaState> {
   }
 
   /** Ends this copy for good, unless it follows a higher epoch. */
-  public record Drop(Epoch epoch, ActorRef<Dropping> replyTo) implements Command {}
+  public record Drop(Epoch epoch, boolean keepsFiles, ActorRef<Dropping> replyTo)
+      implements Command {}
 
-  /** The copy is stopping, and has to be erased after that. */
-  public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised) {}
+  /** The copy is stopping, and its files have to be erased or put aside after that. */
+  public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised, boolean keepsFiles) {}
 
   /** Asks a replica whether it has events. Without any, it ends. */
   public record SayWho(ActorRef<Reread> replyTo) implements Command {}

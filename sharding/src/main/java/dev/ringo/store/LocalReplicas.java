@@ -92,9 +92,6 @@ final class LocalReplicas {
   /** Chunks whose files are about to be renamed. */
   private final Set<ChunkId> puttingAside = new HashSet<>();
 
-  /** Chunks whose copy is put aside when its replica agrees to be dropped. */
-  private final Set<ChunkId> rivals = new HashSet<>();
-
   /**
    * @param doubted receives the chunks whose copy here is lost
    * @param hasEnded see {@link ReplicaHost#create}
@@ -258,7 +255,7 @@ final class LocalReplicas {
   void drop(ReplicaHost.DropCopy command) {
     PublishedCopy copy = node.published().get(command.chunk());
     if (copy != null && copy.replica().equals(command.replica())) {
-      tell(command.chunk(), new Replica.Drop(command.epoch(), onDropping));
+      tell(command.chunk(), new Replica.Drop(command.epoch(), false, onDropping));
     }
   }
 
@@ -266,20 +263,19 @@ final class LocalReplicas {
   void dropIfGone(ChunkId chunk) {
     PublishedCopy copy = node.published().get(chunk);
     if (keeper.remembers() && copy != null && keeper.promises().isGone(chunk, copy.replica())) {
-      tell(chunk, new Replica.Drop(copy.promised(), onDropping));
+      tell(chunk, new Replica.Drop(copy.promised(), false, onDropping));
     }
   }
 
   /** Puts a readable copy aside, unless it follows a higher epoch. */
   void putRivalAside(ChunkId chunk, Epoch epoch) {
-    rivals.add(chunk);
-    tell(chunk, new Replica.Drop(epoch, onDropping));
+    tell(chunk, new Replica.Drop(epoch, true, onDropping));
   }
 
   private void dropped(Replica.Dropping dropping) {
     ChunkId chunk = dropping.chunk().id();
     node.published().remove(chunk);
-    if (rivals.remove(chunk)) {
+    if (dropping.keepsFiles()) {
       putAside(chunk);
       return;
     }

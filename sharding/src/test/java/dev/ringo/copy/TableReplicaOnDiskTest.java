@@ -17,6 +17,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.store.ReplicaHost.DropCopy;
 import dev.ringo.store.ReplicaHost.PutAside;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -154,6 +155,16 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(aside.resolve("data"))
         .content(StandardCharsets.ISO_8859_1)
         .contains("of the other part");
+  }
+
+  @Test
+  void aCopyThatRefusedToGiveWayIsErasedWhenItIsDropped() {
+    append(EPOCH, 0, entry("a", "1"));
+    putAside(COPY, PARTITION, new Epoch(1, 1));
+    host.tell(new DropCopy(COPY, PARTITION.id(), EPOCH));
+    Awaitility.await().atMost(LIMIT).until(() -> published.get(PARTITION.id()) == null);
+    assertThat(claim(new ReplicaId(NODE, 1, 2), EPOCH.next(1)).reply()).isInstanceOf(Granted.class);
+    assertThat(directory.toFile().list()).noneMatch(name -> name.startsWith("damaged."));
   }
 
   @Test
