@@ -16,6 +16,7 @@ import dev.ringo.extension.LastingActor;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.Erasure;
 import dev.ringo.request.FailedResult;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.store.BackgroundTask;
 import dev.ringo.store.ReplicaHost;
@@ -47,9 +48,6 @@ public final class Eraser {
 
   /** The name of the actor that reports a node's progress, the same on every node. */
   public static final String NAME = "ringo-eraser";
-
-  /** The table of erasures, by the hashes of their keys. */
-  public static final DomainName TABLE = DomainName.of("ringo.erasures");
 
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -114,7 +112,7 @@ public final class Eraser {
 
   /** Returns the table of erasures, which exists only after the first one. */
   public static Table<String, ErasedKey> table(TableClient tables) {
-    return tables.table(TABLE, Codec.utf8(), Codec.json(ErasedKey.class));
+    return tables.table(BuiltInTables.ERASURES, Codec.utf8(), Codec.json(ErasedKey.class));
   }
 
   /** Returns the options with which the table is created. */
@@ -124,7 +122,9 @@ public final class Eraser {
 
   private void look() {
     Catalog catalog = Catalog.get(system);
-    if (!isFollowing && (catalog.find(TABLE).isPresent() || catalog.isDeleted(TABLE))) {
+    if (!isFollowing
+        && (catalog.find(BuiltInTables.ERASURES).isPresent()
+            || catalog.isDeleted(BuiltInTables.ERASURES))) {
       isFollowing = true;
       follow();
     }

@@ -6,7 +6,7 @@ import dev.ringo.proof.ChunkRoot;
 import dev.ringo.request.FailedResult;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.ReadException;
-import dev.ringo.ring.DomainName;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.table.FetchResult;
 import dev.ringo.table.FetchResult.Present;
 import dev.ringo.table.Table;
@@ -24,12 +24,12 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ClosedRoots {
 
-  public static final DomainName TABLE = DomainName.of("ringo.roots");
-
   private final Table<String, ChunkRoot> table;
 
   ClosedRoots(ActorSystem<?> system) {
-    table = TableClient.get(system).table(TABLE, Codec.utf8(), Codec.json(ChunkRoot.class));
+    table =
+        TableClient.get(system)
+            .table(BuiltInTables.ROOTS, Codec.utf8(), Codec.json(ChunkRoot.class));
   }
 
   private static String keyOf(String created, long chunk) {

@@ -5,6 +5,7 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -42,7 +43,7 @@ public final class RootRecorder {
   private final Map<ChunkId, ChunkInfo> recorded = new HashMap<>();
 
   /** The table that has these roots. */
-  private DomainName table = ClosedRoots.TABLE;
+  private DomainName table = BuiltInTables.ROOTS;
 
   private RootRecorder(ActorSystem<?> system) {
     copies = LocalCopies.get(system);
@@ -60,8 +61,8 @@ public final class RootRecorder {
 
   /** Records the roots that can be recorded now. Blocks its thread. */
   private void look() {
-    if (!catalog.current(ClosedRoots.TABLE).equals(table)) {
-      table = catalog.current(ClosedRoots.TABLE);
+    if (!catalog.current(BuiltInTables.ROOTS).equals(table)) {
+      table = catalog.current(BuiltInTables.ROOTS);
       recorded.clear();
     }
     recorded.values().removeIf(this::isDropped);

@@ -8,6 +8,7 @@ import dev.ringo.owner.CreateChunk.CreateStatus;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.OwnerMessage.Request;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import java.time.Duration;
@@ -160,8 +161,15 @@ final class WaitingRequests {
 
   /** Refuses all requests, as no member of the cluster has a copy. */
   void refuseAsNowhere() {
-    boolean mayExist = catalog.findByChunk(chunk).isPresent() || view.mayLackDomains(1);
+    boolean mayExist =
+        catalog.findByChunk(chunk).isPresent() || (view.mayLackDomains(1) && !isBuiltIn());
     refuseAll(mayExist ? ReadStatus.NO_COPY : ReadStatus.NO_SUCH_DOMAIN);
+  }
+
+  /** Whether the chunk is of a table on all nodes, which missing nodes cannot have alone. */
+  private boolean isBuiltIn() {
+    return BuiltInTables.ALL.stream()
+        .anyMatch(name -> ChunkId.of(0, catalog.current(name)).equals(chunk));
   }
 
   void refuseAll(ReadStatus why) {

@@ -19,6 +19,7 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.Erasure;
 import dev.ringo.request.GetOptions;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -150,7 +151,7 @@ final class ErasedValuesTest {
       for (String key : new String[] {"a", "b", "c"}) {
         assertThat(await(client.erase(NAME, bytes(key), PATIENCE))).isInstanceOf(Erased.class);
       }
-      assertThat(await(client.deleteTable(Eraser.TABLE, PATIENCE)))
+      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, PATIENCE)))
           .isInstanceOf(DeleteResult.Deleted.class);
       assertThat(await(client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);

@@ -16,12 +16,12 @@ import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.erase.Eraser;
 import dev.ringo.notary.Proofs;
 import dev.ringo.read.CopyReader;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.ReadException;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -36,12 +36,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The loss of nodes whose values no other node has. */
 @Tag("system")
+@Order(3)
 final class MissingNodesTest {
 
   private static final Duration ONE_GET = Duration.ofSeconds(3);
@@ -171,7 +173,8 @@ final class MissingNodesTest {
       assertThat(await(client.erase(DOMAIN, bytes("k"), Duration.ofSeconds(10))))
           .isInstanceOf(NotErased.class);
       assertThat(await(client.health(PATIENCE)).unavailable()).isPositive();
-      assertThat(await(client.deleteTable(Eraser.TABLE, PATIENCE))).isInstanceOf(Deleted.class);
+      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, PATIENCE)))
+          .isInstanceOf(Deleted.class);
       Awaitility.await()
           .atMost(PATIENCE)
           .untilAsserted(

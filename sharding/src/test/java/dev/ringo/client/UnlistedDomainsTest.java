@@ -91,6 +91,8 @@ final class UnlistedDomainsTest {
       assertMayExist(await(client.delete(NAME, BRIEF)));
       assertMayExist(await(client.changeRules(NAME, List.of(), BRIEF)));
       assertMayExist(await(client.erase(NAME, bytes("k"), BRIEF)));
+      // Missing nodes cannot be the only ones with a table that is on all nodes.
+      assertThat(await(client.erasures(PATIENCE))).isEmpty();
     }
   }
 

@@ -12,8 +12,7 @@ import static dev.ringo.http.exchange.Right.WRITE;
 
 import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.erase.Eraser;
-import dev.ringo.notary.ClosedRoots;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import java.util.Arrays;
 import java.util.List;
@@ -59,20 +58,17 @@ public enum Route {
   /** The table of tokens. */
   public static final DomainName TOKEN_TABLE = DomainName.of("ringo.tokens");
 
-  /** The table in which 'ringo backup' lists its backups. */
-  private static final DomainName BACKUP_TABLE = DomainName.of("ringo.backups");
-
   /** The cluster's own tables, and the paths that give access to them. */
   private static final Map<DomainName, String> OWN_TABLES =
       Map.of(
           TOKEN_TABLE,
           Call.TOKENS,
-          Eraser.TABLE,
+          BuiltInTables.ERASURES,
           Call.ERASURES,
-          ClosedRoots.TABLE,
+          BuiltInTables.ROOTS,
           Call.PROOFS,
-          BACKUP_TABLE,
-          Call.TABLES + "/" + BACKUP_TABLE);
+          BuiltInTables.BACKUPS,
+          Call.TABLES + "/" + BuiltInTables.BACKUPS);
 
   private static final Map<String, Route> WITHOUT_NAMES =
       Arrays.stream(values())

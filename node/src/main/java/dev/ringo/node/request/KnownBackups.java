@@ -3,6 +3,7 @@ package dev.ringo.node.request;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
+import dev.ringo.ring.BuiltInTables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -22,7 +23,7 @@ import java.util.Map;
  */
 public record KnownBackups(String target, Instant begin, String first, String last, long number) {
 
-  private static final String TABLE = "ringo.backups";
+  private static final String TABLE = BuiltInTables.BACKUPS.toString();
 
   /** Returns these backups with a newer one. */
   public KnownBackups with(String backup) {

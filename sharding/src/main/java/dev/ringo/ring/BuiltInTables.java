@@ -1,0 +1,20 @@
+package dev.ringo.ring;
+
+import java.util.List;
+
+/** The names of the tables that Ringo creates on all nodes when it first writes to them. */
+public final class BuiltInTables {
+
+  /** The erasures, by the hashes of their keys. */
+  public static final DomainName ERASURES = DomainName.of("ringo.erasures");
+
+  /** The roots of the hash trees of closed chunks. */
+  public static final DomainName ROOTS = DomainName.of("ringo.roots");
+
+  /** The backups that {@code ringo backup} has made. */
+  public static final DomainName BACKUPS = DomainName.of("ringo.backups");
+
+  public static final List<DomainName> ALL = List.of(ERASURES, ROOTS, BACKUPS);
+
+  private BuiltInTables() {}
+}
