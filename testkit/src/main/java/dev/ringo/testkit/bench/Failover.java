@@ -37,6 +37,7 @@ final class Failover {
   private final NodeSpec spec;
   private final Victim kind;
   private int domains;
+  private Optional<NodeId> killed = Optional.empty();
 
   /** Starts three nodes one after the other, as the oldest one has the shard coordinator. */
   Failover(ProcessHarness cluster, NodeSpec spec, Victim kind) {
@@ -48,8 +49,9 @@ final class Failover {
     }
   }
 
-  /** Kills a node and restarts it. Returns the longest time that a writer had to wait. */
+  /** Restarts the last victim, and kills a node. Returns the longest wait of a writer. */
   Duration run() {
+    killed.map(spec::withId).ifPresent(cluster::start);
     cluster.awaitInOrder();
     ProcessNode victim = createDomain();
     AckGaps gaps = new AckGaps(System::nanoTime);
@@ -64,7 +66,7 @@ final class Failover {
             kill(victim, gaps, isOver);
           }
         });
-    cluster.start(spec.withId(victim.id()));
+    killed = Optional.of(victim.id());
     return gaps.longest().get(KILL);
   }
 
