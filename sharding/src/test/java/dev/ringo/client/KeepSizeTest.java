@@ -44,7 +44,8 @@ final class KeepSizeTest {
   /** Whether all entries have this number of copies, which know of each other. */
   private static boolean hasCopies(RingoClient client, DomainName domain, int copies)
       throws Exception {
-    List<ChunkStatus> found = await(client.copiesOf(domain, PATIENCE));
+    // The call waits for a node whose crash is not known yet.
+    List<ChunkStatus> found = await(client.copiesOf(domain, Duration.ofSeconds(5)));
     return found.stream().mapToLong(ChunkStatus::entries).sum() == (long) copies * VALUES
         && found.stream().allMatch(copy -> copy.state().list().copies().members().size() == copies);
   }

@@ -115,7 +115,7 @@ final class TablesThroughFailuresTest {
   void updatesAddUpThoughTheOwnerCrashes() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 1, SETTINGS)) {
       create(cluster, partitions(1));
-      int owner = cluster.ownerOf(ChunkId.of(0, NAME));
+      int owner = ownerOf(cluster, 0);
       List<Table<byte[], byte[]>> tables = new ArrayList<>();
       for (int i = 0; i < cluster.size(); i++) {
         if (i != owner) {
@@ -155,7 +155,7 @@ final class TablesThroughFailuresTest {
       long first = ((Written) await(table.put(key, bytes("1")))).version();
       await(table.put(bytes("gone"), bytes("1")));
       await(table.delete(bytes("gone")));
-      cluster.crash(cluster.ownerOf(ChunkId.of(0, NAME)));
+      cluster.crash(ownerOf(cluster, 0));
       // The outcome of a write that was sent twice may be unknown.
       Awaitility.await()
           .atMost(PATIENCE)

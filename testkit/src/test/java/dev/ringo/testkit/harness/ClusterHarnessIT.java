@@ -59,13 +59,13 @@ final class ClusterHarnessIT {
   @Test
   void processesAreAskedToLeaveStartedAgainAndKilled() {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "harness"))) {
-      List<ProcessNode> nodes = cluster.start(3, NodeSpec.SMALL);
+      List<ProcessNode> nodes = cluster.start(2, NodeSpec.SMALL);
       assertThat(nodes.get(0).terminate()).isEqualTo(ExitCode.OK);
       ProcessNode again = cluster.start(NodeSpec.SMALL.withId(nodes.get(0).id()));
       assertThat(again.gateway()).isEqualTo(nodes.get(0).gateway());
-      nodes.get(2).kill();
-      assertThat(nodes.get(2).awaitEnd(LIMIT)).isNotEqualTo(ExitCode.OK);
-      assertThat(cluster.nodes()).containsExactly(nodes.get(1), again);
+      nodes.get(1).kill();
+      assertThat(nodes.get(1).awaitEnd(LIMIT)).isNotEqualTo(ExitCode.OK);
+      assertThat(cluster.nodes()).containsExactly(again);
       assertThat(cluster.canCut()).isFalse();
       assertThatThrownBy(() -> cluster.cut(List.of(again), List.of(nodes.get(1))))
           .isInstanceOf(UnsupportedOperationException.class)

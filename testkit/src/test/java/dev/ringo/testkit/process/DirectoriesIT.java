@@ -13,6 +13,10 @@ import dev.ringo.testkit.history.DomainChecker;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +98,13 @@ final class DirectoriesIT {
       GatewayClient client = GatewayClient.of(cluster, "archive", history, GENEROUS);
       client.create();
       putAll(client);
-      client.put("large", "x".repeat(1_000_000));
+      // One long attempt: a node keeps the file of a put that timed out for an hour.
+      HttpRequest large =
+          HttpRequest.newBuilder(node.gateway().resolve("/mon/data/archive/large?timeout=60000"))
+              .POST(BodyPublishers.ofString("x".repeat(1_000_000)))
+              .build();
+      assertThat(HttpClient.newHttpClient().send(large, BodyHandlers.ofString()).body())
+          .startsWith("[\"ok\"");
       String directory = data.resolve(node.id().toString()).toString();
       assertThat(ringo(0, "info", directory)).contains("in use yes", "archive");
       assertThat(ringo(0, "verify", directory)).contains(" " + (KEYS + 1) + " entries");

@@ -42,30 +42,31 @@ final class DiskFullIT {
       ProcessNode node = cluster.start(spec);
       GatewayClient fills = GatewayClient.of(cluster, "full", full, SHORT);
       GatewayClient goesOn = GatewayClient.of(cluster, "other", other, GENEROUS);
-      fills.create();
+      GatewayClient patient = GatewayClient.of(cluster, "full", full, GENEROUS);
+      patient.create();
       goesOn.create();
-      assertThat(fills.put("key", "before")).isEqualTo(Outcome.STORED);
+      assertThat(patient.put("key", "before")).isEqualTo(Outcome.STORED);
 
       limitFiles(node, Integer.toString(LARGEST_FILE));
       int stored = 0;
-      while (fills.put("key", stored + VALUE) == Outcome.STORED) {
+      // A put that is only slow has no answer either.
+      while (fills.put("key", stored + VALUE) == Outcome.STORED || troubleOf(node).isEmpty()) {
         stored++;
         assertThat(stored).isLessThan(LARGEST_FILE / VALUE.length());
       }
       assertThat(goesOn.put("key", "while the other one is full")).isEqualTo(Outcome.STORED);
-      assertThat(fills.get("key")).isPresent();
+      assertThat(patient.get("key")).isPresent();
       assertThat(node.log()).contains("could not be written");
       assertThat(troubleOf(node)).contains("could not be written", "data");
 
       limitFiles(node, "unlimited");
-      GatewayClient again = GatewayClient.of(cluster, "full", full, GENEROUS);
-      assertThat(again.put("key", "after")).isEqualTo(Outcome.STORED);
-      assertThat(again.get("key").orElseThrow()).contains("before", "after");
+      assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
+      assertThat(patient.get("key").orElseThrow()).contains("before", "after");
       assertThat(troubleOf(node)).isEmpty();
 
       node.kill();
       cluster.start(spec.withId(node.id()));
-      assertThat(again.get("key").orElseThrow()).contains("before", "after");
+      assertThat(patient.get("key").orElseThrow()).contains("before", "after");
       assertThat(goesOn.get("key")).isPresent();
       assertThat(DomainChecker.check(full).violations()).isEmpty();
       assertThat(DomainChecker.check(other).violations()).isEmpty();
@@ -83,25 +84,28 @@ final class DiskFullIT {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-reserve"))) {
       ProcessNode node = cluster.start(spec);
       GatewayClient client = GatewayClient.of(cluster, "other", other, SHORT);
-      client.create();
-      assertThat(client.put("key", "before")).isEqualTo(Outcome.STORED);
+      GatewayClient patient = GatewayClient.of(cluster, "other", other, GENEROUS);
+      patient.create();
+      assertThat(patient.put("key", "before")).isEqualTo(Outcome.STORED);
       Path filler = data.resolve("filler");
       long free = Files.getFileStore(data).getUsableSpace();
       Files.write(filler, new byte[(int) (free - (40 << 20))]);
       AtomicInteger puts = new AtomicInteger();
       Awaitility.await("no values to be taken")
           .atMost(GENEROUS)
-          .until(() -> client.put("full", "x" + puts.incrementAndGet()) != Outcome.STORED);
+          .until(
+              () ->
+                  client.put("full", "x" + puts.incrementAndGet()) != Outcome.STORED
+                      && !troubleOf(node).isEmpty());
       assertThat(troubleOf(node)).contains("ringo.store.keep-free");
 
       node.kill();
       ProcessNode again = cluster.start(spec.withId(node.id()));
-      GatewayClient later = GatewayClient.of(cluster, "other", other, GENEROUS);
-      assertThat(later.get("key").orElseThrow()).contains("before");
+      assertThat(patient.get("key").orElseThrow()).contains("before");
       assertThat(troubleOf(again)).contains("ringo.store.keep-free");
 
       Files.delete(filler);
-      assertThat(later.put("key", "after")).isEqualTo(Outcome.STORED);
+      assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
       Awaitility.await().atMost(GENEROUS).until(() -> troubleOf(again).isEmpty());
     } finally {
       assertThat(run("umount", "-l", directory)).isTrue();

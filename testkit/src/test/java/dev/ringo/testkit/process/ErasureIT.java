@@ -64,6 +64,8 @@ final class ErasureIT {
         String person = "person-" + round + "@example.com";
         put(client, cluster.nodes(), person, round);
         Path before = proof(cluster.nodes().get(0), "");
+        // The copies of the last victim have to vote before another node is killed.
+        cluster.awaitInOrder();
         ProcessNode victim = cluster.nodes().get(random.nextInt(3));
         ProcessNode gateway =
             cluster.nodes().stream().filter(node -> node != victim).findAny().orElseThrow();

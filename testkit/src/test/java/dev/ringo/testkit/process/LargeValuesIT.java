@@ -116,6 +116,8 @@ final class LargeValuesIT {
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(() -> wholeValuesOf(back) == CONNECTIONS);
       assertThat(chunksOf(back)).as("chunks, by the lengths of their values").isGreaterThan(3);
+      // A new copy has its values before it votes.
+      cluster.awaitInOrder();
       nodes.get(1).kill();
 
       start = System.nanoTime();

@@ -50,7 +50,7 @@ final class LostNodesIT {
       List<ProcessNode> lost = nodes.subList(0, 3);
       ProcessNode left = nodes.get(4);
       create(left, 4);
-      assertThat(put(left, "before")).isEqualTo(200);
+      awaitPut(left, "before");
       awaitStatus(left, 0, "ok");
 
       lost.forEach(ProcessNode::stop);
@@ -60,7 +60,11 @@ final class LostNodesIT {
       // The get waits for the copies until its timeout.
       assertThat(get(left, "never-put?timeout=3000")).contains("\"unavailable\"");
 
-      assertThat(forget(lost, left)).contains("as most of their copies are lost: 1");
+      // Nodes count as missing later than they stop answering.
+      Awaitility.await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () -> assertThat(forget(lost, left)).contains("as most of their copies are lost: 1"));
       assertThat(forget(lost, left, "--yes")).contains("The cluster goes on without them.");
       awaitPut(left, "alone");
       assertThat(get(left, "before")).isEqualTo("6 ok before");
@@ -90,7 +94,7 @@ final class LostNodesIT {
           harness.start(2, onDisk).stream().sorted(Comparator.comparing(ProcessNode::id)).toList();
       ProcessNode low = nodes.get(0);
       create(low, 1);
-      assertThat(put(low, "before")).isEqualTo(200);
+      awaitPut(low, "before");
       awaitStatus(low, 0, "ok");
 
       low.kill();

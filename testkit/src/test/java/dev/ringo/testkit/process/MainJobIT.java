@@ -66,7 +66,8 @@ final class MainJobIT {
       NodeId owner = first.id();
       for (int number = 0; owner.equals(first.id()); number++) {
         domain = "packages-" + number;
-        owner = client(nodes).create().orElseThrow();
+        // The answer names no owner if an attempt that timed out has created the domain.
+        owner = client(nodes).create().orElse(first.id());
       }
       ProcessNode killed = owner.equals(nodes.get(1).id()) ? nodes.get(1) : nodes.get(2);
       if (victim == Victim.FIRST_STARTED) {

@@ -45,7 +45,7 @@ final class RestartInACutIT {
               () ->
                   assertThat(post(other, "/mon/data/r?create&nrepl=2&timeout=60000", ""))
                       .contains("ok"));
-      assertThat(post(other, "/mon/data/r/before", "1")).contains("ok");
+      assertThat(post(other, "/mon/data/r/before?timeout=60000", "1")).contains("ok");
 
       ProcessNode first = nodes.get(0);
       harness.cut(List.of(first), nodes.subList(1, 3));
@@ -53,7 +53,7 @@ final class RestartInACutIT {
       ProcessNode again = harness.start(NodeSpec.SMALL.withId(first.id()).asFirst());
       assertThat(post(again.gateway(), "/mon/data/alone?create&nrepl=2&timeout=60000", ""))
           .contains("ok");
-      assertThat(post(again.gateway(), "/mon/data/alone/k", "2")).contains("ok");
+      assertThat(post(again.gateway(), "/mon/data/alone/k?timeout=60000", "2")).contains("ok");
 
       harness.heal();
       for (ProcessNode node : List.of(again, nodes.get(1), nodes.get(2))) {

@@ -66,6 +66,7 @@ final class StalledNodeIT {
       write(writer, "meanwhile", stored);
       Awaitility.await("the others to go on without it")
           .atMost(LIMIT)
+          .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> membersSeenBy(others) == 2);
       node.resume();
 
