@@ -480,6 +480,8 @@
         <test.launcher>${maven.multiModuleProjectDirectory}/ringo</test.launcher>
         <it.groups>system</it.groups>
         <it.excludedGroups/>
+        <!-- The run of the quick tests checks the format. -->
+        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>

@@ -18,8 +18,8 @@ final class ClusterTurns {
   /** Share of the processors' time that busy processors work. */
   private static final double BUSY = 0.85;
 
-  /** Time for which the processors are watched, for each cluster that runs. */
-  private static final Duration SAMPLE = Duration.ofMillis(250);
+  /** Time for which the processors are watched while other clusters run. */
+  private static final Duration SAMPLE = Duration.ofMillis(600);
 
   /** Time after which a cluster starts in any case: its test may have another one already. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -36,12 +36,11 @@ final class ClusterTurns {
   static void begin() {
     FIRST.lock();
     try {
-      Duration sample = SAMPLE.multipliedBy(RUNNING.get());
       // Each call returns the load since the last one.
       MACHINE.getCpuLoad();
       Awaitility.await()
-          .pollDelay(sample)
-          .pollInterval(sample.plus(SAMPLE))
+          .pollDelay(RUNNING.get() == 0 ? Duration.ZERO : SAMPLE)
+          .pollInterval(SAMPLE)
           .atMost(LIMIT)
           .until(() -> RUNNING.get() == 0 || MACHINE.getCpuLoad() < BUSY);
     } catch (ConditionTimeoutException e) {

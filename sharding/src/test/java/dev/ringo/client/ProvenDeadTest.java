@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that end abruptly, with heartbeats that are too slow to prove anything. */
 @Tag("system")
+@Order(3)
 final class ProvenDeadTest {
 
   private static final Map<String, Object> SLOW_HEARTBEATS =

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it is the one without which the other cannot remove anything.
  */
 @Tag("system")
+@Order(1)
 final class NewProcessTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -155,7 +157,7 @@ final class NewProcessTest {
               lost.terminate();
               return lost;
             });
-    Files.delete(obstacle);
+    Files.move(obstacle.getParent(), directory.resolve("out-of-the-way"));
     awaitMembers(survivor);
   }
 

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The roots of chunks that have expired. */
+@Order(4)
 final class ExpiredRootsTest {
 
   private static final DomainName NAME = DomainName.of("ledger");
