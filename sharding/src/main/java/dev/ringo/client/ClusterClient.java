@@ -147,10 +147,9 @@ final class ClusterClient extends StatusClient implements Extension {
         .thenApply(reply -> resultOf(info, reply));
   }
 
-  private static CreateResult resultOf(ChunkInfo info, Optional<CreateReply> answer) {
+  private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> answer) {
     if (answer.isEmpty()) {
-      return new CreateFailed(
-          new Failure(Reason.TIMEOUT, "no owner and majority of nodes in time"));
+      return new CreateFailed(requests.notCreatedInTime());
     }
     CreateReply reply = answer.get();
     if (reply.status() == CreateStatus.CREATED) {

@@ -149,6 +149,12 @@ public final class RequestSender implements Extension {
         });
   }
 
+  /** Returns the failure of a creation without an answer, with the nodes that it may wait for. */
+  public Failure notCreatedInTime() {
+    Failure late = new Failure(Reason.TIMEOUT, "no owner and majority of nodes in time");
+    return new Failure(Reason.TIMEOUT, late.withMissing(view.missing()).message());
+  }
+
   /**
    * Creates a chunk of a domain or a table; empty if no owner answers in time. Resending is safe:
    * the owner recognises the creation by its number.

@@ -113,9 +113,9 @@ record TableCreation(
   }
 
   /** Returns the reason why a partition could not be created. */
-  private static CreateTableResult notMade(Found found) {
+  private CreateTableResult notMade(Found found) {
     if (!found.inTime()) {
-      return failed(Reason.TIMEOUT, "no owner and majority of nodes in time");
+      return new TableNotCreated(requests.notCreatedInTime());
     }
     if (found.info().isEmpty()) {
       return failed(Reason.INVALID, "a part of something with this name exists");

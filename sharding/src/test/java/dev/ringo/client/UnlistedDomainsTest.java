@@ -104,12 +104,16 @@ final class UnlistedDomainsTest {
       view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
       RingoClient client = cluster.client(0);
       assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(1))))
-          .isInstanceOf(CreateFailed.class);
+          .isInstanceOf(CreateFailed.class)
+          .asString()
+          .contains("missing nodes: 127.0.0.1:1");
       assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2))))
           .isInstanceOf(Created.class);
       Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
       assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(2))))
-          .isInstanceOf(TableNotCreated.class);
+          .isInstanceOf(TableNotCreated.class)
+          .asString()
+          .contains("missing nodes: 127.0.0.1:1");
       assertThat(await(table.create(TableOptions.within(PATIENCE).onAllNodes())))
           .isInstanceOf(TableCreated.class);
     }
