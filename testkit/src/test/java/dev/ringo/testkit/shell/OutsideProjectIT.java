@@ -182,12 +182,14 @@ final class OutsideProjectIT {
         words.addAll(List.of("-s", settings.toString()));
       }
     }
-    Process process =
+    ProcessBuilder program =
         new ProcessBuilder(words)
             .directory(project.toFile())
             .redirectOutput(out.toFile())
-            .redirectError(errors.toFile())
-            .start();
+            .redirectError(errors.toFile());
+    // The programs end before the optimizing compiler has paid for itself.
+    program.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    Process process = program.start();
     try {
       boolean hasEnded = process.waitFor(MINUTES, TimeUnit.MINUTES);
       String said = Files.readString(out) + Files.readString(errors);
