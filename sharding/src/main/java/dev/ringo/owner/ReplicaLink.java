@@ -30,6 +30,7 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
   record Step(Consumer<CopyFeed> call) {}
 
   private static final String TICK = "tick";
+  private static final String WATCH = "watch";
 
   private final ReplicaId copy;
   private final Protocol.Claim claim;
@@ -47,6 +48,8 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
 
   /** The actor that takes the appends; known once the claim is granted. */
   private ActorRef<Replica.Append> replica;
+
+  private boolean isWatched;
 
   private ReplicaLink(
       ActorContext<Step> context,
@@ -116,16 +119,28 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
   }
 
   private void claimAnswered(Replica.ClaimReply answer) {
-    if (answer.reply() instanceof Protocol.Granted && !answer.replica().equals(replica)) {
+    boolean isGranted = answer.reply() instanceof Protocol.Granted;
+    if (isGranted && !answer.replica().equals(replica)) {
       replica = answer.replica();
-      getContext().watchWith(replica, new Step(called -> ended(answer.replica())));
+      watch();
+    } else if (isGranted && !isWatched) {
+      // For about a second after a node's return, Akka answers each watch with a false end.
+      timers.startSingleTimer(WATCH, new Step(called -> watch()), resendAfter);
     }
     feed.received(answer.reply());
+  }
+
+  private void watch() {
+    ActorRef<Replica.Append> watched = replica;
+    isWatched = true;
+    timers.cancel(WATCH);
+    getContext().watchWith(watched, new Step(called -> ended(watched)));
   }
 
   /** Claims the copy again: its node may have restarted with the same store, unnoticed. */
   private void ended(ActorRef<Replica.Append> former) {
     if (former.equals(replica)) {
+      isWatched = false;
       feed.restarted();
     }
   }
