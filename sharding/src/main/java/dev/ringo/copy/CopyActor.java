@@ -149,7 +149,7 @@ abstract class CopyActor<S extends CopyState>
         .persist(persisted)
         .thenRun(
             (S after) -> {
-              after.stored(persisted);
+              after.stored();
               then.accept(after);
             });
   }

@@ -23,6 +23,9 @@ public abstract class CopyState {
   private ReplicaLog log;
   private boolean isReplaying = true;
 
+  /** The event that the journal is writing; null if there is none. */
+  private PersistedEvent underWay;
+
   /** Bytes of the copy that the limit includes. */
   private long counted;
 
@@ -43,13 +46,24 @@ public abstract class CopyState {
   /** Applies an event that the journal is about to write, or that it replays. */
   public void apply(PersistedEvent event) {
     log.apply(event.event());
+    underWay = event;
     if (isReplaying) {
-      stored(event);
+      stored();
     }
   }
 
-  /** Makes the entries of an event readable, after the journal has written it. */
-  public abstract void stored(PersistedEvent event);
+  /**
+   * Makes the entries of the last event readable, once, after the journal has written it. A
+   * snapshot has to call this too: Akka takes it before the effects of the event that brought it.
+   */
+  public final void stored() {
+    if (underWay != null) {
+      add(underWay);
+      underWay = null;
+    }
+  }
+
+  abstract void add(PersistedEvent event);
 
   public void replayed() {
     isReplaying = false;
@@ -60,6 +74,7 @@ public abstract class CopyState {
     release();
     log = newLog.get();
     isReplaying = true;
+    underWay = null;
   }
 
   final long counted() {

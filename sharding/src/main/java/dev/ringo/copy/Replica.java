@@ -193,7 +193,8 @@ public final class Replica extends CopyActor<ReplicaState> {
   ReplicaState restored(Object kept) {
     ReplicaSnapshot snapshot = (ReplicaSnapshot) kept;
     IndexFile file = index.flatMap(IndexKeeper::index).orElseThrow();
-    if (file.entries() != snapshot.log().end().seal()) {
+    boolean hasAll = file.entries() + snapshot.placesAfter().length == snapshot.log().log().last();
+    if (file.entries() != snapshot.log().end().seal() || !hasAll) {
       index.get().discard();
       throw new IllegalStateException("the index of " + chunk + " is not that of its snapshot");
     }

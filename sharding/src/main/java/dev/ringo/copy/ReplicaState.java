@@ -49,6 +49,7 @@ public final class ReplicaState extends CopyState {
 
   @Override
   ReplicaSnapshot snapshot() {
+    stored();
     return entries.snapshot(log().snapshot());
   }
 
@@ -89,7 +90,7 @@ public final class ReplicaState extends CopyState {
   }
 
   @Override
-  public void stored(PersistedEvent persisted) {
+  void add(PersistedEvent persisted) {
     Event event = persisted.event();
     if (event instanceof Claimed claimed && entries.last() == 0) {
       entries = new StoredLog(store, !claimed.info().noindex());

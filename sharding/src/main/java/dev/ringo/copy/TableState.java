@@ -18,9 +18,6 @@ final class TableState extends CopyState {
   /** Number of events that were read after the snapshot; -1 if there was no snapshot. */
   private long readAfterSnapshot = -1;
 
-  /** The event that the journal is writing; null if there is none. */
-  private PersistedEvent underWay;
-
   TableState(TableSettings settings, StorageLimit limit) {
     super(limit, ReplicaLog::new);
     this.settings = settings;
@@ -46,7 +43,6 @@ final class TableState extends CopyState {
     if (isReplaying()) {
       check(event);
     }
-    underWay = event;
     super.apply(event);
   }
 
@@ -71,15 +67,14 @@ final class TableState extends CopyState {
   }
 
   @Override
-  public void stored(PersistedEvent event) {
-    if (underWay != null && underWay.event() instanceof Appended appended) {
+  void add(PersistedEvent event) {
+    if (event.event() instanceof Appended appended) {
       entries = entries.upTo(appended.keep());
       for (Batch batch : appended.batches()) {
         entries = entries.plus(batch, log().committed());
       }
       count(entries.bytes());
     }
-    underWay = null;
   }
 
   /** Whether to take a snapshot now, so that overwritten entries can be dropped. */
@@ -99,7 +94,7 @@ final class TableState extends CopyState {
 
   @Override
   TableSnapshot snapshot() {
-    stored(underWay);
+    stored();
     entries = entries.compacted(log().committed(), log().heldByAll());
     count(entries.bytes());
     return new TableSnapshot(log().snapshot(), entries.content());
@@ -110,6 +105,5 @@ final class TableState extends CopyState {
     super.restart();
     entries = new TableLog(settings.knownEntries());
     readAfterSnapshot = -1;
-    underWay = null;
   }
 }

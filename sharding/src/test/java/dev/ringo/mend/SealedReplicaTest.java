@@ -141,6 +141,25 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     checkContents();
   }
 
+  /** After a start without an index, the next event brings a snapshot. */
+  @Test
+  void aSnapshotHasTheEntriesOfTheEventThatBroughtIt() throws IOException {
+    seal();
+    stop();
+    Files.delete(file("index"));
+    start();
+    TestProbe<AppendReply> replies = testKit.createTestProbe();
+    Batch entry = new Batch(EPOCH, 6, 1, Batch.Kind.NEXT, NEXT);
+    Append append = new Append(EPOCH, new LogPosition(EPOCH, 5), List.of(entry), 5);
+    claim(COPY, EPOCH).replica().tell(new Replica.Append(append, replies.ref()));
+    assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
+    await(() -> Files.exists(file("index")) && isInFile());
+    restart();
+    ask(Optional.empty());
+    assertThat(isInFile()).isTrue();
+    assertThat(copy().stored().read(6, 6, 1_000)).hasSize(1);
+  }
+
   @Test
   void aDamagedIndexIsFoundWhenItIsAskedAndMadeAnew() throws IOException {
     seal();

@@ -107,7 +107,7 @@ final class SimulatedCopy {
     journal.add(persisted);
     boolean cuts = event instanceof Appended appended && appended.keep() < log().log().last();
     state.apply(persisted);
-    state.stored(persisted);
+    state.stored();
     if (event instanceof Appended appended) {
       chunk.ledger.stored(appended.batches());
     }
