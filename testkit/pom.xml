@@ -249,7 +249,7 @@
       <id>system</id>
       <properties>
         <!-- The work is done in the processes of nodes. -->
-        <test.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.compiler>
+        <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC</test.compiler>
       </properties>
     </profile>
   </profiles>
