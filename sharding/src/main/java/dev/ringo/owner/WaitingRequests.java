@@ -161,12 +161,12 @@ final class WaitingRequests {
 
   /** Refuses all requests, as no member of the cluster has a copy. */
   void refuseAsNowhere() {
-    boolean mayExist =
-        catalog.findByChunk(chunk).isPresent() || (view.mayLackDomains(1) && !isBuiltIn());
+    // Missing nodes can have created a table on all nodes only if they are at least half of them.
+    int fewest = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
+    boolean mayExist = catalog.findByChunk(chunk).isPresent() || view.mayLackDomains(fewest);
     refuseAll(mayExist ? ReadStatus.NO_COPY : ReadStatus.NO_SUCH_DOMAIN);
   }
 
-  /** Whether the chunk is of a table on all nodes, which missing nodes cannot have alone. */
   private boolean isBuiltIn() {
     return BuiltInTables.ALL.stream()
         .anyMatch(name -> ChunkId.of(0, catalog.current(name)).equals(chunk));

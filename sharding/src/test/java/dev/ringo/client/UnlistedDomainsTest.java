@@ -4,6 +4,7 @@ import static dev.ringo.client.LocalCluster.PATIENCE;
 import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
@@ -91,8 +92,17 @@ final class UnlistedDomainsTest {
       assertMayExist(await(client.delete(NAME, BRIEF)));
       assertMayExist(await(client.changeRules(NAME, List.of(), BRIEF)));
       assertMayExist(await(client.erase(NAME, bytes("k"), BRIEF)));
-      // Missing nodes cannot be the only ones with a table that is on all nodes.
-      assertThat(await(client.erasures(PATIENCE))).isEmpty();
+      assertThatThrownBy(() -> await(client.erasures(BRIEF))).hasMessageContaining("127.0.0.1:1");
+    }
+  }
+
+  /** Each backup asks for the erasures. */
+  @Test
+  void mostNodesKnowThatNothingWasErased() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
+      ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1"));
+      ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
+      assertThat(await(cluster.client(0).erasures(PATIENCE))).isEmpty();
     }
   }
 
