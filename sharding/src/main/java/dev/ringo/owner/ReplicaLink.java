@@ -124,7 +124,7 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
       replica = answer.replica();
       watch();
     } else if (isGranted && !isWatched) {
-      // For about a second after a node's return, Akka answers each watch with a false end.
+      // Until a node that has returned is Up, Akka answers each watch at once with a false end.
       timers.startSingleTimer(WATCH, new Step(called -> watch()), resendAfter);
     }
     feed.received(answer.reply());

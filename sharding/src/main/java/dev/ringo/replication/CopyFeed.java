@@ -75,9 +75,6 @@ public final class CopyFeed {
 
   private static final int MOST_TICKS = 8;
 
-  /** The ticks without an answer to appends after which the copy may have restarted unnoticed. */
-  static final int SILENT_TICKS = 100;
-
   private Claim claim;
   private final Limits limits;
   private final Effects effects;
@@ -102,9 +99,6 @@ public final class CopyFeed {
   private long ticksLeft;
 
   private long pause;
-
-  /** The ticks since the copy last answered an append. */
-  private int silence;
 
   /** The size of the last append, which is also the guess for the answer to a fetch. */
   private long sentBytes;
@@ -213,7 +207,6 @@ public final class CopyFeed {
   }
 
   public void received(AppendReply reply) {
-    silence = 0;
     if (reply instanceof Accepted accepted) {
       accepted(accepted);
     } else if (reply instanceof Mismatch mismatch) {
@@ -375,8 +368,6 @@ public final class CopyFeed {
         next = match + 1;
         send(List.of());
       }
-    } else if (inFlight != null && ++silence % SILENT_TICKS == 0) {
-      restarted();
     } else if (--ticksLeft <= 0) {
       // Large resends at each tick would keep a slow network slow.
       pause = Math.min(2 * pause, Math.min(1 + sentBytes / BYTES_PER_TICK, MOST_TICKS));

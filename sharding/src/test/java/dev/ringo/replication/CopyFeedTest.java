@@ -241,25 +241,6 @@ class CopyFeedTest {
     assertThat(happened()).contains("append after 1 to 2, committed 1");
   }
 
-  /** Appends to the actor from before a restart are never answered. */
-  @Test
-  void aSilentCopyIsClaimedAgainAndAFullOneIsNot() {
-    begin(log(), log());
-    feed.offer(data(5, 1, 1));
-    happened();
-    for (int tick = 0; tick < 2 * CopyFeed.SILENT_TICKS; tick++) {
-      feed.tick();
-      feed.received(new NoRoom(epoch(5)));
-    }
-    assertThat(happened()).doesNotContain("claim");
-    for (int tick = 0; tick < CopyFeed.SILENT_TICKS; tick++) {
-      feed.tick();
-    }
-    assertThat(happened()).containsOnlyOnce("claim");
-    feed.received(granted(5, 1, log(), first(A, B, C)));
-    assertThat(happened()).contains("append after 0 to 1, committed 0");
-  }
-
   /** Gets of a domain without writes once waited for a restarted copy that could not be read. */
   @Test
   void aRestartedCopyHoldsNothingUntilItGrantsAgain() {
