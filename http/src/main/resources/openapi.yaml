@@ -42,6 +42,7 @@ paths:
         - $ref: '#/components/parameters/expires'
         - $ref: '#/components/parameters/requests'
         - $ref: '#/components/parameters/bytes'
+        - $ref: '#/components/parameters/timeout'
       responses:
         '201':
           description: The token with its secret
@@ -53,6 +54,7 @@ paths:
       summary: Revokes a token
       parameters:
         - $ref: '#/components/parameters/token'
+        - $ref: '#/components/parameters/timeout'
       responses:
         '200':
           description: It is revoked

@@ -2,7 +2,9 @@ package dev.ringo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import akka.actor.InternalActorRef;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -115,6 +118,31 @@ final class TokensTest {
     node.eventually(
         () -> assertThat(send(first, "GET", "/mon/ring/health", "").status()).isEqualTo(401));
     assertThat(send(other, "GET", "/mon/ring/health", "").status()).isEqualTo(200);
+  }
+
+  @Test
+  void aRequestWaitsForAStalledTableAsLongAsItsTimeoutSays() {
+    create("stalled", "read=a");
+    InternalActorRef owners =
+        (InternalActorRef)
+            node.system
+                .classicSystem()
+                .actorSelection("/system/sharding")
+                .resolveOne(Duration.ofSeconds(60))
+                .toCompletableFuture()
+                .join();
+    owners.suspend();
+    try {
+      assertTimeout(
+          Duration.ofSeconds(4),
+          () -> {
+            assertThat(asAdmin("POST", "/mon/tokens/late?timeout=100").status()).isIn(408, 504);
+            assertThat(asAdmin("DELETE", "/mon/tokens/stalled?timeout=100").status())
+                .isIn(408, 504);
+          });
+    } finally {
+      owners.resume(null);
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Right;
 import dev.ringo.http.exchange.Route;
+import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.table.WriteResult;
 import dev.ringo.table.WriteResult.Conflict;
 import dev.ringo.table.WriteResult.NotWritten;
@@ -45,9 +46,10 @@ public record TokenRequests(Tokens tokens) {
           ErrorCode.BAD_PARAMETER.reply(
               "A token's name has 1 to 64 letters, digits, hyphens and underscores."));
     }
+    Duration timeout = call.timeout(Timeouts::get);
     return call.is(HttpMethods.POST)
-        ? create(name, call.parameters())
-        : () -> tokens.revoke(name).thenApply(result -> revoked(name, result));
+        ? create(name, call.parameters(), timeout)
+        : () -> tokens.revoke(name, timeout).thenApply(result -> revoked(name, result));
   }
 
   private HttpResponse list() {
@@ -71,7 +73,7 @@ public record TokenRequests(Tokens tokens) {
     return fields;
   }
 
-  private Operation create(String name, Parameters parameters) {
+  private Operation create(String name, Parameters parameters, Duration timeout) {
     Map<Right, List<String>> rights = new EnumMap<>(Right.class);
     for (Right right : Right.values()) {
       parameters
@@ -89,7 +91,9 @@ public record TokenRequests(Tokens tokens) {
         ? Operation.reply(
             ErrorCode.FULL.reply("There are " + Tokens.MOST + " tokens: revoke some first."))
         : () ->
-            tokens.create(name, token).thenApply(result -> created(name, token, secret, result));
+            tokens
+                .create(name, token, timeout)
+                .thenApply(result -> created(name, token, secret, result));
   }
 
   private static long number(Parameters parameters, String name) {

@@ -302,16 +302,22 @@ public final class Tokens implements Extension {
   }
 
   /** Deletes a token. Returns empty if it does not exist. */
-  CompletionStage<Optional<WriteResult>> revoke(String name) {
-    return table
+  CompletionStage<Optional<WriteResult>> revoke(String name, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return until(deadline)
         .fetch(name)
         .thenCompose(
             found ->
                 found instanceof NotFetched<Token> failed
                     ? done(Optional.of(new WriteResult.NotWritten(failed.failure())))
                     : found instanceof Present<Token>
-                        ? table.delete(name).thenApply(Optional::of)
+                        ? until(deadline).delete(name).thenApply(Optional::of)
                         : done(Optional.empty()));
+  }
+
+  private Table<String, Token> until(long deadlineNanos) {
+    Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+    return table.withGets(GetOptions.within(left)).withWriteTimeout(left);
   }
 
   private static <T> CompletionStage<T> done(T result) {
@@ -319,8 +325,9 @@ public final class Tokens implements Extension {
   }
 
   /** Stores a token, unless there is a valid one of the same name. */
-  CompletionStage<WriteResult> create(String name, Token token) {
-    return table
+  CompletionStage<WriteResult> create(String name, Token token, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return until(deadline)
         .fetch(name)
         .thenCompose(
             found -> {
@@ -328,10 +335,10 @@ public final class Tokens implements Extension {
                 return done(new WriteResult.NotWritten(failed.failure()));
               } else if (found instanceof Present<Token> present) {
                 return TokenHolder.of(name, present.value()).isExpired()
-                    ? table.compareAndSet(name, present.version(), token)
+                    ? until(deadline).compareAndSet(name, present.version(), token)
                     : done(new WriteResult.Conflict(present.version()));
               }
-              return table.putIfAbsent(name, token);
+              return until(deadline).putIfAbsent(name, token);
             });
   }
 }
