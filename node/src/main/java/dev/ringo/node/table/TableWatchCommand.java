@@ -47,10 +47,18 @@ final class TableWatchCommand implements Callable<Integer> {
 
   @Mixin private GatewayClient gateway;
 
-  private final Retries retries = new Retries();
+  private final Retries retries;
 
   /** The position to resume at, or null to begin now. */
   private String from;
+
+  TableWatchCommand() {
+    this(new Retries());
+  }
+
+  TableWatchCommand(Retries retries) {
+    this.retries = retries;
+  }
 
   @Override
   public Integer call() throws IOException {
@@ -80,6 +88,9 @@ final class TableWatchCommand implements Callable<Integer> {
           out.flush();
           retries.worked();
           event.clear();
+        } else if (line.equals(":")) {
+          // The watch of a quiet key gets nothing but these signs of life.
+          retries.worked();
         }
       }
     }
@@ -91,7 +102,10 @@ final class TableWatchCommand implements Callable<Integer> {
     switch (event.getOrDefault("event", "")) {
       case "put", "delete" -> EntryLine.write(data, out);
       case "reset" -> out.write(StandardOutput.line(Json.text(Map.of("reset", data))));
-      case "failed" -> throw CommandFailure.temporary(String.valueOf(data.get("message")));
+      case "failed" -> {
+        String code = String.valueOf(data.get("code"));
+        throw Reply.failure(code, String.valueOf(data.get("message")), !code.equals("invalid"));
+      }
       default -> {
         // The event is "caught-up", or comes from a later version.
       }

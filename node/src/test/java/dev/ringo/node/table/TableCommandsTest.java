@@ -1,17 +1,23 @@
 package dev.ringo.node.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.request.Retries;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** The commands for tables, and the requests that they send to a gateway. */
 final class TableCommandsTest {
@@ -176,6 +182,20 @@ final class TableCommandsTest {
             {"version":3,"key":"a","deleted":true}
             """);
     assertThat(watch.code()).isEqualTo(ExitCode.NOT_FOUND);
+  }
+
+  @Test
+  void aWatchRetriesAfterASignOfLifeButNotAfterAnInvalidPlace() {
+    String failed = ":\n\nevent: failed\ndata: {\"code\":\"%s\",\"message\":\"%<s\"}\n\n";
+    Iterator<String> codes = List.of("unavailable", "timeout", "invalid").iterator();
+    gateway.on(
+        "GET " + ITEM + "?watch",
+        exchange ->
+            FakeGateway.answer(
+                exchange, 200, failed.formatted(codes.next()).getBytes(StandardCharsets.UTF_8)));
+    TableWatchCommand watch = new TableWatchCommand(new Retries(Duration.ZERO, Duration.ZERO));
+    new CommandLine(watch).parseArgs("t", "k/1", "--url", gateway.url());
+    assertThatThrownBy(watch::call).hasMessage("invalid");
   }
 
   @Test
