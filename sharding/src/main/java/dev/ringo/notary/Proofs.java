@@ -70,6 +70,9 @@ public final class Proofs implements Extension {
       "the values of the earlier proof have expired, so nothing can be compared with it: prove the"
           + " domain again before they do";
 
+  private static final String NOT_RECORDED =
+      "the root of a chunk that was just closed is not recorded yet: try again in a minute";
+
   /** The end of a domain's log. */
   private record Newest(DomainName domain, long chunk, long index) {
     private ChunkId id() {
@@ -193,8 +196,7 @@ public final class Proofs implements Extension {
                         .formatted(chunk, grown.entries(), entries));
               }
               String created = createdOf(grown.created());
-              return before(roots, catalog, newest.domain(), created, chunk, left(deadline))
-                  .thenApply(Proofs::known)
+              return before(newest, created, chunk, deadline)
                   .thenCompose(
                       before ->
                           since(
@@ -221,19 +223,21 @@ public final class Proofs implements Extension {
   private CompletionStage<List<ChunkRoot>> closed(
       Newest newest, long from, String created, long deadline) {
     return Source.from(LongStream.range(from, newest.chunk()).boxed().toList())
-        .mapAsync(AT_ONCE, chunk -> roots.find(created, chunk, left(deadline)))
-        .map(Proofs::known)
+        .mapAsync(AT_ONCE, chunk -> recorded(left -> roots.find(created, chunk, left), deadline))
         .runWith(Sink.seq(), system);
   }
 
-  private static <T> T known(Optional<T> root) {
-    return root.orElseThrow(
-        () ->
-            new ReadException(
-                new Failure(
-                    Reason.BUSY,
-                    "the root of a chunk that was just closed is not recorded yet: try again in a"
-                        + " minute")));
+  /** Waits until {@link RootRecorder} has recorded a root, or no time is left for another look. */
+  private <T> CompletionStage<T> recorded(
+      Function<Duration, CompletionStage<Optional<T>>> find, long deadline) {
+    return find.apply(left(deadline))
+        .thenCompose(
+            root ->
+                root.isPresent()
+                    ? CompletableFuture.completedFuture(root.get())
+                    : left(deadline).compareTo(PAUSE.multipliedBy(2)) > 0
+                        ? view.after(PAUSE, () -> recorded(find, deadline))
+                        : failed(Reason.BUSY, NOT_RECORDED));
   }
 
   private static <T> CompletionStage<T> failed(Reason reason, String message) {
@@ -304,7 +308,8 @@ public final class Proofs implements Extension {
       return CompletableFuture.failedFuture(new ReadException(NOT_IN_TIME));
     }
     NodeId node = nodes.get(attempt % nodes.size());
-    Duration patience = left.compareTo(ATTEMPT) < 0 ? left : ATTEMPT;
+    // A silent node must not use up the time of the others.
+    Duration patience = Duration.ofNanos(Math.min(ATTEMPT.toNanos(), left.toNanos() / 2));
     return view.ask(node, ChunkProver.NAME, question, patience)
         .thenCompose(
             proven ->
@@ -323,6 +328,11 @@ public final class Proofs implements Extension {
 
   static String createdOf(long creation) {
     return HexFormat.of().toHexDigits(creation);
+  }
+
+  private CompletionStage<String> before(Newest newest, String created, long chunk, long deadline) {
+    return recorded(
+        left -> before(roots, catalog, newest.domain(), created, chunk, left), deadline);
   }
 
   /** Finds the hash to which a chunk is chained; empty if it is not recorded yet. */
@@ -350,8 +360,8 @@ public final class Proofs implements Extension {
   private CompletionStage<SignedState> sign(
       Newest newest, long chunk, Proven proven, long deadline) {
     String created = createdOf(proven.created());
-    return before(roots, catalog, newest.domain(), created, chunk, left(deadline))
-        .thenApply(before -> sign(newest.domain(), created, proven.root(chunk, known(before))));
+    return before(newest, created, chunk, deadline)
+        .thenApply(before -> sign(newest.domain(), created, proven.root(chunk, before)));
   }
 
   private SignedState sign(DomainName domain, String created, ChunkRoot log) {

@@ -35,7 +35,9 @@ import dev.ringo.request.GetOptions;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -286,6 +288,17 @@ final class RingoClientTest {
     assertThat(await(Proofs.get(cluster.system(3)).ofKey(domain, key, PATIENCE)))
         .singleElement()
         .satisfies(proof -> assertThat(proof.values()).hasSizeBetween(100, 199));
+
+    // A silent node leaves time for the next one.
+    NodeId first =
+        ClusterView.get(cluster.system(3)).membership().nearest(ChunkId.of(0, domain)).get(0);
+    Runnable resume = cluster.suspend(cluster.indexOf(first), "ringo-prover");
+    try {
+      assertThat(await(Proofs.get(cluster.system(3)).now(domain, Duration.ofSeconds(5))).isRight())
+          .isTrue();
+    } finally {
+      resume.run();
+    }
   }
 
   /** Puts a value into chunk 0, and creates chunk 1 as the other part of a split cluster does. */

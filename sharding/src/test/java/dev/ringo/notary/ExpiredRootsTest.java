@@ -45,9 +45,9 @@ final class ExpiredRootsTest {
       Catalog catalog = Catalog.get(system);
       String created = Proofs.createdOf(catalog.find(NAME).orElseThrow().creation());
       ClosedRoots roots = new ClosedRoots(system);
-      Awaitility.await()
-          .atMost(PATIENCE)
-          .until(() -> await(roots.find(created, 3, PATIENCE)).isPresent());
+      Proofs proofs = Proofs.get(system);
+      // The proof waits until the roots of all closed chunks are recorded.
+      assertThat(await(proofs.since(NAME, 0, 1, PATIENCE)).isRight()).isTrue();
       for (long chunk = 0; chunk < 3; chunk++) {
         long next = chunk + 1;
         Awaitility.await()
@@ -60,7 +60,6 @@ final class ExpiredRootsTest {
       }
       awaitRoots(roots, created, List.of(2L, 3L, 4L));
 
-      Proofs proofs = Proofs.get(system);
       assertThat(await(proofs.since(NAME, 3, 1, PATIENCE)).isRight()).isTrue();
       assertThatThrownBy(() -> await(proofs.since(NAME, 1, 1, PATIENCE)))
           .hasMessageContaining("have expired");
