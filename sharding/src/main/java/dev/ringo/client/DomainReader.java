@@ -53,6 +53,9 @@ record DomainReader<K, V>(
 
   private static final Duration WHEN_REFUSED = Duration.ofMillis(50);
 
+  /** Pause after no node had a large value, and the least time for the next attempt. */
+  private static final Duration WHEN_AWAY = Duration.ofMillis(500);
+
   /** Pause between looks for new entries at the end of a domain. */
   private static final Duration AT_THE_END = Duration.ofMillis(200);
 
@@ -98,7 +101,7 @@ record DomainReader<K, V>(
             : Optional.of(new Cursor(() -> completedFuture(new Found<>(left, more))));
     CompletionStage<ValueResult<byte[]>> bytesOfLong =
         first < found.size()
-            ? client.bytes(found.get(first), options)
+            ? bytes(found.get(first), options.timeout())
             : completedFuture(new ValueResult.Missing<>());
     return bytesOfLong.thenApply(bytes -> values(found.subList(0, end), bytes, rest));
   }
@@ -133,7 +136,29 @@ record DomainReader<K, V>(
     List<Value> found = ((Found<Value>) result).values();
     return found.isEmpty()
         ? completedFuture(new ValueResult.Missing<>())
-        : client.bytes(found.get(0), options).thenApply(this::decode);
+        : bytes(found.get(0), options.timeout()).thenApply(this::decode);
+  }
+
+  /** Retries a large value that no node has. Holds no reply budget during the pauses. */
+  private CompletionStage<ValueResult<byte[]>> bytes(Value value, Duration timeout) {
+    if (value.isHere()) {
+      return client.bytes(value, options);
+    }
+    long began = System.nanoTime();
+    return client
+        .bytes(value, options.withTimeout(timeout))
+        .thenCompose(
+            result -> {
+              Duration left = timeout.minusNanos(System.nanoTime() - began).minus(WHEN_AWAY);
+              return failedWith(Reason.UNAVAILABLE, result) && left.compareTo(WHEN_AWAY) > 0
+                  ? after(WHEN_AWAY, () -> bytes(value, left))
+                      .thenApply(later -> failedWith(Reason.TIMEOUT, later) ? result : later)
+                  : completedFuture(result);
+            });
+  }
+
+  private static boolean failedWith(Reason reason, ValueResult<byte[]> result) {
+    return result instanceof FailedResult failed && failed.failure().reason() == reason;
   }
 
   private ValueResult<V> decode(ValueResult<byte[]> bytes) {
@@ -200,7 +225,7 @@ record DomainReader<K, V>(
         .mapAsync(
             1,
             entry ->
-                repeat(left -> client.bytes(entry.value(), options.withTimeout(left)))
+                repeat(left -> bytes(entry.value(), left))
                     .thenApply(bytes -> Pair.create(entry, bytes)))
         .mapConcat(
             pair -> {

@@ -18,11 +18,13 @@ import dev.ringo.request.GetOptions;
 import dev.ringo.request.ReadException;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.ValueLimits;
+import dev.ringo.request.ValueResult;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.NodeDirectory;
 import dev.ringo.value.IncomingValue;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,6 +96,24 @@ final class LongValuesTest {
     assertThat(await(domain.entries(new ScanCursor(0, 3)).runWith(Sink.seq(), cluster.system(1))))
         .extracting(DomainEntry::value)
         .containsExactly(bytes("next"));
+  }
+
+  @Test
+  void aValueThatNoNodeHasIsAskedForUntilTheTimeout() throws Exception {
+    DomainName name = cluster.create("away", CreateOptions.within(PATIENCE));
+    byte[] value = value(400_001);
+    await(domain(1, name).put(bytes("k"), value));
+    Path file;
+    try (Stream<Path> files = Files.walk(root)) {
+      file = files.filter(path -> path.toFile().length() == value.length).findAny().orElseThrow();
+    }
+    Path away = Files.move(file, root.resolve("away"));
+    CompletionStage<ValueResult<byte[]>> patient = domain(0, name).getOne(bytes("k"));
+    GetOptions brief = GetOptions.within(Duration.ofSeconds(2));
+    FailedResult failed = (FailedResult) await(domain(0, name).withGets(brief).getOne(bytes("k")));
+    Files.move(away, file);
+    assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
+    assertThat(((ValueResult.Found<byte[]>) await(patient)).value()).isEqualTo(value);
   }
 
   @Test
