@@ -49,8 +49,6 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
   /** The actor that takes the appends; known once the claim is granted. */
   private ActorRef<Replica.Append> replica;
 
-  private boolean isWatched;
-
   private ReplicaLink(
       ActorContext<Step> context,
       TimerScheduler<Step> timers,
@@ -119,28 +117,42 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
   }
 
   private void claimAnswered(Replica.ClaimReply answer) {
-    boolean isGranted = answer.reply() instanceof Protocol.Granted;
-    if (isGranted && !answer.replica().equals(replica)) {
-      replica = answer.replica();
-      watch();
-    } else if (isGranted && !isWatched) {
-      // Until a node that has returned is Up, Akka answers each watch at once with a false end.
-      timers.startSingleTimer(WATCH, new Step(called -> watch()), resendAfter);
+    if (answer.reply() instanceof Protocol.Granted) {
+      if (!answer.replica().equals(replica)) {
+        replica = answer.replica();
+        watch();
+      }
+      watchAgainUntilUp();
     }
     feed.received(answer.reply());
   }
 
   private void watch() {
     ActorRef<Replica.Append> watched = replica;
-    isWatched = true;
-    timers.cancel(WATCH);
+    getContext().unwatch(watched);
     getContext().watchWith(watched, new Step(called -> ended(watched)));
+  }
+
+  /**
+   * Renews the watch, for the last time after the copy's node is Up. Before that, Akka ignores a
+   * watch or, if the node was a member before, answers it with a false end.
+   */
+  private void watchAgainUntilUp() {
+    boolean isJoining = view.membership().joining().contains(copy.node());
+    Step renewal =
+        new Step(
+            called -> {
+              watch();
+              if (isJoining) {
+                watchAgainUntilUp();
+              }
+            });
+    timers.startSingleTimer(WATCH, renewal, resendAfter);
   }
 
   /** Claims the copy again: its node may have restarted with the same store, unnoticed. */
   private void ended(ActorRef<Replica.Append> former) {
     if (former.equals(replica)) {
-      isWatched = false;
       feed.restarted();
     }
   }

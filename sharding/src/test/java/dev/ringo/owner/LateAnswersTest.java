@@ -4,6 +4,7 @@ import static dev.ringo.client.LocalCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.copy.Replica;
 import dev.ringo.entry.Frame;
 import dev.ringo.log.StoredLog.Identity;
 import dev.ringo.owner.ChunkOwner.LookAfter;
@@ -143,6 +144,29 @@ final class LateAnswersTest extends OwnerWithPlayedCopies {
     PutReply reply = replies.receiveMessage(PATIENCE);
     assertThat(reply.statuses()).containsExactly(PutStatus.STORED);
     assertThat(done).containsExactly("k0");
+  }
+
+  /** Akka falsely reports the end of a returned node's actors, until that node is Up. */
+  @Test
+  void anActorThatIsGrantedAgainAfterItsReportedEndIsWatchedAgain() {
+    callUntilFetched(A, 3);
+    TestProbe<Replica.Append> reportedAsEnded = kit.createTestProbe();
+    reportedAsEnded.stop();
+    replica = reportedAsEnded.ref();
+    loseOwnership();
+    owner.tell(
+        new PutBatch(
+            1,
+            INFO.id(),
+            false,
+            Origin.WRITER,
+            frames("k", 1),
+            kit.<PutReply>createTestProbe().ref()));
+
+    // Each reported end causes the next round of the claim.
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> claims.stream().anyMatch(claim -> claim.round() > 3));
   }
 
   /** On a busy machine, each survey takes longer than a request may wait for it. */

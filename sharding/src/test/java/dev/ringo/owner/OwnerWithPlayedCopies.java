@@ -95,6 +95,9 @@ abstract class OwnerWithPlayedCopies {
 
   ActorRef<OwnerMessage> owner;
 
+  /** The actor that takes the appends of the copy in force. */
+  volatile ActorRef<Replica.Append> replica;
+
   static Epoch epoch(int number) {
     return new Epoch(number, 7);
   }
@@ -145,7 +148,7 @@ abstract class OwnerWithPlayedCopies {
           log.apply(
               new ReplicaLog.Snapshot(
                   OWN, chunk, epoch(4), log(1, 1, 2), 3, ChunkEnd.NONE, false, List.of(copies)));
-          ActorRef<Replica.Append> replica =
+          replica =
               context.spawn(
                   Behaviors.receiveMessage(
                       message -> {
