@@ -83,13 +83,30 @@ public final class EventLoops extends ExecutorServiceConfigurator {
     /** Runs a task on the calling thread if it is in this group, otherwise on any of the group. */
     @Override
     public void execute(Runnable task) {
+      Runnable guarded = () -> reportingFatalErrors(task);
       for (EventExecutor loop : this) {
         if (loop.inEventLoop()) {
-          loop.execute(task);
+          loop.execute(guarded);
           return;
         }
       }
-      super.execute(task);
+      super.execute(guarded);
+    }
+
+    /**
+     * Lets Akka end the actor system after a fatal error. Netty would only log it, and an actor
+     * would go on from a half-done step.
+     */
+    private static void reportingFatalErrors(Runnable task) {
+      try {
+        task.run();
+      } catch (StackOverflowError e) {
+        // A request may be the cause, and must not be able to end one node after the other.
+        throw e;
+      } catch (VirtualMachineError | LinkageError fatal) {
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+      }
     }
 
     /** Closes the connections first; that needs tasks which Netty's own method would refuse. */

@@ -10,6 +10,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -17,11 +18,14 @@ import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class StartWaitsTest {
+
+  private static final Config NODE = ConfigFactory.parseResources("ringo-node.conf");
 
   @AutoClose("terminate")
   private final ActorSystem<Void> system =
@@ -29,6 +33,8 @@ final class StartWaitsTest {
           Behaviors.empty(),
           "waiting",
           ConfigFactory.parseString("akka.coordinated-shutdown.exit-jvm = off")
+              .withFallback(NODE.withOnlyPath("akka.jvm-exit-on-fatal-error"))
+              .withFallback(NODE.withOnlyPath("akka.actor.default-dispatcher.executor"))
               .withFallback(ConfigFactory.defaultReference()));
 
   private final StartWaits waiting =
@@ -64,6 +70,21 @@ final class StartWaitsTest {
   void aNodeThatIsToldToStopWhileItStartsHasNotFailed() {
     assertThatThrownBy(() -> failWhileItEnds(new OrderlyStop.StopRequested()))
         .isInstanceOf(StartWaits.Stopped.class);
+  }
+
+  @Test
+  void aNodeFailsAfterAFatalErrorOfTheJvm() {
+    system
+        .executionContext()
+        .execute(
+            () -> {
+              throw new InternalError("thrown by a test");
+            });
+    assertThatThrownBy(() -> waiting.until("waiting", new CompletableFuture<>()))
+        .isInstanceOfSatisfying(
+            CommandFailure.class,
+            failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.FAILED))
+        .hasMessageContaining("ended by itself");
   }
 
   @Test
