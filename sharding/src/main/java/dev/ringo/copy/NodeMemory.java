@@ -10,11 +10,14 @@ import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
 import dev.ringo.log.PersistedEvent;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Claimed;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -84,6 +87,13 @@ public final class NodeMemory extends Setup implements Extension {
       return kept.isEmpty();
     }
 
+    /** Returns the chunk by the first event; empty if that was deleted, as in a table. */
+    private synchronized Optional<ChunkInfo> chunk() {
+      return Optional.ofNullable(kept.peekFirst())
+          .map(first -> ((PersistedEvent) first.payload()).event())
+          .map(event -> event instanceof Claimed claimed ? claimed.info() : null);
+    }
+
     synchronized long highest() {
       return highest;
     }
@@ -104,6 +114,11 @@ public final class NodeMemory extends Setup implements Extension {
     Stream<String> withEvents =
         events.keySet().stream().filter(replica -> !events.get(replica).isEmpty());
     return Stream.concat(withEvents, snapshots.keySet().stream()).distinct().toList();
+  }
+
+  /** Returns the chunks of all copies of domains, and of some copies of tables. */
+  public List<ChunkInfo> chunks() {
+    return events.values().stream().flatMap(copy -> copy.chunk().stream()).toList();
   }
 
   void erase(String persistenceId) {

@@ -102,9 +102,12 @@ public final class Replica extends CopyActor<ReplicaState> {
   /**
    * The news that entries were erased in the copy's file.
    *
-   * @param bytes size of each erased entry, by its place
+   * @param bytes size of each erased entry, by its place; empty if the entries are not known
+   * @param beganNanos the {@link System#nanoTime} before the file was changed
    */
-  public record Erased(Map<Long, Long> bytes) implements Command {}
+  public record Erased(Map<Long, Long> bytes, long beganNanos) implements Command {
+    public static final Erased UNKNOWN = new Erased(Map.of(), 0);
+  }
 
   /** Ends the replica, which then starts again and reads its changed events. */
   public enum ReadAnew implements Command {
@@ -134,6 +137,8 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   /** Whether the index file that is being written has erased keys. */
   private boolean hasIndexErasedKeys;
+
+  private long recoveredNanos;
 
   private Replica(
       ActorContext<Command> context,
@@ -234,13 +239,15 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   /** Removes the keys of erased entries. If they are in an index file, the file is deleted. */
   private Effect<PersistedEvent, ReplicaState> onErased(ReplicaState state, Erased erased) {
-    if (state.entries().indexInMemory().isEmpty()) {
-      return readWithoutIndex(state);
-    }
-    state.erased(erased.bytes());
-    publish(state);
     hasIndexErasedKeys = index.filter(IndexKeeper::isMaking).isPresent();
-    return Effect().none();
+    // A replica that read its file during the erasure has counted only some of the entries.
+    boolean areCounted = !erased.bytes().isEmpty() && erased.beganNanos() - recoveredNanos > 0;
+    if (areCounted && state.entries().indexInMemory().isPresent()) {
+      state.erased(erased.bytes());
+      publish(state);
+      return Effect().none();
+    }
+    return hasIndexErasedKeys ? Effect().none() : readWithoutIndex(state);
   }
 
   private Effect<PersistedEvent, ReplicaState> readWithoutIndex(ReplicaState state) {
@@ -330,6 +337,7 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   void onRecovered(ReplicaState state) {
+    recoveredNanos = System.nanoTime();
     super.onRecovered(state);
     makeIndex(state);
   }

@@ -30,6 +30,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,13 +86,14 @@ final class ErasurePass {
 
   /** Runs the pass. Ends early if the actor system ends; the next start then repeats the pass. */
   void run() throws IOException {
-    List<PublishedCopy> copies =
-        local.ofDomains().values().stream()
-            .filter(copy -> domains.contains(copy.info().domain()))
-            .toList();
-    copies.forEach(copy -> awaitAppends(copy.info().id()));
+    local.ofDomains().values().stream()
+        .filter(copy -> isSearched(copy.info()))
+        .forEach(copy -> awaitAppends(copy.info().id()));
     if (local.areInMemory()) {
-      copies.forEach(this::eraseInMemory);
+      // Includes the copies that are not published, as they are reading their events.
+      NodeMemory.get(system).chunks().stream()
+          .filter(this::isSearched)
+          .forEach(this::eraseInMemory);
     } else {
       // If the disk hangs, the pass fails and is repeated, as nothing is erased yet.
       FileJournal.clearCommitLog(system)
@@ -104,6 +106,10 @@ final class ErasurePass {
     if (!isStopped()) {
       erased.finished(known, unfinished);
     }
+  }
+
+  private boolean isSearched(ChunkInfo chunk) {
+    return !chunk.isTable() && domains.contains(chunk.domain());
   }
 
   private boolean isStopped() {
@@ -133,13 +139,12 @@ final class ErasurePass {
     }
   }
 
-  private void eraseInMemory(PublishedCopy copy) {
-    ChunkId chunk = copy.info().id();
+  private void eraseInMemory(ChunkInfo info) {
+    ChunkId chunk = info.id();
     boolean isChanged =
         NodeMemory.get(system)
             .replaceBatches(
-                Replica.persistenceIdOf(chunk).id(),
-                batches -> erased.without(copy.info(), batches));
+                Replica.persistenceIdOf(chunk).id(), batches -> erased.without(info, batches));
     if (isChanged) {
       tellReplica(chunk, Replica.ReadAnew.INSTANCE);
     }
@@ -195,7 +200,7 @@ final class ErasurePass {
   private Optional<ChunkInfo> infoOf(Path directory, ChunkId chunk) throws IOException {
     return ChunkFile.infoOf(directory)
         .or(() -> Catalog.get(system).findByChunk(chunk).map(CatalogEntry::firstChunk))
-        .filter(info -> !info.isTable() && domains.contains(info.domain()));
+        .filter(this::isSearched);
   }
 
   private Predicate<Frame> isErased(ChunkInfo info) {
@@ -223,25 +228,45 @@ final class ErasurePass {
 
   private void erase(ChunkId chunk, ChunkInfo info, Path directory) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
-    List<ErasedPlace> places =
-        FileJournal.erase(system, id, isErased(info), deletesOthersOf(chunk, directory));
-    if (!places.isEmpty()) {
-      // A snapshot has the old number of entries. If the disk hangs, the replica gets the message
-      // all the same, as another pass would not find these places again.
-      FileSnapshots.deleteBefore(system, id, Long.MAX_VALUE)
-          .toCompletableFuture()
-          .copy()
-          .completeOnTimeout(null, DISK_MINUTES, TimeUnit.MINUTES)
-          .join();
-      Map<Long, Long> bytes =
-          places.stream().collect(Collectors.toMap(ErasedPlace::place, ErasedPlace::storedBytes));
-      tellReplica(chunk, new Replica.Erased(bytes));
-      // The replica may be writing the erased keys to a file.
-      awaitAppends(chunk);
+    long began = System.nanoTime();
+    List<ErasedPlace> places = new ArrayList<>();
+    Consumer<List<ErasedPlace>> deletesOthers = deletesOthersOf(chunk, directory);
+    Replica.Erased news = Replica.Erased.UNKNOWN;
+    try {
+      FileJournal.erase(
+          system,
+          id,
+          isErased(info),
+          deletesOthers.andThen(found -> deleteSnapshots(id)).andThen(places::addAll));
+      if (!places.isEmpty()) {
+        news = new Replica.Erased(sizesOf(places), began);
+        // The replica may have written another one meanwhile.
+        deleteSnapshots(id);
+      }
+    } finally {
+      // Also after a failure: another pass does not find the places that were overwritten.
+      if (!places.isEmpty()) {
+        tellReplica(chunk, news);
+        // The replica may be writing the erased keys to a file.
+        awaitAppends(chunk);
+      }
     }
     if (local.copyOf(chunk).filter(PublishedCopy::isClosed).isPresent()) {
       deleteLeftovers(chunk);
     }
+  }
+
+  private static Map<Long, Long> sizesOf(List<ErasedPlace> places) {
+    return places.stream().collect(Collectors.toMap(ErasedPlace::place, ErasedPlace::storedBytes));
+  }
+
+  /** Deletes the snapshots of a copy, which have the old number of entries. */
+  private void deleteSnapshots(String persistenceId) {
+    FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE)
+        .toCompletableFuture()
+        .copy()
+        .completeOnTimeout(null, DISK_MINUTES, TimeUnit.MINUTES)
+        .join();
   }
 
   /** Deletes the values of puts that found the chunk full, and went to the next chunk. */

@@ -8,6 +8,7 @@ import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.entry.Frame;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.Patch;
 import dev.ringo.log.Damage;
 import dev.ringo.log.ErasedKeys;
@@ -16,6 +17,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.store.LocalCopies;
 import dev.ringo.store.ReplicaHost;
 import dev.ringo.store.StoreHealth;
 import java.io.UncheckedIOException;
@@ -24,9 +26,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -65,6 +69,9 @@ final class Mender {
   private final ErasedKeys erased;
   private final Map<ChunkId, MendingRound> rounds = new HashMap<>();
 
+  /** Copies in which an erasure may have passed over a damaged entry that is mended now. */
+  private final Set<ChunkId> erasedByMending = new HashSet<>();
+
   Mender(
       ActorSystem<?> system,
       Map<ChunkId, PublishedCopy> published,
@@ -86,7 +93,19 @@ final class Mender {
       while (copy.isPresent() && triesNextOf(copy.get())) {
         copy = damaged(chunk);
       }
+      if (copy.isEmpty() && published.containsKey(chunk) && erasedByMending.remove(chunk)) {
+        completeErasure(chunk);
+      }
     }
+  }
+
+  /** Removes the keys, counts and long values that are left of erased entries. */
+  private void completeErasure(ChunkId chunk) {
+    LocalCopies.get(system).values().ifPresent(values -> values.files().cleanAgain(chunk));
+    FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
+        .whenComplete(
+            (done, failure) ->
+                host.tell(new ReplicaHost.ForReplica(chunk, Replica.Erased.UNKNOWN)));
   }
 
   private Optional<PublishedCopy> damaged(ChunkId chunk) {
@@ -134,6 +153,9 @@ final class Mender {
             : Optional.of("no other copy gives what belongs there");
     if (obstacle.isEmpty()) {
       round.mended(repair.isGap());
+      if (repair.hasErasedEntry()) {
+        erasedByMending.add(repair.copy().info().id());
+      }
       return;
     }
     round.failed(System.nanoTime());

@@ -1,5 +1,6 @@
 package dev.ringo.mend;
 
+import dev.ringo.entry.EntryScan;
 import dev.ringo.entry.Frame;
 import dev.ringo.log.Damage;
 import dev.ringo.log.StoredLog;
@@ -104,6 +105,16 @@ final class Repair {
 
   private static boolean hasHead(byte[] bytes, int at) {
     return bytes.length - at >= Frame.OVERHEAD && Frame.lengthAt(bytes, at) > 0;
+  }
+
+  /** Whether the remains of an erased entry are among the fetched entries. */
+  boolean hasErasedEntry() {
+    for (EntryScan scan = new EntryScan(bytes(), 0); scan.next(); ) {
+      if (scan.frame().has(Frame.ERASED)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   byte[] bytes() {

@@ -288,7 +288,7 @@ public final class Scrubber {
   private void recheck() {
     read.keySet().retainAll(published.keySet());
     health.keepRootsOf(published.keySet());
-    damagedValues.removeIf(value -> !isThere(value.chunk()));
+    damagedValues.removeIf(value -> !isThere(value.chunk()) || isErased(value));
     long broken = damagedValues.size();
     for (Map.Entry<ChunkId, Read> copy : read.entrySet()) {
       List<Span> damaged = copy.getValue().damaged();
@@ -300,6 +300,10 @@ public final class Scrubber {
           damaged.stream().filter(span -> now != null && !now.stored().explains(span)).count();
     }
     health.broken(broken);
+  }
+
+  private boolean isErased(DamagedValue value) {
+    return resources.values().orElseThrow().files().isErased(value.chunk(), value.name());
   }
 
   private boolean isDamaged(ChunkId chunk, Span span) {

@@ -68,6 +68,9 @@ public final class UnusedValueCleaner {
       List<Path> directories = files.chunkDirectories();
       compared.keySet().retainAll(Set.copyOf(directories));
       for (Path directory : fromLast(directories)) {
+        if (files.takeCleanAgain(directory)) {
+          compared.remove(directory);
+        }
         if (read < READ_AT_ONCE && isDue(directory, now)) {
           read++;
           last = directory;

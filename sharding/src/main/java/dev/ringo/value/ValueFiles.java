@@ -22,6 +22,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +45,8 @@ public final class ValueFiles {
   /** Free bytes that values leave for the logs of copies, as a full disk would take no entry. */
   static final long RESERVE = 64 * 1024 * 1024;
 
+  private static final int MOST_ERASED = 10_000;
+
   /** Gives a file its name; if this fails, or returns false, the file has none. */
   interface Naming {
     boolean run() throws IOException;
@@ -54,6 +57,12 @@ public final class ValueFiles {
 
   /** Files whose names may not be on the disk yet. */
   private final Set<Path> unsettled = ConcurrentHashMap.newKeySet();
+
+  /** The files of the latest erased values. A check that began before must not mend them. */
+  private final Set<Path> erased = new LinkedHashSet<>();
+
+  /** Directories in which an entry was erased whose value is not known. */
+  private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
 
   public ValueFiles(Path root) {
     this(root, new FileAccess());
@@ -265,12 +274,34 @@ public final class ValueFiles {
 
   /** Deletes a value of a chunk, whose entry is erased. */
   public void delete(ChunkId chunk, String name) {
+    synchronized (erased) {
+      if (erased.add(fileOf(chunk, name)) && erased.size() > MOST_ERASED) {
+        erased.remove(erased.iterator().next());
+      }
+    }
     try {
       Files.deleteIfExists(fileOf(chunk, name));
       Files.deleteIfExists(partOf(fileOf(chunk, name)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Whether a value is among the latest that {@link #delete} has deleted. */
+  public boolean isErased(ChunkId chunk, String name) {
+    synchronized (erased) {
+      return erased.contains(fileOf(chunk, name));
+    }
+  }
+
+  /** Makes the next cleaning compare all old values of a chunk with its entries. */
+  public void cleanAgain(ChunkId chunk) {
+    toClean.add(directoryOf(chunk));
+  }
+
+  /** Whether {@link #cleanAgain} was called for a directory since the last call of this method. */
+  boolean takeCleanAgain(Path directory) {
+    return toClean.remove(directory);
   }
 
   /** Deletes the values of a closed chunk that none of its entries needs. */

@@ -82,6 +82,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
       implements Command, DataMessage {}
 
   public enum State {
+    /** The value has no damage, or is erased. */
     INTACT,
     MENDED,
     /** The value is damaged or missing, and could not be pulled from another node. */
@@ -311,11 +312,11 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
 
   private Behavior<Command> onCheckEnded(CheckEnded ended) {
     Check check = ended.check();
-    if (ended.isIntact().isEmpty()) {
-      checked(check, State.DAMAGED);
-      return this;
-    } else if (ended.isIntact().get()) {
+    if (ended.isIntact().orElse(false) || files.isErased(check.chunk(), check.value().name())) {
       checked(check, State.INTACT);
+      return this;
+    } else if (ended.isIntact().isEmpty()) {
+      checked(check, State.DAMAGED);
       return this;
     }
     LOG.error("{} of {} is damaged or missing", check.value(), check.chunk());
@@ -341,6 +342,9 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
         LOG.info("{} of {} is mended", check.value(), check.chunk());
       }
       checked(check, isWhole ? State.MENDED : State.DAMAGED);
+      if (files.isErased(check.chunk(), check.value().name())) {
+        files.delete(check.chunk(), check.value().name());
+      }
     }
     return this;
   }

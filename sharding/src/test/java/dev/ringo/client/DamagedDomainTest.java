@@ -57,6 +57,8 @@ final class DamagedDomainTest {
     member = cluster.join(node);
     cluster.create(NAME.toString(), CreateOptions.within(PATIENCE).withReplicas(1));
     PutOptions options = PutOptions.within(PATIENCE);
+    assertThat(await(cluster.client(0).put(NAME, bytes("secret"), bytes("v"), options)))
+        .isInstanceOf(Stored.class);
     for (int i = 0; i < 40; i++) {
       byte[] value = bytes("value " + i + "-".repeat(600));
       assertThat(await(cluster.client(0).put(NAME, bytes("k"), value, options)))
@@ -120,6 +122,28 @@ final class DamagedDomainTest {
     // The remedy for the trailers, in docs/run/damaged-data.md.
     Files.delete(data.resolveSibling("index"));
     awaitReplacement();
+  }
+
+  /** The erasure does not find the entry, and leaves the files that are derived from it. */
+  @Test
+  void theKeyOfADamagedEntryIsErasedWhenTheEntryIsMended() throws Exception {
+    Path keys = data.resolveSibling("keys");
+    await(cluster.client(member).domain(NAME).keys().run(cluster.system(member)));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> Files.readString(keys, ISO_8859_1).contains("secret"));
+    int place = Files.readString(data, ISO_8859_1).indexOf("secret");
+    ReplicaOnDisk.zero(data, place, place + 3);
+    assertThat(await(cluster.client(0).erase(NAME, bytes("secret"), PATIENCE)))
+        .isInstanceOf(EraseResult.Erased.class);
+
+    cluster.client(0).scrub();
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(
+            () -> Files.notExists(keys) || !Files.readString(keys, ISO_8859_1).contains("secret"));
   }
 
   /** Neither copy can vouch for the other, and one file no longer names its domain. */

@@ -18,24 +18,30 @@ import dev.ringo.journal.CheckedFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.log.ErasedKeys;
 import dev.ringo.log.Erasure;
+import dev.ringo.read.PublishedCopy;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.store.LocalCopies;
 import dev.ringo.store.NodeDirectory;
+import dev.ringo.store.StoreHealth;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 @Order(1)
 final class ErasedValuesTest {
@@ -110,6 +116,56 @@ final class ErasedValuesTest {
             .isInstanceOf(Erased.class);
         assertNoValue(cluster.client(member), CONFIRMED);
       }
+    }
+  }
+
+  /** A copy is not published while it reads its events, as after the previous erasure. */
+  @Test
+  void aCopyInMemoryIsErasedAlsoWhileItIsNotPublished() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE)));
+      await(client.erase(NAME, bytes("j"), PATIENCE));
+      LocalCopies local = LocalCopies.get(cluster.system(0));
+      Object published =
+          ReflectionSupport.tryToReadFieldValue(
+                  LocalCopies.class.getDeclaredField("published"), local)
+              .get();
+      PublishedCopy copy = (PublishedCopy) ((Map<?, ?>) published).remove(ChunkId.of(0, NAME));
+      assertThat(copy.stored().entries()).isOne();
+
+      long later = Instant.now().plus(PATIENCE).getEpochSecond();
+      ErasedKeys.get(cluster.system(0))
+          .add(new Erasure(NAME, Erasure.hash(copy.info().creation(), bytes("k")), later, 1));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () -> local.ofDomains().values().stream().anyMatch(c -> c.stored().entries() == 0));
+    }
+  }
+
+  @Test
+  void aLongValueThatCannotBeMendedIsNoDamageAfterItsErasure(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      assertThat(
+              await(client.put(NAME, bytes("k"), new byte[300_000], PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      Path chunk = node.path().resolve(ChunkId.of(0, NAME).directoryName());
+      try (DirectoryStream<Path> values = Files.newDirectoryStream(chunk, "value-*")) {
+        Files.delete(values.iterator().next());
+      }
+      StoreHealth health = StoreHealth.get(cluster.system(0));
+      Callable<Long> damaged = () -> health.report(LocalCopies.get(cluster.system(0))).damaged();
+      client.scrub();
+      Awaitility.await().atMost(PATIENCE).until(damaged, count -> count == 1);
+
+      await(client.erase(NAME, bytes("k"), PATIENCE));
+      Awaitility.await().atMost(PATIENCE).until(damaged, count -> count == 0);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.ringo.copy.Replica.AppendReply;
 import dev.ringo.copy.ReplicaOnDisk;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
+import dev.ringo.journal.ErasedPlace;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.log.IndexHead;
 import dev.ringo.log.StoredLog;
@@ -20,12 +21,14 @@ import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.store.ReplicaHost.DropCopy;
+import dev.ringo.store.ReplicaHost.ForReplica;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -139,6 +142,28 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     ask(Optional.empty());
     await(() -> Files.exists(file("index")) && isInFile());
     checkContents();
+  }
+
+  /** A node that returns erases in the files while their replicas still read them. */
+  @Test
+  void anEntryThatIsErasedBeforeItIsReadIsNotSubtracted() throws IOException {
+    append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"));
+    long began = System.nanoTime();
+    FileJournal.clearCommitLog(testKit.system()).toCompletableFuture().join();
+    ErasedPlace erased =
+        FileJournal.erase(
+                testKit.system(),
+                CHUNK.id().directoryName(),
+                frame -> frame.key()[0] == 'a',
+                places -> {})
+            .get(0);
+    restart();
+    ask(Optional.empty());
+    StoredLog before = copy().stored();
+    Map<Long, Long> bytes = Map.of(erased.place(), erased.storedBytes());
+    host.tell(new ForReplica(CHUNK.id(), new Replica.Erased(bytes, began)));
+    await(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));
+    assertThat(copy().stored().entries()).isOne();
   }
 
   /** After a start without an index, the next event brings a snapshot. */

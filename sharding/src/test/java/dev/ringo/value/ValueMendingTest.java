@@ -43,6 +43,19 @@ final class ValueMendingTest extends NodesWithValues {
     Files.write(path(files, value), bytes);
   }
 
+  /** A scrub or a read found the entry before its erasure, which another node has yet to do. */
+  @Test
+  void anErasedValueIsNotMended() throws Exception {
+    ValueFiles first = start(1);
+    ValueFiles second = start(2);
+    ExternalValue value = receive(first, random(BLOCK)).value();
+    assertThat(pull(2, value)).isEqualTo(Outcome.WHOLE);
+
+    second.delete(CHUNK, value.name());
+    assertThat(check(2, value)).isEqualTo(ValueHost.State.INTACT);
+    assertThat(path(second, value)).doesNotExist();
+  }
+
   @Test
   void twoCopiesThatAreDamagedInDifferentBlocksMendEachOther() throws Exception {
     byte[] bytes = random(6 * BLOCK);
