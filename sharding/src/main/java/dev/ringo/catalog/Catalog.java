@@ -21,6 +21,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -259,15 +261,30 @@ public final class Catalog extends CatalogView implements Extension {
     return askForName(given, DECIDE_TIMEOUT).thenApply(told -> current(given));
   }
 
-  /** Does the same; empty if this member has no list, and no node answers in time. */
+  /** Does the same; empty if most nodes do not answer in time. */
   public CompletionStage<Optional<DomainName>> askForName(DomainName given, Duration timeout) {
     return isKept()
-        ? refreshName(given, majorityTimeout).thenApply(isSure -> Optional.of(current(given)))
+        ? readName(given, timeout, majorityTimeout)
         : this.<CatalogHost.KeptName>askAny(
                 replyTo -> new CatalogHost.AskForName(given, replyTo),
                 timeout,
                 majorityTimeout.plusSeconds(1))
             .thenApply(kept -> kept.map(this::learnName));
+  }
+
+  /** Begins with short attempts, as an attempt waits for a silent node for a fifth of its time. */
+  private CompletionStage<Optional<DomainName>> readName(
+      DomainName given, Duration left, Duration attempt) {
+    Duration rest = left.minus(attempt);
+    return refreshName(given, attempt)
+        .thenCompose(
+            isSure ->
+                isSure || rest.compareTo(majorityTimeout) < 0
+                    ? completedFuture(Optional.of(current(given)).filter(name -> isSure))
+                    : readName(
+                        given,
+                        rest,
+                        Collections.min(List.of(attempt.multipliedBy(2), rest, DECIDE_TIMEOUT))));
   }
 
   private DomainName learnName(CatalogHost.KeptName kept) {
@@ -306,6 +323,7 @@ public final class Catalog extends CatalogView implements Extension {
       BiFunction<DomainName, ActorRef<CatalogHost.Answer<Decision>>, CatalogHost.Command> change,
       Duration timeout) {
     long begun = System.nanoTime();
+    AtomicInteger sent = new AtomicInteger();
     return askForName(given, timeout)
         .thenCompose(
             kept -> {
@@ -313,9 +331,20 @@ public final class Catalog extends CatalogView implements Extension {
               return kept.isEmpty()
                   ? completedFuture(Decision.UNAVAILABLE)
                   : this.<Decision>askAny(
-                          replyTo -> change.apply(kept.get(), replyTo), left, ATTEMPT)
-                      .thenCompose(outcome -> askForName(given).thenApply(name -> outcome))
-                      .thenApply(outcome -> outcome.orElse(Decision.UNKNOWN));
+                          replyTo -> {
+                            sent.incrementAndGet();
+                            return change.apply(kept.get(), replyTo);
+                          },
+                          left,
+                          ATTEMPT)
+                      // A node that has not answered may still do it.
+                      .thenApply(
+                          told -> told.filter(it -> it != Decision.UNAVAILABLE || sent.get() == 1))
+                      .thenCompose(
+                          told ->
+                              told.isEmpty()
+                                  ? completedFuture(Decision.UNKNOWN)
+                                  : askForName(given).thenApply(name -> told.get()));
             });
   }
 

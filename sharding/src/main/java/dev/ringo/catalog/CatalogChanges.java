@@ -20,9 +20,9 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
         .refreshName(given, DECIDE_TIMEOUT)
         .thenCompose(
             isSure ->
-                catalog
-                    .refresh(catalog.current(given), DECIDE_TIMEOUT)
-                    .thenApply(isKnown -> isSure && isKnown))
+                isSure
+                    ? catalog.refresh(catalog.current(given), DECIDE_TIMEOUT)
+                    : completedFuture(false))
         .thenApply(
             isSure -> {
               Optional<CatalogEntry> found = catalog.find(catalog.current(given));

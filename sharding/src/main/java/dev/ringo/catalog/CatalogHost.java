@@ -57,8 +57,9 @@ final class CatalogHost {
     @Override
     public void run(Catalog catalog) {
       catalog
-          .askForName(given)
-          .thenAccept(name -> replyTo.tell(new Named(new KeptName(name, catalog.rules(name)))));
+          .askForName(given, Catalog.DECIDE_TIMEOUT)
+          .thenApply(told -> told.map(name -> new Named(new KeptName(name, catalog.rules(name)))))
+          .thenAccept(answer -> answer.ifPresent(replyTo::tell));
     }
   }
 

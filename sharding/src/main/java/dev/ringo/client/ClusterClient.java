@@ -127,13 +127,18 @@ final class ClusterClient extends StatusClient implements Extension {
 
   @Override
   public CompletionStage<CreateResult> create(DomainName given, CreateOptions options) {
+    long deadline = System.nanoTime() + options.timeout().toNanos();
     return requests.admit(
         requests.checkNew(given),
         CreateFailed::new,
-        () -> catalog.askForName(given).thenCompose(kept -> createAs(kept, options)));
+        () ->
+            catalog
+                .askForName(given, options.timeout())
+                .thenCompose(told -> createAs(catalog.current(given), options, deadline)));
   }
 
-  private CompletionStage<CreateResult> createAs(DomainName domain, CreateOptions options) {
+  private CompletionStage<CreateResult> createAs(
+      DomainName domain, CreateOptions options, long deadline) {
     ChunkInfo info =
         new ChunkInfo(
             domain,
@@ -142,9 +147,7 @@ final class ClusterClient extends StatusClient implements Extension {
             options.keycache(),
             options.noindex(),
             ThreadLocalRandom.current().nextLong());
-    return requests
-        .create(info, System.nanoTime() + options.timeout().toNanos())
-        .thenApply(reply -> resultOf(info, reply));
+    return requests.create(info, deadline).thenApply(reply -> resultOf(info, reply));
   }
 
   private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> answer) {

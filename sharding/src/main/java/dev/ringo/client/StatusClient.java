@@ -7,10 +7,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.catalog.Decision;
 import dev.ringo.catalog.RuleChange;
-import dev.ringo.client.DeleteResult.Deleted;
-import dev.ringo.client.DeleteResult.NotDeleted;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MissingNode;
@@ -26,9 +23,6 @@ import dev.ringo.load.LoadReport;
 import dev.ringo.load.LoadSpan;
 import dev.ringo.mend.Scrubber;
 import dev.ringo.owner.HandOver;
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
-import dev.ringo.request.ReadException;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -160,69 +154,13 @@ abstract class StatusClient extends RingoClient {
   @Override
   protected final CompletionStage<DeleteResult> delete(
       DomainName name, boolean isTable, Duration timeout) {
-    return surely(
-        name,
-        System.nanoTime() + timeout.toNanos(),
-        left ->
-            catalog
-                .delete(name, isTable, left)
-                .thenApply(
-                    outcome ->
-                        outcome == Decision.DONE
-                            ? new Deleted()
-                            : new NotDeleted(
-                                Refusals.of(
-                                    outcome,
-                                    catalog.rules(catalog.current(name)),
-                                    Optional.empty()))),
-        NotDeleted::new);
+    return new DomainChanges(this, catalog).delete(name, isTable, timeout);
   }
 
   @Override
   public final CompletionStage<RulesResult> changeRules(
       DomainName domain, List<RuleChange> changes, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    return surely(
-        domain,
-        deadline,
-        left ->
-            catalog
-                .changeRules(domain, changes, left)
-                .thenCompose(outcome -> rulesAfter(outcome, catalog.current(domain), deadline)),
-        RulesResult.NotFound::new);
-  }
-
-  private CompletionStage<RulesResult> rulesAfter(Decision outcome, DomainName kept, long due) {
-    if (outcome != Decision.DONE) {
-      return CompletableFuture.completedFuture(new RulesResult.NotFound(Refusals.of(outcome)));
-    }
-    return catalog
-        .timeFor(kept, Erasures.left(due))
-        .thenApply(now -> new RulesResult.Found(catalog.rules(kept), now));
-  }
-
-  /**
-   * Repeats a request that finds no such domain or table until the owner agrees. The nodes' list
-   * may lack some since the nodes were started, above all those of missing nodes.
-   */
-  private <T> CompletionStage<T> surely(
-      DomainName name,
-      long deadline,
-      Function<Duration, CompletionStage<T>> request,
-      Function<Failure, T> failed) {
-    return request
-        .apply(Erasures.left(deadline))
-        .thenCompose(
-            result ->
-                FailedResult.isNoSuchDomain(result)
-                    ? newestChunk(name, Erasures.left(deadline))
-                        .thenCompose(
-                            there ->
-                                view.after(
-                                    LOOK_AGAIN_AFTER,
-                                    () -> surely(name, deadline, request, failed)))
-                        .exceptionally(unsure -> failed.apply(ReadException.failureOf(unsure)))
-                    : CompletableFuture.completedFuture(result));
+    return new DomainChanges(this, catalog).changeRules(domain, changes, timeout);
   }
 
   @Override

@@ -344,11 +344,14 @@ public final class ClusterView implements Extension {
   /**
    * Asks the reachable nodes in turn, from a random one on; empty if none answers in time.
    *
-   * @param attempt time for the answer of one node
+   * @param attempt time after which the next node is asked; at most half of the timeout is used. A
+   *     late answer counts too
    */
   public <Q, A> CompletionStage<Optional<A>> askInTurn(
       String name, Function<ActorRef<A>, Q> question, Duration timeout, Duration attempt) {
-    return askInTurn(ThreadLocalRandom.current().nextInt(), name, question, timeout, attempt);
+    Duration half = timeout.dividedBy(2).plusMillis(1);
+    Duration each = half.compareTo(attempt) < 0 ? half : attempt;
+    return askInTurn(ThreadLocalRandom.current().nextInt(), name, question, timeout, each);
   }
 
   private <Q, A> CompletionStage<Optional<A>> askInTurn(
@@ -357,13 +360,26 @@ public final class ClusterView implements Extension {
     if (nodes.isEmpty() || left.isNegative() || left.isZero()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    Duration patience = left.compareTo(attempt) < 0 ? left : attempt;
-    return ask(nodes.get(Math.floorMod(turn, nodes.size())), name, question, patience)
+    CompletableFuture<Optional<A>> answer =
+        ask(nodes.get(Math.floorMod(turn, nodes.size())), name, question, left)
+            .toCompletableFuture();
+    return answer
+        .copy()
+        .completeOnTimeout(Optional.empty(), attempt.toNanos(), TimeUnit.NANOSECONDS)
         .thenCompose(
-            answer ->
-                answer.isPresent()
-                    ? CompletableFuture.completedFuture(answer)
-                    : askInTurn(turn + 1, name, question, left.minus(patience), attempt));
+            early ->
+                early.isPresent()
+                    ? answer
+                    : either(
+                        answer, askInTurn(turn + 1, name, question, left.minus(attempt), attempt)));
+  }
+
+  /** Returns the first of two answers that is not empty. */
+  private static <A> CompletionStage<Optional<A>> either(
+      CompletionStage<Optional<A>> one, CompletionStage<Optional<A>> other) {
+    return one.thenCompose(answer -> answer.isPresent() ? one : other)
+        .applyToEither(
+            other.thenCompose(answer -> answer.isPresent() ? other : one), first -> first);
   }
 
   /** Does the same as {@link #ask}, but blocks the thread until the answer. */

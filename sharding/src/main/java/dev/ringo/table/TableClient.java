@@ -116,11 +116,15 @@ public final class TableClient implements Extension {
         TableNotCreated::new,
         () ->
             catalog
-                .askForName(name)
+                .askForName(name, options.timeout())
                 .thenCompose(
-                    kept ->
+                    told ->
                         new TableCreation(
-                                requests, kept, partitionsWanted, replicasWanted, deadline)
+                                requests,
+                                catalog.current(name),
+                                partitionsWanted,
+                                replicasWanted,
+                                deadline)
                             .begin()));
   }
 

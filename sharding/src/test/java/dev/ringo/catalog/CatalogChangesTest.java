@@ -5,12 +5,15 @@ import static dev.ringo.client.LocalCluster.await;
 import static dev.ringo.client.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorSelection;
+import akka.actor.InternalActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.DeleteResult;
 import dev.ringo.client.LocalCluster;
 import dev.ringo.client.RingoClient;
 import dev.ringo.replication.ChunkInfo;
@@ -21,7 +24,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +44,12 @@ final class CatalogChangesTest {
 
   /** The step before the node handles a change. */
   private volatile Supplier<CompletionStage<?>> meanwhile;
+
+  /** The number of deletions for which the node will find no majority. */
+  private final AtomicInteger refusals = new AtomicInteger();
+
+  /** The number of deletions that the node will not answer, before those. */
+  private final AtomicInteger silences = new AtomicInteger();
 
   private static CompletionStage<Boolean> create(Catalog node, DomainName name) {
     return node.publishAndAwait(new ChunkInfo(node.current(name), 0, 0, false, false, 1), 1);
@@ -61,6 +73,47 @@ final class CatalogChangesTest {
       meanwhile = () -> node.delete(NAME, false, PATIENCE);
       assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.DONE);
       assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.NO_SUCH_DOMAIN);
+    }
+  }
+
+  @Test
+  void aChangeIsRepeatedUntilMostNodesAnswer() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      RingoClient member = RingoClient.get(cluster.system(1));
+      delayChanges(cluster.system(0));
+      meanwhile = () -> CompletableFuture.completedFuture(null);
+      await(member.create(NAME, CreateOptions.within(PATIENCE)));
+
+      refusals.set(2);
+      assertThat(await(member.delete(NAME, PATIENCE))).isInstanceOf(DeleteResult.Deleted.class);
+      assertThat(refusals.get()).isNegative();
+
+      // The first node may still do it, so the refusal of the next one decides nothing.
+      silences.set(1);
+      refusals.set(1);
+      Catalog catalog = Catalog.get(cluster.system(1));
+      assertThat(await(catalog.delete(NAME, false, Duration.ofSeconds(14))))
+          .isEqualTo(Decision.UNKNOWN);
+      Awaitility.await("a second attempt").atMost(PATIENCE).until(() -> refusals.get() == 0);
+    }
+  }
+
+  @Test
+  void aNameIsNotToldWithoutMostNodes() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
+      ActorSelection replicator =
+          cluster.system(1).classicSystem().actorSelection("/system/ringo-catalog-replicator");
+      InternalActorRef stalled = (InternalActorRef) await(replicator.resolveOne(PATIENCE));
+      stalled.suspend();
+      for (int member : new int[] {0, 2}) {
+        assertThat(
+                await(Catalog.get(cluster.system(member)).askForName(NAME, Duration.ofSeconds(3))))
+            .isEmpty();
+      }
+      CompletionStage<Optional<DomainName>> name =
+          Catalog.get(cluster.system(0)).askForName(NAME, PATIENCE);
+      stalled.resume(null);
+      assertThat(await(name)).contains(NAME);
     }
   }
 
@@ -100,7 +153,12 @@ final class CatalogChangesTest {
     Behavior<CatalogHost.Command> host =
         Behaviors.receiveMessage(
             command -> {
-              if (command instanceof CatalogHost.Delete
+              if (command instanceof CatalogHost.Delete && silences.getAndDecrement() > 0) {
+                return Behaviors.same();
+              } else if (command instanceof CatalogHost.Delete delete
+                  && refusals.getAndDecrement() > 0) {
+                delete.replyTo().tell(new CatalogHost.Outcome(Decision.UNAVAILABLE));
+              } else if (command instanceof CatalogHost.Delete
                   || command instanceof CatalogHost.ChangeRules) {
                 meanwhile.get().thenRun(() -> command.run(node));
               } else {
