@@ -19,7 +19,6 @@ import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.request.Failure;
-import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.ValueLimits;
 import dev.ringo.ring.DomainName;
@@ -30,8 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A read of a domain's entries at the pace of the client, with a note at the end. Holds one page of
@@ -57,8 +54,6 @@ final class DomainRead {
 
   /** Interval at which a read that follows a domain looks for new entries. */
   private static final Duration PAUSE = Duration.ofMillis(200);
-
-  private static final Logger LOG = LoggerFactory.getLogger(DomainRead.class);
 
   /** The part of a domain that a request reads, up to a limit or without an end. */
   record Wanted(
@@ -184,11 +179,7 @@ final class DomainRead {
                 .thenCompose(asked -> asked);
     return coming
         .thenApply(this::charged)
-        .exceptionally(
-            bug -> {
-              LOG.error("The next entries could not be had", bug);
-              return new ScanFailed(new Failure(Reason.INVALID, bug.toString()));
-            })
+        .exceptionally(bug -> new ScanFailed(LineLists.reason(bug)))
         .toCompletableFuture();
   }
 

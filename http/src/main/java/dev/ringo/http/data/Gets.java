@@ -251,13 +251,7 @@ final class Gets {
   }
 
   private CompletionStage<ValuesResult<Value>> next(ValuesResult.Cursor more) {
-    return client
-        .next(more)
-        .exceptionally(
-            bug -> {
-              LOG.error("The next values could not be had", bug);
-              return new Failed<>(new Failure(Reason.INVALID, bug.toString()));
-            });
+    return client.next(more).exceptionally(bug -> new Failed<>(LineLists.reason(bug)));
   }
 
   /** Writes each value as a line of JSON, and a last line with their number. */

@@ -96,7 +96,7 @@ record LineLists(
     if (broken instanceof ReadException known) {
       return known.failure();
     }
-    LOG.error("What comes next of a list could not be had", broken);
+    LOG.error("The next part of a reply cannot be read", broken);
     return new Failure(Failure.Reason.UNDECODABLE, "a fault of the node: see its log");
   }
 }
