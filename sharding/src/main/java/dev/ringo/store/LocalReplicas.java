@@ -377,7 +377,12 @@ final class LocalReplicas {
     if (made.isEmpty()) {
       return;
     }
-    context.getLog().error("The files of the copy {} of {} are lost", made.get(), chunk);
+    context
+        .getLog()
+        .error(
+            "The files of the copy {} of {} are lost, unless the node ended while it created them",
+            made.get(),
+            chunk);
     hold(chunk);
     keeper.promise(
         new Promises.Gone(chunk, made.get(), keeper.promises().floorOf(chunk)),
