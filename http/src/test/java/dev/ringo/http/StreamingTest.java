@@ -158,6 +158,11 @@ final class StreamingTest {
     gateway.ringo.nextAnswer =
         Optional.of(CompletableFuture.failedFuture(new IllegalStateException("on purpose")));
     assertThat(gateway.get(TARGET).text()).isEqualTo(expected(3, 10) + "0 error ");
+
+    gateway.ringo.nextAnswer =
+        Optional.of(CompletableFuture.failedFuture(new IllegalStateException("on purpose")));
+    assertThat(gateway.on(wire -> wire.request("GET", TARGET, "Accept: application/json")).text())
+        .contains("\"internal\"");
   }
 
   @Test

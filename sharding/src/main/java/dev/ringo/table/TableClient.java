@@ -111,21 +111,15 @@ public final class TableClient implements Extension {
     int partitionsWanted = options.partitions().orElseGet(this::usualPartitions);
     int replicasWanted = options.replicas().orElse(replicas);
     long deadline = deadline(options.timeout());
+    Function<DomainName, TableCreation> creation =
+        kept -> new TableCreation(requests, kept, partitionsWanted, replicasWanted, deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,
         () ->
             catalog
                 .askForName(name, options.timeout())
-                .thenCompose(
-                    told ->
-                        new TableCreation(
-                                requests,
-                                catalog.current(name),
-                                partitionsWanted,
-                                replicasWanted,
-                                deadline)
-                            .begin()));
+                .thenCompose(told -> creation.apply(catalog.current(name)).begin()));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */
