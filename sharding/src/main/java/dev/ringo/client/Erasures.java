@@ -44,12 +44,12 @@ record Erasures(StatusClient client, TableClient tables) {
   /** Erases a key, and waits until all reachable nodes are done, or until the timeout. */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    GetOptions half = GetOptions.within(timeout.dividedBy(2));
     return client
         .changeRules(domain, List.of(), left(deadline))
         .thenCompose(
             rules -> {
               checkLocks((RulesResult.Found) FailedResult.succeeded(rules), key);
+              GetOptions half = GetOptions.within(left(deadline).dividedBy(2));
               return existing(client.get(domain, key, half), new Existing(0, 0));
             })
         .thenCompose(

@@ -32,6 +32,9 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
   private static final String TICK = "tick";
   private static final String WATCH = "watch";
 
+  /** A node may be joining for long, and thousands of links may watch its copies. */
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
+
   private final ReplicaId copy;
   private final Protocol.Claim claim;
   private final CopyFeed feed;
@@ -122,7 +125,7 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
         replica = answer.replica();
         watch();
       }
-      watchAgainUntilUp();
+      watchAgainUntilUp(resendAfter);
     }
     feed.received(answer.reply());
   }
@@ -137,17 +140,17 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
    * Renews the watch, for the last time after the copy's node is Up. Before that, Akka ignores a
    * watch or, if the node was a member before, answers it with a false end.
    */
-  private void watchAgainUntilUp() {
+  private void watchAgainUntilUp(Duration pause) {
     boolean isJoining = view.membership().joining().contains(copy.node());
     Step renewal =
         new Step(
             called -> {
               watch();
               if (isJoining) {
-                watchAgainUntilUp();
+                watchAgainUntilUp(pause.compareTo(LONG_PAUSE) < 0 ? pause.multipliedBy(2) : pause);
               }
             });
-    timers.startSingleTimer(WATCH, renewal, resendAfter);
+    timers.startSingleTimer(WATCH, renewal, pause);
   }
 
   /** Claims the copy again: its node may have restarted with the same store, unnoticed. */
