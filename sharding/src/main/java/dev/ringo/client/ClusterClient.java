@@ -46,6 +46,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
@@ -254,9 +255,12 @@ final class ClusterClient extends StatusClient implements Extension {
     return stream(value, 0, length)
         .completionTimeout(options.timeout())
         .runForeach(part -> bytes.put(part.asByteBuffer()), system)
+        // A step of its own: the last one does not run if the caller cancels it.
+        .whenComplete((read, failure) -> budget.release())
         .handle(
-            (read, failure) -> {
-              budget.release();
+            (read, wrapped) -> {
+              Throwable failure =
+                  wrapped instanceof CompletionException ? wrapped.getCause() : wrapped;
               if (failure == null) {
                 return new ValueResult.Found<>(bytes.array());
               }

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,19 @@ final class LongValuesTest {
     Files.move(away, file);
     assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(((ValueResult.Found<byte[]>) await(patient)).value()).isEqualTo(value);
+  }
+
+  @Test
+  void aReadThatItsCallerCancelsGivesItsBytesBack() throws Exception {
+    DomainName name = cluster.create("cancelled", CreateOptions.within(PATIENCE));
+    await(domain(1, name).put(bytes("k"), value(MOST_IN_MEMORY)));
+    RingoClient client = cluster.client(0);
+    GetOptions options = GetOptions.within(PATIENCE);
+    Value value = ((Found<Value>) await(client.getOne(name, bytes("k"), options))).values().get(0);
+    client.bytes(value, options).toCompletableFuture().cancel(false);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> await(client.bytes(value, options)) instanceof ValueResult.Found);
   }
 
   @Test
