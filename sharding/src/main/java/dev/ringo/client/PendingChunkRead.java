@@ -157,7 +157,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     return Optional.empty();
   }
 
-  /** Returns the outcome if the owner finds no copy; empty if the read must be resent. */
+  /** Returns the outcome if there is no copy; empty unless the chunk is deleted or expired. */
   private Optional<ChunkRead> nowhere() {
     if (messenger.isDeleted(read.domain())) {
       return failed(Failure.NO_SUCH_DOMAIN);
@@ -176,7 +176,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     isAnswered = true;
     withoutCopy++;
     isResentAtOnce = withoutCopy <= nodes.size();
-    return isResentAtOnce ? Optional.empty() : failed(Failure.NO_COPY);
+    return isResentAtOnce ? Optional.empty() : nowhere().or(() -> failed(Failure.NO_COPY));
   }
 
   @Override

@@ -9,7 +9,9 @@ import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.GetOptions;
+import dev.ringo.request.RecordingMessenger;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +29,25 @@ final class PendingChunkReadTest {
     assertThat(pending.outcomeOf(ReadReply.failed(1, ReadStatus.DAMAGED))).isEmpty();
     assertThat(pending.outcomeOf(ReadReply.failed(2, ReadStatus.UNAVAILABLE))).isEmpty();
     return ((ChunkRead.Failed) pending.timedOut()).failure();
+  }
+
+  /** While a node is unseen, an owner does not say that a chunk is nowhere. */
+  @Test
+  void aChunkWithoutCopiesMayBeDeletedOrExpired() {
+    GetOptions options = GetOptions.within(Duration.ofSeconds(1));
+    DomainName name = DomainName.of("D");
+    ReadRequest read = new ReadRequest(name, 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
+    KnownChunks chunks = new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
+    RecordingMessenger messenger = new RecordingMessenger(Duration.ofSeconds(1), NodeId.random());
+    messenger.deleted.add(name);
+    PendingChunkRead pending =
+        PendingChunkRead.ofCopies(messenger.membership(), read, true, chunks, budget);
+    pending.send(1, messenger);
+    assertThat(pending.outcomeOf(ReadReply.failed(1, ReadStatus.NO_COPY))).isEmpty();
+    pending.send(2, messenger);
+    assertThat(pending.outcomeOf(ReadReply.failed(2, ReadStatus.NO_COPY)))
+        .contains(new ChunkRead.Failed(Failure.NO_SUCH_DOMAIN));
   }
 
   @Test
