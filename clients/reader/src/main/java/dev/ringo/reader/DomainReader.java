@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * The entries of a domain in the files of nodes, which may be running, or in the newest backup of a
  * directory. Each entry comes once, however many copies there are. Deleted, expired and erased ones
- * do not come. The last entries may not be acknowledged yet.
+ * do not come, but a backup keeps those that were erased after it, or that expired after the last
+ * full backup. The last entries may not be acknowledged yet.
  *
  * <pre>
  *   DomainReader events = DomainReader.open("events", Path.of("data"));

@@ -96,15 +96,19 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
       return isTable() ? query + "&partitions=" + options.get("chunks") : query.toString();
     }
 
-    /** Returns the queries that set the rules of the domain, one for each request. */
-    List<String> ruling() {
+    /**
+     * Returns the queries that set the rules of the domain, one for each request.
+     *
+     * @param existing the names of the rules that the domain has, and keeps. Holds are added
+     */
+    List<String> ruling(Set<?> existing) {
       List<String> queries = new ArrayList<>();
       if (options.get(RULES) instanceof Map<?, ?> rules) {
         rules.forEach(
             (rule, value) -> {
               if (value instanceof List<?> holds) {
                 holds.forEach(key -> queries.add("?hold=" + key));
-              } else {
+              } else if (!existing.contains(rule)) {
                 queries.add("?" + rule + "=" + value);
               }
             });

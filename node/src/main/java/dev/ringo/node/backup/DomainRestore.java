@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -65,13 +66,14 @@ final class DomainRestore {
 
   /** Restores the domain, and returns the number of entries that it lacked. */
   long run() throws IOException {
-    long begin = retries.repeat(this::create) ? 0 : stored();
+    boolean isNew = retries.repeat(this::create);
+    long begin = isNew ? 0 : stored();
     if (begin > 0 && entriesIn(copies()) < begin) {
       requireNoGap(begin);
     }
     // A domain under another name gets no rules: it can be deleted, and keeps expired entries.
     if (begin == 0 && name.equals(part.path())) {
-      for (String query : part.ruling()) {
+      for (String query : part.ruling(isNew ? Set.of() : rules().keySet())) {
         retries.repeat(() -> gateway.post(Paths.RULES + part.path() + query).text());
       }
     }
@@ -221,8 +223,11 @@ final class DomainRestore {
   }
 
   private long expiredChunks() {
-    Map<?, ?> rules = retries.repeat(() -> gateway.get(Paths.RULES + name).map());
-    return rules.get("expired") instanceof Number chunks ? chunks.longValue() : 0;
+    return rules().get("expired") instanceof Number chunks ? chunks.longValue() : 0;
+  }
+
+  private Map<?, ?> rules() {
+    return retries.repeat(() -> gateway.get(Paths.RULES + name).map());
   }
 
   /** Returns the last entry from a chunk on. Reads only the end of the chunk if possible. */

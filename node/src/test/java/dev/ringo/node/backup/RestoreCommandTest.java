@@ -352,6 +352,18 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void anEmptyDomainKeepsItsOwnRules() {
+    gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"1d\",\"holds\":[\"a\"]}");
+    restoredInPart();
+    gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"365d\",\"holds\":[]}");
+    gateway.on("POST /mon/rules/d?hold=a", 200, "{}");
+    assertThat(run("restore", "d").out()).isEqualTo("restored: d, 3 entries\n");
+    assertThat(gateway.asked())
+        .filteredOn(request -> request.startsWith("POST /mon/rules"))
+        .containsExactly("POST /mon/rules/d?hold=a");
+  }
+
+  @Test
   void expiredAndErasedEntriesAreNoGap() {
     restoredInPart("b", "c");
     gateway.on("GET /mon/rules/d", 200, "{\"expired\":1}");
