@@ -104,7 +104,13 @@ final class CatalogChangesTest {
       ActorSelection replicator =
           cluster.system(1).classicSystem().actorSelection("/system/ringo-catalog-replicator");
       InternalActorRef stalled = (InternalActorRef) await(replicator.resolveOne(PATIENCE));
+      // Replicators that have just started know no other node yet, and may have no child to
+      // suspend.
+      await(Catalog.get(cluster.system(1)).askForName(NAME, PATIENCE));
       stalled.suspend();
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> !await(Catalog.get(cluster.system(0)).refresh(NAME)));
       for (int member : new int[] {0, 2}) {
         assertThat(
                 await(Catalog.get(cluster.system(member)).askForName(NAME, Duration.ofSeconds(3))))
