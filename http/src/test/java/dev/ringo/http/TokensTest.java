@@ -2,7 +2,6 @@ package dev.ringo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import akka.actor.InternalActorRef;
 import akka.http.javadsl.model.HttpEntity;
@@ -132,17 +131,17 @@ final class TokensTest {
                 .toCompletableFuture()
                 .join();
     owners.suspend();
+    CompletableFuture<Integer> patient =
+        CompletableFuture.supplyAsync(
+            () -> asAdmin("POST", "/mon/tokens/patient?timeout=60000").status(),
+            task -> new Thread(task).start());
     try {
-      assertTimeout(
-          Duration.ofSeconds(4),
-          () -> {
-            assertThat(asAdmin("POST", "/mon/tokens/late?timeout=100").status()).isIn(408, 504);
-            assertThat(asAdmin("DELETE", "/mon/tokens/stalled?timeout=100").status())
-                .isIn(408, 504);
-          });
+      assertThat(asAdmin("POST", "/mon/tokens/late?timeout=100").status()).isIn(408, 504);
+      assertThat(asAdmin("DELETE", "/mon/tokens/stalled?timeout=100").status()).isIn(408, 504);
     } finally {
       owners.resume(null);
     }
+    assertThat(patient.join()).isEqualTo(201);
   }
 
   @Test

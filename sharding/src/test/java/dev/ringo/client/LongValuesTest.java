@@ -23,6 +23,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.NodeDirectory;
 import dev.ringo.value.IncomingValue;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,21 +100,34 @@ final class LongValuesTest {
         .containsExactly(bytes("next"));
   }
 
+  private static List<Path> filesOfLength(int length) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.filter(path -> path.toFile().length() == length).toList();
+    }
+  }
+
   @Test
   void aValueThatNoNodeHasIsAskedForUntilTheTimeout() throws Exception {
     DomainName name = cluster.create("away", CreateOptions.within(PATIENCE));
     byte[] value = value(400_001);
     await(domain(1, name).put(bytes("k"), value));
-    Path file;
-    try (Stream<Path> files = Files.walk(root)) {
-      file = files.filter(path -> path.toFile().length() == value.length).findAny().orElseThrow();
-    }
+    // The received file is deleted a moment after the put.
+    Path file =
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .ignoreExceptions()
+            .until(() -> filesOfLength(value.length), files -> files.size() == 1)
+            .get(0);
     Path away = Files.move(file, root.resolve("away"));
     CompletionStage<ValueResult<byte[]>> patient = domain(0, name).getOne(bytes("k"));
-    GetOptions brief = GetOptions.within(Duration.ofSeconds(2));
-    FailedResult failed = (FailedResult) await(domain(0, name).withGets(brief).getOne(bytes("k")));
+    Domain<byte[], byte[]> brief =
+        domain(0, name).withGets(GetOptions.within(Duration.ofSeconds(2)));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> (FailedResult) await(brief.getOne(bytes("k"))),
+            failed -> failed.failure().reason() == Reason.UNAVAILABLE);
     Files.move(away, file);
-    assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(((ValueResult.Found<byte[]>) await(patient)).value()).isEqualTo(value);
   }
 

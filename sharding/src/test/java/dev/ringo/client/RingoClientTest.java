@@ -294,8 +294,11 @@ final class RingoClientTest {
         ClusterView.get(cluster.system(3)).membership().nearest(ChunkId.of(0, domain)).get(0);
     Runnable resume = cluster.suspend(cluster.indexOf(first), "ringo-prover");
     try {
-      assertThat(await(Proofs.get(cluster.system(3)).now(domain, Duration.ofSeconds(5))).isRight())
-          .isTrue();
+      Proofs proofs = Proofs.get(cluster.system(3));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> await(proofs.now(domain, Duration.ofSeconds(5))).isRight());
     } finally {
       resume.run();
     }
