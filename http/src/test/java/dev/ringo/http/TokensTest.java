@@ -3,6 +3,9 @@ package dev.ringo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ActorCell;
+import akka.actor.ActorRef;
+import akka.actor.ActorRefWithCell;
 import akka.actor.InternalActorRef;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -119,6 +123,14 @@ final class TokensTest {
     assertThat(send(other, "GET", "/mon/ring/health", "").status()).isEqualTo(200);
   }
 
+  /** A suspension reaches the children of an actor a moment later. */
+  private static boolean isSuspendedWithChildren(ActorRef actor) {
+    ActorCell cell = (ActorCell) ((ActorRefWithCell) actor).underlying();
+    return cell.mailbox().isSuspended()
+        && StreamSupport.stream(cell.getChildren().spliterator(), false)
+            .allMatch(TokensTest::isSuspendedWithChildren);
+  }
+
   @Test
   void aRequestWaitsForAStalledTableAsLongAsItsTimeoutSays() {
     create("stalled", "read=a");
@@ -131,6 +143,7 @@ final class TokensTest {
                 .toCompletableFuture()
                 .join();
     owners.suspend();
+    node.eventually(() -> assertThat(isSuspendedWithChildren(owners)).isTrue());
     CompletableFuture<Integer> patient =
         CompletableFuture.supplyAsync(
             () -> asAdmin("POST", "/mon/tokens/patient?timeout=60000").status(),
