@@ -59,6 +59,8 @@ final class LargeValuesTest {
 
   @BeforeEach
   void reset() {
+    // A batch gives its room back a moment after its reply.
+    gateway.allRoomComesBack();
     gateway.ringo.reset();
     gateway.post("/mon/data/D?create", "");
   }
