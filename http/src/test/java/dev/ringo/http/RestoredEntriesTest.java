@@ -56,6 +56,7 @@ final class RestoredEntriesTest {
         .isEqualTo("{\"end\":true,\"items\":2,\"stored\":2}\n");
     assertThat(gateway.ringo.stored(D, bytes("b"))).hasSize(1);
     assertThat(gateway.ringo.putOptions.id()).contains(ID);
+    assertThat(gateway.ringo.putOptions.sequence()).isPresent();
     gateway.allRoomComesBack();
   }
 

@@ -9,12 +9,14 @@ import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.Messenger;
 import dev.ringo.request.PendingWrite;
+import dev.ringo.request.PutSequence;
 import dev.ringo.request.WriteLane;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.wire.Reply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A client's puts to the newest chunk of one domain that need the same acknowledgement. */
 final class PutLane extends WriteLane<PutResult> {
@@ -25,7 +27,7 @@ final class PutLane extends WriteLane<PutResult> {
    * @param all whether all copies must acknowledge an entry, not only a majority
    * @param areRestored whether the entries have the ids of earlier ones, and may be there already
    */
-  record Key(DomainName domain, boolean all, boolean areRestored) {}
+  record Key(DomainName domain, boolean all, boolean areRestored, Optional<PutSequence> sequence) {}
 
   private final Key key;
   private final KnownChunks chunks;
@@ -50,10 +52,14 @@ final class PutLane extends WriteLane<PutResult> {
     return Duration.ZERO;
   }
 
-  /** A restored domain always has the beginning of its backup, so that a restore can go on. */
   @Override
-  protected boolean isOrdered() {
-    return key.areRestored();
+  protected Optional<PutSequence> sequence() {
+    return key.sequence();
+  }
+
+  @Override
+  protected boolean hasErasedKeys() {
+    return true;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.ringo.client;
 
 import dev.ringo.entry.EntryId;
+import dev.ringo.request.PutSequence;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,9 +14,14 @@ import java.util.Optional;
  * @param timeout longest time for the request, retries included
  * @param id the id of a restored entry, which contains its time; empty for a new id. An entry that
  *     is restored after many newer ones gets a new id anyway
+ * @param sequence the puts after whose failure this one is not stored
  */
 public record PutOptions(
-    Ack ack, Optional<String> idempotencyKey, Duration timeout, Optional<EntryId> id) {
+    Ack ack,
+    Optional<String> idempotencyKey,
+    Duration timeout,
+    Optional<EntryId> id,
+    Optional<PutSequence> sequence) {
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
 
@@ -32,22 +38,27 @@ public record PutOptions(
   }
 
   public static PutOptions within(Duration timeout) {
-    return new PutOptions(Ack.MAJORITY, Optional.empty(), timeout, Optional.empty());
+    return new PutOptions(
+        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty());
   }
 
   public PutOptions withAck(Ack newAck) {
-    return new PutOptions(newAck, idempotencyKey, timeout, id);
+    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
-    return new PutOptions(ack, idempotencyKey, newTimeout, id);
+    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
-    return new PutOptions(ack, Optional.of(newKey), timeout, id);
+    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence);
   }
 
   public PutOptions withId(EntryId restored) {
-    return new PutOptions(ack, idempotencyKey, timeout, Optional.of(restored));
+    return new PutOptions(ack, idempotencyKey, timeout, Optional.of(restored), sequence);
+  }
+
+  public PutOptions withSequence(PutSequence newSequence) {
+    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence));
   }
 }

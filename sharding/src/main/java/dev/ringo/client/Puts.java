@@ -232,7 +232,11 @@ final class Puts {
   private CompletionStage<PutResult> send(
       DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
     PutLane.Key key =
-        new PutLane.Key(domain, options.ack() == PutOptions.Ack.ALL, options.id().isPresent());
+        new PutLane.Key(
+            domain,
+            options.ack() == PutOptions.Ack.ALL,
+            options.id().isPresent(),
+            options.sequence());
     return requests.add(key, messenger -> new PutLane(key, chunks, messenger), put);
   }
 

@@ -26,9 +26,6 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
   private List<P> batch = List.of();
   private long request;
 
-  /** The last failure, if the requests behind it have to fail, too. */
-  private Optional<Failure> failure = Optional.empty();
-
   private long sentNanos = System.nanoTime();
 
   /** No new batch is sent before this time, because the owner asked for a pause. */
@@ -77,7 +74,9 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
 
   /** Sends the next batch with a new number, if requests wait and no batch is under way. */
   public final boolean pump(long newRequest, long now) {
-    failure.ifPresent(this::failAll);
+    if (sequence().filter(sequence -> sequence.isBroken).isPresent()) {
+      failAll(PutSequence.BROKEN);
+    }
     if (!batch.isEmpty() || queue.isEmpty() || now - pausedUntilNanos < 0) {
       return false;
     }
@@ -150,12 +149,12 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
 
   protected final void fail(P pending, Failure why) {
     complete(pending, failed(pending, why));
-    failure = isOrdered() ? Optional.of(why) : failure;
+    sequence().ifPresent(sequence -> sequence.isBroken = true);
   }
 
-  /** Whether no request may succeed after an earlier one failed. */
-  protected boolean isOrdered() {
-    return false;
+  /** Returns the sequence of the requests, if none may succeed after an earlier one failed. */
+  protected Optional<PutSequence> sequence() {
+    return Optional.empty();
   }
 
   /** Fails the requests behind a failed one. */
@@ -165,7 +164,6 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
         .filter(pending -> !pending.isDone())
         .forEach(pending -> complete(pending, failed(pending, why)));
     queue.clear();
-    failure = Optional.empty();
   }
 
   /** Fails overdue requests, and resends a batch that got no answer. */

@@ -52,6 +52,11 @@ public abstract class WriteLane<T> extends Lane<T, PendingWrite<T>> {
     return 0;
   }
 
+  /** Whether a horizon may be that of one erased key, and not count for other writes. */
+  protected boolean hasErasedKeys() {
+    return false;
+  }
+
   @Override
   protected final void sentWithoutAnswer(List<PendingWrite<T>> writes) {
     writes.forEach(write -> write.becomeUncertain(chunk()));
@@ -84,7 +89,7 @@ public abstract class WriteLane<T> extends Lane<T, PendingWrite<T>> {
         again.add(write);
       }
     }
-    if (isFarAhead) {
+    if (isFarAhead && hasErasedKeys()) {
       // The second is that of one erased key.
       horizonSeconds = before;
     }

@@ -10,6 +10,7 @@ import dev.ringo.owner.PutReply;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.request.PendingWrite;
+import dev.ringo.request.PutSequence;
 import dev.ringo.request.RecordingMessenger;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -30,7 +31,8 @@ final class PutLaneTest {
   private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
   private final KnownChunks chunks =
       new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
-  private PutLane lane = new PutLane(new PutLane.Key(DOMAIN, false, false), chunks, messenger);
+  private PutLane lane =
+      new PutLane(new PutLane.Key(DOMAIN, false, false, Optional.empty()), chunks, messenger);
   private long now = System.nanoTime();
   private long requests;
 
@@ -171,8 +173,9 @@ final class PutLaneTest {
   /** Otherwise, a repeated restore would go on behind the one that is missing. */
   @Test
   void noRestoredPutIsStoredAfterAnEarlierOneFailed() {
-    lane = new PutLane(new PutLane.Key(DOMAIN, false, true), chunks, messenger);
     for (PutStatus status : List.of(PutStatus.FULL, PutStatus.BUSY)) {
+      PutLane.Key key = new PutLane.Key(DOMAIN, false, true, Optional.of(new PutSequence()));
+      lane = new PutLane(key, chunks, messenger);
       CompletableFuture<PutResult> first = put();
       pump();
       CompletableFuture<PutResult> second = put();
@@ -183,6 +186,11 @@ final class PutLaneTest {
               put ->
                   assertThat(put)
                       .isCompletedWithValueMatching(PutResult.NotStored.class::isInstance));
+      // The idle lane may be removed before the caller hears of the failure.
+      lane = new PutLane(key, chunks, messenger);
+      CompletableFuture<PutResult> third = put();
+      assertThat(lane.pump(++requests, now)).isFalse();
+      assertThat(third).isCompletedWithValueMatching(PutResult.NotStored.class::isInstance);
     }
   }
 

@@ -60,7 +60,7 @@ final class BatchStream {
   /** Whether the items after a failed one are refused, which preserves the order of entries. */
   private final boolean endsAtFailure;
 
-  private volatile Optional<Refusal> firstFailure = Optional.empty();
+  private volatile Optional<Refusal> failure = Optional.empty();
 
   private long lines;
 
@@ -91,7 +91,7 @@ final class BatchStream {
         .concatLazy(Source.lazySource(() -> Source.single(Replies.line(end()))));
   }
 
-  /** Returns a reply with only the counts or the worst error, when the stream has ended. */
+  /** Returns a reply with only the counts, or with the worst error or the one that ended it. */
   HttpResponse summary() {
     return worst
         .map(why -> why.replyToBatch(end()))
@@ -115,16 +115,18 @@ final class BatchStream {
       isBroken = true;
       return CompletableFuture.completedFuture(Answer.refused(malformed.why()));
     }
-    if (endsAtFailure && firstFailure.isPresent()) {
+    if (endsAtFailure && failure.isPresent()) {
       underWay.giveBack(bytesOf(item));
-      return CompletableFuture.completedFuture(Answer.refused(firstFailure.get()));
+      return CompletableFuture.completedFuture(Answer.refused(failure.get()));
     }
     return put.put((Wanted) item, number)
         .handle(
             (result, bug) -> {
-              underWay.giveBack(bytesOf(item));
               Answer answer = bug == null ? answer(result) : bug(bug);
-              firstFailure = firstFailure.or(answer::refusal);
+              if (answer.refusal().isPresent()) {
+                failure = answer.refusal();
+              }
+              underWay.giveBack(bytesOf(item));
               return answer;
             });
   }
@@ -153,7 +155,7 @@ final class BatchStream {
     worst =
         answer
             .refusal()
-            .filter(why -> worst.isEmpty() || why.isWorseThan(worst.get()))
+            .filter(why -> worst.isEmpty() || (!endsAtFailure && why.isWorseThan(worst.get())))
             .or(() -> worst);
     return Replies.line(answer.line());
   }

@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedBody;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Uploads;
+import dev.ringo.request.PutSequence;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Optional;
@@ -77,13 +78,15 @@ record Batches(GatewayContext context, Uploads uploads) {
       HttpRequest request, DomainName domain, PutOptions options) {
     // Long values are restored one by one, each with a request of its own.
     int maxValue = Math.min(MAX_VALUE, context.client().limits().inline());
+    // A restored domain always has the beginning of its backup, so that a restore can go on.
+    PutOptions inOrder = options.withSequence(new PutSequence());
     return put(
         request,
         new FrameItems(maxValue, context.bodies().drain()),
         true,
         true,
         (item, number) -> {
-          PutOptions same = item.restored().map(options::withId).orElse(options);
+          PutOptions same = item.restored().map(inOrder::withId).orElse(inOrder);
           return context.client().put(domain, item.key(), item.value(), same);
         });
   }
