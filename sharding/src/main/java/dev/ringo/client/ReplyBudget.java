@@ -7,7 +7,7 @@ import dev.ringo.request.ValueLimits;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The deadline of one get, and its share of the client's reply budget. Not thread-safe. */
+/** The deadline of one get, and its share of the client's reply budget. Thread-safe. */
 final class ReplyBudget {
 
   /**
@@ -54,7 +54,7 @@ final class ReplyBudget {
    * Grows the share to a size; returns false and changes nothing if there is no room. A get that is
    * alone always has room.
    */
-  boolean growTo(int newBytes) {
+  synchronized boolean growTo(int newBytes) {
     long more = Math.max(0, newBytes - bytes);
     long taken = all.addAndGet(more);
     if (taken > limit && taken > bytes + more) {
@@ -65,7 +65,7 @@ final class ReplyBudget {
     return true;
   }
 
-  void release() {
+  synchronized void release() {
     all.addAndGet(-bytes);
     bytes = 0;
   }

@@ -96,6 +96,20 @@ final class TableWriteLaneTest {
     assertThat(seconds()).containsExactly(100L, 501L);
   }
 
+  /** A partition with very many writes takes only ids that are far ahead of the clock. */
+  @Test
+  void aHorizonThatIsFarAheadCountsForLaterWrites() {
+    put(100);
+    lane.pump(1, now);
+    lane.received(
+        new TableWritten(1, OWNER, new TableStatus[] {TableStatus.FORGOTTEN}, new long[0], 500));
+    lane.pump(2, now);
+    answer(2, 0);
+    put(100);
+    lane.pump(3, now);
+    assertThat(seconds()).containsExactly(100L, 501L, 501L);
+  }
+
   /** The owner has an equal entry with the same id, whose random bits are the same by chance. */
   private void answerKnown(long request) {
     lane.received(
