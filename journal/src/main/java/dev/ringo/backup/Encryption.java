@@ -96,6 +96,20 @@ public final class Encryption {
     return decoded(new ByteArrayInputStream(bytes), key);
   }
 
+  /**
+   * Returns a file that is encrypted. A reader with a key takes no other file, as anybody who can
+   * write to the target could have made it.
+   *
+   * @throws IOException if the file is not encrypted
+   */
+  public static InputStream required(String name, InputStream file) throws IOException {
+    InputStream in = new BufferedInputStream(file);
+    if (!begins(in, MAGIC)) {
+      throw new IOException(name + " is not encrypted: if you trust it, read it without a key");
+    }
+    return in;
+  }
+
   private static boolean begins(InputStream in, byte[] magic) throws IOException {
     in.mark(magic.length);
     boolean isSame = Arrays.equals(in.readNBytes(magic.length), magic);

@@ -31,8 +31,10 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
   private static final String BACKUPS = "backups";
 
+  private static final String SHA = "\\p{XDigit}{64}";
+
   /** The name of a backup's list: its time and its SHA-256. */
-  private static final String LIST = "[\\dTZ:.-]+-\\p{XDigit}{64}";
+  private static final String LIST = "[\\dTZ:.-]+-" + SHA;
 
   /** The end of a domain that the backup could not read. */
   private record Lacking(String message) implements Part {
@@ -81,7 +83,9 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     for (String line : linesOf(newest, keyFile)) {
       Map<String, Object> fields = NodeFiles.parse(line, newest);
       if (fields.get("object") instanceof String object) {
-        if (isWanted) {
+        if (!object.matches(SHA)) {
+          throw new IOException(newest + " names the object '" + object + "', which is no SHA-256");
+        } else if (isWanted) {
           String file = directory.resolve("objects").resolve(object).toString();
           long count = ((Number) fields.get("entries")).longValue();
           parts.add(new BackupPart(file, count, keyFile, erased));
@@ -108,7 +112,9 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
   private static List<String> linesOf(Path file, String keyFile) throws IOException {
     try (InputStream bytes = Files.newInputStream(file)) {
-      InputStream list = Encryption.list(file.toString(), bytes, () -> encryptionOf(file, keyFile));
+      InputStream list =
+          Encryption.list(
+              file.toString(), trusted(file, bytes, keyFile), () -> encryptionOf(file, keyFile));
       return new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
   }
@@ -116,11 +122,16 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
   private static InputStream open(Path file, String keyFile) throws IOException {
     InputStream bytes = Files.newInputStream(file);
     try {
-      return Encryption.decoded(bytes, () -> encryptionOf(file, keyFile));
+      return Encryption.decoded(trusted(file, bytes, keyFile), () -> encryptionOf(file, keyFile));
     } catch (IOException e) {
       bytes.close();
       throw e;
     }
+  }
+
+  private static InputStream trusted(Path file, InputStream bytes, String keyFile)
+      throws IOException {
+    return keyFile.isEmpty() ? bytes : Encryption.required(file.toString(), bytes);
   }
 
   private static Encryption encryptionOf(Path file, String keyFile) throws IOException {

@@ -47,8 +47,14 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
   record Piece(String object, long size, long entries, DomainPosition next) {
 
     private static Piece of(Map<?, ?> line) {
+      String object = String.valueOf(line.get(OBJECT));
+      if (!object.matches("\\p{XDigit}{64}")) {
+        throw CommandFailure.failed(
+            "a list in backups/ or loose/ names the object '%s', which is no SHA-256: remove it"
+                .formatted(object));
+      }
       return new Piece(
-          String.valueOf(line.get(OBJECT)),
+          object,
           Reply.number(line, "size"),
           Reply.number(line, "entries"),
           new DomainPosition(String.valueOf(line.get("next")), Reply.number(line, "after")));

@@ -71,7 +71,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throw CommandFailure.usage("--as " + newName.get() + ": it takes the NAME of a domain, too");
     }
     try (Archive archive = target.open()) {
-      Backup backup = archive.read(chosen(archive.backups()));
+      Backup backup = archive.readTrusted(chosen(archive.backups()));
       List<Part> parts =
           backup.parts().stream()
               .filter(part -> name.map(wanted -> isOf(part, wanted)).orElse(true))

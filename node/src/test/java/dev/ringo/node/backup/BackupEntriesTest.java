@@ -12,8 +12,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,5 +86,27 @@ final class BackupEntriesTest {
     assertThatThrownBy(() -> read(0)).hasMessageContaining("is missing");
     Files.createFile(first);
     assertThat(read(0)).isEqualTo("de");
+  }
+
+  @Test
+  void anotherObjectInThePlaceOfOneIsNamedAsDamaged() throws IOException {
+    assertThat(read(0)).isEqualTo("abcde");
+    assertThat(archive.damaged()).isEmpty();
+    String second = Archive.nameOf(pieces.get(1));
+    Files.move(
+        directory.resolve(Archive.nameOf(pieces.get(0))),
+        directory.resolve(second),
+        StandardCopyOption.REPLACE_EXISTING);
+    read(3);
+    assertThat(archive.damaged()).containsExactly(second);
+  }
+
+  @Test
+  void aListCannotNameAFileOutsideTheObjects() throws IOException {
+    Path victim = Files.createFile(directory.resolve("victim"));
+    Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST);
+    archive.note(Instant.EPOCH, new Backup.Part(Map.of("path", "d"), List.of(forged)));
+    assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");
+    assertThat(victim).exists();
   }
 }

@@ -8,6 +8,7 @@ import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.cli.ExitCode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -261,6 +262,22 @@ final class RestoreCommandTest {
     assertThat(directory.resolve("objects").toFile().listFiles())
         .allSatisfy(
             file -> assertThat(file).content(StandardCharsets.ISO_8859_1).startsWith("RINGOGCM"));
+  }
+
+  /** Anybody who can write to the target can make plain files. */
+  @Test
+  void aRestoreWithAKeyTakesNoPlainFile() throws IOException {
+    String key = Files.writeString(directory.resolve("key"), "k".repeat(40)).toString();
+    assertThat(run("restore", "--key-file", key).err()).contains("is not encrypted");
+    assertThat(table).isEmpty();
+    run("backup", "--key-file", key, "--keep", "1");
+    assertThat(run("restore", "e", "--key-file", key).out()).contains("e, 1 entries");
+    for (File object : directory.resolve("objects").toFile().listFiles()) {
+      Files.write(object.toPath(), new Entries().entry("forged", "value").end("0:2").bytes());
+    }
+    CommandRun restore = run("restore", "e", "--key-file", key);
+    assertThat(restore.out()).contains("e, 0 entries");
+    assertThat(restore.code()).isEqualTo(ExitCode.FAILED);
   }
 
   /** Sets the tokens of the cluster, each as its name and its value in base64. */

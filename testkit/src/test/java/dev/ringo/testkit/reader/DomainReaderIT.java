@@ -305,6 +305,8 @@ final class DomainReaderIT {
     Path other = Files.writeString(data.resolve("key"), "another key for tests".repeat(2));
     assertThatThrownBy(() -> DomainReader.openBackup("events", encrypted, other))
         .hasMessageContaining("the key is another one");
+    assertThatThrownBy(() -> DomainReader.openBackup("events", backups, key()))
+        .hasMessageContaining("is not encrypted");
   }
 
   @Test
