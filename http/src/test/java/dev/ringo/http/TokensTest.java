@@ -14,6 +14,10 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Operation;
@@ -37,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The creation, the limits and the revocation of tokens. */
 @Order(4)
@@ -121,6 +126,22 @@ final class TokensTest {
     node.eventually(
         () -> assertThat(send(first, "GET", "/mon/ring/health", "").status()).isEqualTo(401));
     assertThat(send(other, "GET", "/mon/ring/health", "").status()).isEqualTo(200);
+  }
+
+  /** A key may be erased later, and the log would keep it. */
+  @Test
+  void theAuditLogNamesDomainsButNoKeys() {
+    Logger audit = (Logger) LoggerFactory.getLogger("ringo.audit");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    audit.addAppender(log);
+    audit.setLevel(Level.INFO);
+    asAdmin("POST", "/mon/data/audited/key?restore=6B0294DE00000001");
+    asAdmin("DELETE", "http://test/mon/data/audited/key");
+    audit.detachAppender(log);
+    assertThat(log.list)
+        .extracting(line -> line.getFormattedMessage().replaceFirst(": \\d+$", ""))
+        .contains("admin POST /mon/data/audited/...", "admin DELETE /mon/data/audited/...");
   }
 
   /** A suspension reaches the children of an actor a moment later. */

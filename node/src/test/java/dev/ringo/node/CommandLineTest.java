@@ -89,6 +89,13 @@ final class CommandLineTest {
   }
 
   @Test
+  void otherUsersCannotReadTheDirectoryOfANode(@TempDir Path directory) throws IOException {
+    assertThat(run("create-node", directory.toString())).isZero();
+    assertThat(Files.getPosixFilePermissions(directory.toFile().listFiles()[0].toPath()))
+        .noneMatch(permission -> permission.name().startsWith("OTHERS"));
+  }
+
+  @Test
   void aMissingCommandIsWrongUsage() {
     assertThat(run()).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("a command is missing");

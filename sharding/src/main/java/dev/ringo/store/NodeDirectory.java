@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,12 +28,15 @@ public record NodeDirectory(Path path, NodeId node, long store) {
 
   private record Contents(int format, String node, String store) {}
 
-  /** Creates the directory of a new node. Fails if it exists already. */
+  /**
+   * Creates the directory of a new node, for its user and group alone. Fails if it exists already.
+   */
   public static NodeDirectory create(Path parent, NodeId node) throws IOException {
     Path path = parent.resolve(node.toString());
     Files.createDirectories(parent);
     try {
-      Files.createDirectory(path);
+      Files.createDirectory(
+          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
     } catch (FileAlreadyExistsException e) {
       throw new IOException(path + " exists already", e);
     }

@@ -191,12 +191,11 @@ public record Access(Tokens tokens) {
     };
   }
 
-  /** Returns the URI of a request without a key that is being erased, as the log would keep it. */
+  /** Returns the URI of a request without its key, which the log would keep after an erasure. */
   private static String uriForLog(Call call) {
-    String uri = call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");
-    return call.route() == Route.VALUES && call.is(HttpMethods.DELETE)
-        ? uri.substring(0, uri.indexOf('/', Call.DOMAINS.length() + 1) + 1) + "..."
-        : uri;
+    return call.route() == Route.VALUES
+        ? Call.DOMAINS + "/" + call.partsBehind(Call.DOMAINS + "/")[0] + "/..."
+        : call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");
   }
 
   private HttpResponse answered(

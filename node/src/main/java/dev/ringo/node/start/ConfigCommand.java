@@ -23,7 +23,7 @@ public final class ConfigCommand implements Runnable {
   /** The main settings. Archives and packages contain this file as ringo.conf. */
   private static final Config EXAMPLE = ConfigFactory.parseResources("ringo-example.conf");
 
-  private static final String SECRET = "(?i).*(password|passphrase|secret|credential).*";
+  private static final String SECRET = "(?i).*(password|passphrase|secret|credential|invitation).*";
 
   @Option(
       names = "--all",

@@ -63,6 +63,8 @@ final class ConfigCommandTest {
   void secretsAreHidden() {
     assertThat(lines("config", "--set", "akka.remote.artery.ssl.config-ssl-engine.key-password=x"))
         .contains("akka.remote.artery.ssl.config-ssl-engine.key-password (hidden) --set");
+    assertThat(lines("config", "--set", "ringo.node.invitation=x"))
+        .contains("ringo.node.invitation (hidden) --set");
   }
 
   @Test
