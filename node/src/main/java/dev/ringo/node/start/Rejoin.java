@@ -2,6 +2,7 @@ package dev.ringo.node.start;
 
 import akka.actor.Address;
 import akka.cluster.Cluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -24,6 +25,12 @@ final class Rejoin {
   /** Number of attempts without any other member after which the node logs a warning. */
   private static final int PATIENT_ATTEMPTS = 5;
 
+  /**
+   * Time that each running member has to begin the cluster, before the next one may. A node with a
+   * new disk only joins.
+   */
+  private static final Duration TURN = Duration.ofSeconds(30);
+
   static final String WAY_OUT =
       "If some are gone for good, or have new addresses, name a node that runs with --join"
           + " HOST:PORT, or, if none runs, all nodes that are left";
@@ -34,6 +41,8 @@ final class Rejoin {
   private final long began = System.nanoTime();
   private long askedAt;
   private List<Address> tried = List.of();
+  private List<Endpoint> lastRunning = List.of();
+  private long runningSince;
   private int attemptsAlone;
 
   Rejoin(Cluster cluster, Endpoint self, List<Endpoint> members) {
@@ -54,12 +63,14 @@ final class Rejoin {
       List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
       LOG.warn("None of the last members {} answers. {}.", others, WAY_OUT);
     }
-    List<Endpoint> seeds = seeds(members, running, self);
+    long now = System.nanoTime();
+    runningSince = running.equals(lastRunning) ? runningSince : now;
+    lastRunning = running;
+    List<Endpoint> seeds = seeds(members, running, self, Duration.ofNanos(now - runningSince));
     List<Address> addresses = SeedNodes.of(cluster.selfAddress(), seeds);
     if (!addresses.equals(tried)) {
       LOG.info("Of the last members {} these run: {}", members, running);
     }
-    long now = System.nanoTime();
     // A node that begins a cluster needs time to ask the others first.
     boolean asksAgain = !seeds.get(0).equals(self) && isTimeToAsk(began, askedAt, now);
     if (!addresses.equals(tried) || asksAgain) {
@@ -96,9 +107,15 @@ final class Rejoin {
     return List.copyOf(both);
   }
 
-  /** Returns the nodes to join. If the node itself is the first, it may begin the cluster. */
-  static List<Endpoint> seeds(List<Endpoint> members, List<Endpoint> running, Endpoint self) {
-    boolean mayBegin = running.get(0).equals(self) && 2 * running.size() > members.size();
+  /**
+   * Returns the nodes to join. If the node itself is the first, it may begin the cluster.
+   *
+   * @param waited the time for which the same members have been running
+   */
+  static List<Endpoint> seeds(
+      List<Endpoint> members, List<Endpoint> running, Endpoint self, Duration waited) {
+    boolean mayBegin =
+        running.indexOf(self) <= waited.dividedBy(TURN) && 2 * running.size() > members.size();
     List<Endpoint> seeds = new ArrayList<>(mayBegin ? running : members);
     seeds.remove(self);
     if (mayBegin) {

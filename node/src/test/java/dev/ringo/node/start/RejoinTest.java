@@ -2,6 +2,7 @@ package dev.ringo.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,21 +16,31 @@ final class RejoinTest {
 
   @Test
   void ofMostMembersTheFirstThatRunsBegins() {
-    assertThat(Rejoin.seeds(ALL, ALL, A)).containsExactly(A, B, C);
-    assertThat(Rejoin.seeds(ALL, List.of(B, C), B)).containsExactly(B, C);
+    assertThat(Rejoin.seeds(ALL, ALL, A, Duration.ZERO)).containsExactly(A, B, C);
+    assertThat(Rejoin.seeds(ALL, List.of(B, C), B, Duration.ZERO)).containsExactly(B, C);
   }
 
   @Test
   void allOthersJoin() {
-    assertThat(Rejoin.seeds(ALL, ALL, B)).containsExactly(A, C);
-    assertThat(Rejoin.seeds(ALL, List.of(B, C), C)).containsExactly(A, B);
+    assertThat(Rejoin.seeds(ALL, ALL, B, Duration.ZERO)).containsExactly(A, C);
+    assertThat(Rejoin.seeds(ALL, List.of(B, C), C, Duration.ZERO)).containsExactly(A, B);
+  }
+
+  /** The first member may have a new disk, and then only joins. */
+  @Test
+  void theNextMemberBeginsIfThoseBeforeItDoNot() {
+    Duration waited = Duration.ofSeconds(40);
+    assertThat(Rejoin.seeds(ALL, ALL, B, waited)).containsExactly(B, A, C);
+    assertThat(Rejoin.seeds(ALL, ALL, C, waited)).containsExactly(A, B);
+    assertThat(Rejoin.seeds(ALL, List.of(B), B, waited)).containsExactly(A, C);
   }
 
   @Test
   void aNodeThatDoesNotReachMostMembersNeverBegins() {
-    assertThat(Rejoin.seeds(ALL, List.of(A), A)).containsExactly(B, C);
-    assertThat(Rejoin.seeds(List.of(A, B), List.of(A), A)).containsExactly(B);
-    assertThat(Rejoin.seeds(List.of(A, B, C, D), List.of(A, B), A)).containsExactly(B, C, D);
+    assertThat(Rejoin.seeds(ALL, List.of(A), A, Duration.ZERO)).containsExactly(B, C);
+    assertThat(Rejoin.seeds(List.of(A, B), List.of(A), A, Duration.ZERO)).containsExactly(B);
+    assertThat(Rejoin.seeds(List.of(A, B, C, D), List.of(A, B), A, Duration.ZERO))
+        .containsExactly(B, C, D);
   }
 
   @Test
