@@ -207,6 +207,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     send(vote.receive(greeting.news()));
     boolean isOutdated = vote.roster().isNewerThan(greeting.news().roster());
     if (!isOutdated && !isWithMost(Set.of())) {
+      memory.leavesFor(greeting.from().address());
       leave();
     }
     return look();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,19 @@ public final class VoteMemory extends Setup {
    */
   private volatile List<String> formerVoters = List.of();
 
+  /** A store of the cluster for which this store has left its own. */
+  private final AtomicReference<Address> newerCluster = new AtomicReference<>();
+
   public VoteMemory() {}
+
+  void leavesFor(Address store) {
+    newerCluster.set(store);
+  }
+
+  /** Returns, once, a store of the cluster for which this store has left its own. */
+  public Optional<Address> takeNewerCluster() {
+    return Optional.ofNullable(newerCluster.getAndSet(null));
+  }
 
   /** Adds addresses of other stores. */
   public void know(Collection<Address> others) {

@@ -1,6 +1,8 @@
 package dev.ringo.downing;
 
 import akka.actor.Address;
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -10,6 +12,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.LocalCluster;
 import dev.ringo.cluster.Membership;
@@ -24,7 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
@@ -48,6 +53,7 @@ final class NewProcessTest {
       Stream.generate(() -> new Voter(NodeId.random(), 1)).limit(2).sorted().toList();
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
+  private final VoteMemory firstMemory = new VoteMemory();
 
   /** Starts a process of a store, which joins the cluster. */
   private ActorSystem<Void> start(int store, String host) {
@@ -67,12 +73,15 @@ final class NewProcessTest {
             "2 s",
             "ringo.failure-detection.proof-of-death",
             "off");
+    Config config =
+        LocalCluster.config(
+            ConfigFactory.parseMap(more).withFallback(ConfigFactory.parseMap(settings)));
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
             "ringo",
-            LocalCluster.config(
-                ConfigFactory.parseMap(more).withFallback(ConfigFactory.parseMap(settings))));
+            ActorSystemSetup.create(
+                BootstrapSetup.create(config), systems.isEmpty() ? firstMemory : new VoteMemory()));
     systems.add(system);
     Cluster.get(system).manager().tell(Join.create(addressOf(systems.get(0)).address()));
     return system;
@@ -110,11 +119,11 @@ final class NewProcessTest {
   }
 
   /** Sends what a process of a store says to other clusters. */
-  private void greet(ActorSystem<?> to, int store, UniqueAddress from) {
+  private void greet(ActorSystem<?> to, int store, UniqueAddress from, Roster roster) {
     Address address = addressOf(to).address();
     ActorRefResolver.get(to)
         .resolveActorRef(address + "/system/" + VotedDowning.VOTER)
-        .tell(new OtherClusters.Greeting(from, new News(stores.get(store), Roster.NONE)));
+        .tell(new OtherClusters.Greeting(from, new News(stores.get(store), roster)));
   }
 
   @Test
@@ -127,8 +136,24 @@ final class NewProcessTest {
         .atMost(LIMIT)
         .until(() -> !Cluster.get(other).state().getUnreachable().isEmpty());
     UniqueAddress before = addressOf(old);
-    greet(other, 0, new UniqueAddress(before.address(), before.longUid() + 1));
+    greet(other, 0, new UniqueAddress(before.address(), before.longUid() + 1), Roster.NONE);
     awaitMembers(other, start(0, "127.0.0.3"));
+  }
+
+  /** After a long separation, a node has no other way to find the newer cluster. */
+  @Test
+  void aStoreRemembersTheClusterForWhichItLeaves() {
+    Address other = new Address("akka", "ringo", "127.0.0.2", 1);
+    firstMemory.join(List.of(other));
+    ActorSystem<Void> alone = start(1, "127.0.0.1");
+    Roster newer = new Roster(100, new TreeSet<>(Set.of(stores.get(0))), List.of());
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              greet(alone, 0, new UniqueAddress(other, 1L), newer);
+              return firstMemory.takeNewerCluster().equals(Optional.of(other));
+            });
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,7 @@ final class NodeRun {
     final VoteMemory votes = new VoteMemory();
     final Set<String> roles;
     Optional<Encryption> encryption = Optional.empty();
+    Optional<Endpoint> newerCluster = Optional.empty();
     boolean isReady;
 
     Kept(NodeOptions options) {
@@ -142,6 +144,8 @@ final class NodeRun {
           throw e;
         }
         LOG.warn("The cluster removed this node, which could not be reached: it joins again");
+        // After a long separation, the last members are only those of the node's own part.
+        kept.newerCluster = kept.votes.takeNewerCluster().map(SeedNodes::endpointOf);
       }
     }
   }
@@ -155,7 +159,8 @@ final class NodeRun {
   }
 
   private static List<Endpoint> otherLastMembers(NodeOptions options, Kept kept) {
-    return kept.lastMembers.read(options.join()).stream()
+    return Stream.concat(kept.lastMembers.read(options.join()).stream(), kept.newerCluster.stream())
+        .distinct()
         .filter(member -> !SeedNodes.isSame(member, options.cluster()))
         .toList();
   }
