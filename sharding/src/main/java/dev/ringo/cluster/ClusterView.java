@@ -163,9 +163,10 @@ public final class ClusterView implements Extension {
     if (!membership.addresses().values().containsAll(now.addresses().values())) {
       joinedNanos = System.nanoTime();
     }
+    List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     membership = now;
     absences.update(membership, provenDead::isProvenDead, leaving);
-    leaving.retainAll(membership.stores().values());
+    leaving.retainAll(sameProcesses);
     unseen.update(
         now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
     askForUnseen();

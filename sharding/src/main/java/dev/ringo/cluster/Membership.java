@@ -58,6 +58,17 @@ public record Membership(
     return ring.placement(chunk, ring.nodes().size()).stream().filter(reachable::contains).toList();
   }
 
+  /** Returns the stores, without those that had another process in an earlier membership. */
+  List<Long> storesNotRestartedSince(Membership before) {
+    return stores.keySet().stream()
+        .filter(
+            node ->
+                !before.addresses.containsKey(node)
+                    || before.addresses.get(node).equals(addresses.get(node)))
+        .map(stores::get)
+        .toList();
+  }
+
   /** Returns the roles of a node without a disk, which has a new store at each start. */
   public static Set<String> roles(NodeId id, String host) {
     return roles(id, ThreadLocalRandom.current().nextLong(), host);

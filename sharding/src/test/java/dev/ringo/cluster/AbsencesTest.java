@@ -22,18 +22,21 @@ final class AbsencesTest {
   private final Absences absences = new Absences();
 
   private void see(Set<NodeId> members, Set<NodeId> reachable) {
-    Map<NodeId, String> hosts = mapOf(members, member -> "host");
     absences.update(
-        new Membership(
-            Ring.of(hosts, 1),
-            mapOf(members, AbsencesTest::addressOf),
-            hosts,
-            mapOf(members, member -> (long) member.hashCode()),
-            Set.of(),
-            reachable,
-            true),
-        member -> false,
-        Set.of());
+        membership(members, reachable, AbsencesTest::addressOf), member -> false, Set.of());
+  }
+
+  private static Membership membership(
+      Set<NodeId> members, Set<NodeId> reachable, Function<NodeId, UniqueAddress> process) {
+    Map<NodeId, String> hosts = mapOf(members, member -> "host");
+    return new Membership(
+        Ring.of(hosts, 1),
+        mapOf(members, process),
+        hosts,
+        mapOf(members, member -> (long) member.hashCode()),
+        Set.of(),
+        reachable,
+        true);
   }
 
   private static <T> Map<NodeId, T> mapOf(Set<NodeId> members, Function<NodeId, T> value) {
@@ -69,5 +72,18 @@ final class AbsencesTest {
     see(Set.of(A, B), Set.of(A, B));
     see(Set.of(A), Set.of(A));
     assertThat(absences.missed()).extracting(NodeName::id).containsExactly(B);
+  }
+
+  /** A store that announced its leaving, died and came back does not leave any more. */
+  @Test
+  void aStoreWithAnotherProcessCountsAsRestarted() {
+    Set<NodeId> both = Set.of(A, B);
+    Membership before = membership(both, both, AbsencesTest::addressOf);
+    Membership now =
+        membership(
+            both,
+            both,
+            node -> new UniqueAddress(addressOf(node).address(), node.equals(A) ? 1L : 2L));
+    assertThat(now.storesNotRestartedSince(before)).containsExactly((long) A.hashCode());
   }
 }
