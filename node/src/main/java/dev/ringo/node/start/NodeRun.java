@@ -289,6 +289,7 @@ final class NodeRun {
       waiting.until("joining", up);
       return;
     }
+    Rejoin.announceThatItOnlyJoins(system);
     Duration limit = setting("join-timeout");
     Duration limitIfOpen = setting("start-timeout");
     Duration pause = FIRST_JOIN_PAUSE;

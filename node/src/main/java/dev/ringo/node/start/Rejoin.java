@@ -1,6 +1,9 @@
 package dev.ringo.node.start;
 
 import akka.actor.Address;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -22,14 +26,13 @@ final class Rejoin {
 
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
 
-  /** Number of attempts without any other member after which the node logs a warning. */
+  /** Number of attempts after which the node looks for the reason why they fail. */
   private static final int PATIENT_ATTEMPTS = 5;
 
-  /**
-   * Time that each running member has to begin the cluster, before the next one may. A node with a
-   * new disk only joins.
-   */
-  private static final Duration TURN = Duration.ofSeconds(30);
+  /** The name of an actor that a node has if it only joins, for instance with a new disk. */
+  private static final String ONLY_JOINS = "ringo-only-joins";
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(20);
 
   static final String WAY_OUT =
       "If some are gone for good, or have new addresses, name a node that runs with --join"
@@ -41,9 +44,11 @@ final class Rejoin {
   private final long began = System.nanoTime();
   private long askedAt;
   private List<Address> tried = List.of();
-  private List<Endpoint> lastRunning = List.of();
-  private long runningSince;
+  private int attempts;
   private int attemptsAlone;
+
+  /** The running members that will not begin the cluster. */
+  private final Set<Endpoint> onlyJoining = ConcurrentHashMap.newKeySet();
 
   Rejoin(Cluster cluster, Endpoint self, List<Endpoint> members) {
     this.cluster = cluster;
@@ -52,6 +57,20 @@ final class Rejoin {
     all.removeIf(member -> SeedNodes.isSame(member, self));
     all.add(self);
     this.members = all.stream().sorted(Comparator.comparing(Endpoint::toString)).toList();
+  }
+
+  /** Lets the other members find out that this node will not begin the cluster. */
+  static void announceThatItOnlyJoins(ActorSystem<?> system) {
+    system.systemActorOf(Behaviors.ignore(), ONLY_JOINS, Props.empty());
+  }
+
+  private void askWhetherItOnlyJoins(Endpoint member) {
+    Address address = SeedNodes.addressOf(cluster.selfAddress(), member.host(), member.port());
+    cluster
+        .system()
+        .actorSelection(address + "/system/" + ONLY_JOINS)
+        .resolveOne(ANSWER_LIMIT)
+        .thenRun(() -> onlyJoining.add(member));
   }
 
   /** Tries to join, depending on which members run. Call it until the node is a member. */
@@ -63,14 +82,16 @@ final class Rejoin {
       List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
       LOG.warn("None of the last members {} answers. {}.", others, WAY_OUT);
     }
-    long now = System.nanoTime();
-    runningSince = running.equals(lastRunning) ? runningSince : now;
-    lastRunning = running;
-    List<Endpoint> seeds = seeds(members, running, self, Duration.ofNanos(now - runningSince));
+    onlyJoining.retainAll(running);
+    if (++attempts > PATIENT_ATTEMPTS) {
+      running.subList(0, running.indexOf(self)).forEach(this::askWhetherItOnlyJoins);
+    }
+    List<Endpoint> seeds = seeds(members, running, onlyJoining, self);
     List<Address> addresses = SeedNodes.of(cluster.selfAddress(), seeds);
     if (!addresses.equals(tried)) {
       LOG.info("Of the last members {} these run: {}", members, running);
     }
+    long now = System.nanoTime();
     // A node that begins a cluster needs time to ask the others first.
     boolean asksAgain = !seeds.get(0).equals(self) && isTimeToAsk(began, askedAt, now);
     if (!addresses.equals(tried) || asksAgain) {
@@ -107,15 +128,12 @@ final class Rejoin {
     return List.copyOf(both);
   }
 
-  /**
-   * Returns the nodes to join. If the node itself is the first, it may begin the cluster.
-   *
-   * @param waited the time for which the same members have been running
-   */
+  /** Returns the nodes to join. If the node itself is the first, it may begin the cluster. */
   static List<Endpoint> seeds(
-      List<Endpoint> members, List<Endpoint> running, Endpoint self, Duration waited) {
+      List<Endpoint> members, List<Endpoint> running, Set<Endpoint> onlyJoining, Endpoint self) {
     boolean mayBegin =
-        running.indexOf(self) <= waited.dividedBy(TURN) && 2 * running.size() > members.size();
+        onlyJoining.containsAll(running.subList(0, running.indexOf(self)))
+            && 2 * running.size() > members.size();
     List<Endpoint> seeds = new ArrayList<>(mayBegin ? running : members);
     seeds.remove(self);
     if (mayBegin) {

@@ -2,8 +2,8 @@ package dev.ringo.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class RejoinTest {
@@ -16,30 +16,28 @@ final class RejoinTest {
 
   @Test
   void ofMostMembersTheFirstThatRunsBegins() {
-    assertThat(Rejoin.seeds(ALL, ALL, A, Duration.ZERO)).containsExactly(A, B, C);
-    assertThat(Rejoin.seeds(ALL, List.of(B, C), B, Duration.ZERO)).containsExactly(B, C);
+    assertThat(Rejoin.seeds(ALL, ALL, Set.of(), A)).containsExactly(A, B, C);
+    assertThat(Rejoin.seeds(ALL, List.of(B, C), Set.of(), B)).containsExactly(B, C);
   }
 
   @Test
   void allOthersJoin() {
-    assertThat(Rejoin.seeds(ALL, ALL, B, Duration.ZERO)).containsExactly(A, C);
-    assertThat(Rejoin.seeds(ALL, List.of(B, C), C, Duration.ZERO)).containsExactly(A, B);
+    assertThat(Rejoin.seeds(ALL, ALL, Set.of(), B)).containsExactly(A, C);
+    assertThat(Rejoin.seeds(ALL, List.of(B, C), Set.of(), C)).containsExactly(A, B);
   }
 
-  /** The first member may have a new disk, and then only joins. */
+  /** The first member may have a new disk. */
   @Test
-  void theNextMemberBeginsIfThoseBeforeItDoNot() {
-    Duration waited = Duration.ofSeconds(40);
-    assertThat(Rejoin.seeds(ALL, ALL, B, waited)).containsExactly(B, A, C);
-    assertThat(Rejoin.seeds(ALL, ALL, C, waited)).containsExactly(A, B);
-    assertThat(Rejoin.seeds(ALL, List.of(B), B, waited)).containsExactly(A, C);
+  void theNextMemberBeginsIfThoseBeforeItOnlyJoin() {
+    assertThat(Rejoin.seeds(ALL, ALL, Set.of(A), B)).containsExactly(B, A, C);
+    assertThat(Rejoin.seeds(ALL, ALL, Set.of(A), C)).containsExactly(A, B);
   }
 
   @Test
   void aNodeThatDoesNotReachMostMembersNeverBegins() {
-    assertThat(Rejoin.seeds(ALL, List.of(A), A, Duration.ZERO)).containsExactly(B, C);
-    assertThat(Rejoin.seeds(List.of(A, B), List.of(A), A, Duration.ZERO)).containsExactly(B);
-    assertThat(Rejoin.seeds(List.of(A, B, C, D), List.of(A, B), A, Duration.ZERO))
+    assertThat(Rejoin.seeds(ALL, List.of(A), Set.of(), A)).containsExactly(B, C);
+    assertThat(Rejoin.seeds(List.of(A, B), List.of(A), Set.of(), A)).containsExactly(B);
+    assertThat(Rejoin.seeds(List.of(A, B, C, D), List.of(A, B), Set.of(), A))
         .containsExactly(B, C, D);
   }
 
