@@ -138,6 +138,7 @@ final class TokensTest {
     audit.setLevel(Level.INFO);
     asAdmin("POST", "/mon/data/audited/key?restore=6B0294DE00000001");
     asAdmin("DELETE", "http://test/mon/data/audited/key");
+    audit.setLevel(null);
     audit.detachAppender(log);
     assertThat(log.list)
         .extracting(line -> line.getFormattedMessage().replaceFirst(": \\d+$", ""))

@@ -110,28 +110,9 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
         BUFFER_BYTES);
   }
 
-  /**
-   * Opens an object, decrypted and decompressed. Closing it reads the rest, and adds it to the
-   * damaged objects if it does not match its digest.
-   */
+  /** Opens an object, decrypted and decompressed. With a key, it has to be encrypted. */
   InputStream open(String name) throws IOException {
-    InputStream file =
-        new DigestInputStream(store.open(name), Digests.sha256()) {
-          @Override
-          public void close() throws IOException {
-            try (InputStream rest = in) {
-              if (!matches(name, rest, digest)) {
-                damaged.add(name);
-              }
-            }
-          }
-        };
-    try {
-      return Encryption.decoded(trusted(name, file), this::key);
-    } catch (IOException e) {
-      file.close();
-      throw e;
-    }
+    return Encryption.decoded(trusted(name, store.open(name)), this::key);
   }
 
   private InputStream trusted(String name, InputStream file) throws IOException {
@@ -199,14 +180,14 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   Backup read(String backup) throws IOException {
     try (InputStream file = store.open(backup)) {
-      return Backup.readFrom(Encryption.list(backup, file, this::key));
+      return Backup.readFrom(backup, Encryption.list(backup, file, this::key));
     }
   }
 
   /** Reads a list like {@link #read}, but with a key only an encrypted one. */
   Backup readTrusted(String backup) throws IOException {
     try (InputStream file = store.open(backup)) {
-      return Backup.readFrom(Encryption.list(backup, trusted(backup, file), this::key));
+      return Backup.readFrom(backup, Encryption.list(backup, trusted(backup, file), this::key));
     }
   }
 
@@ -315,17 +296,12 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   /** Whether the contents of a file match the digest in its name. */
   boolean isIntact(String name) throws IOException {
-    try (InputStream file = store.open(name)) {
-      return matches(name, file, Digests.sha256());
-    }
-  }
-
-  /** Adds the rest of a file to the digest of its beginning, and compares that with its name. */
-  private static boolean matches(String name, InputStream rest, MessageDigest digest)
-      throws IOException {
-    byte[] buffer = new byte[BUFFER_BYTES];
-    for (int length = rest.read(buffer); length >= 0; length = rest.read(buffer)) {
-      digest.update(buffer, 0, length);
+    MessageDigest digest = Digests.sha256();
+    try (InputStream in = new DigestInputStream(store.open(name), digest)) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      while (in.read(buffer) >= 0) {
+        // Reading updates the digest.
+      }
     }
     return name.endsWith(HexFormat.of().formatHex(digest.digest()));
   }

@@ -46,12 +46,12 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
    */
   record Piece(String object, long size, long entries, DomainPosition next) {
 
-    private static Piece of(Map<?, ?> line) {
+    private static Piece of(String list, Map<?, ?> line) {
       String object = String.valueOf(line.get(OBJECT));
       if (!object.matches("\\p{XDigit}{64}")) {
         throw CommandFailure.failed(
-            "a list in backups/ or loose/ names the object '%s', which is no SHA-256: remove it"
-                .formatted(object));
+            "%s names the object '%s', which is no SHA-256: remove this list"
+                .formatted(list, object));
       }
       return new Piece(
           object,
@@ -167,7 +167,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     out.write((Json.text(line) + '\n').getBytes(StandardCharsets.UTF_8));
   }
 
-  static Backup readFrom(InputStream in) throws IOException {
+  static Backup readFrom(String list, InputStream in) throws IOException {
     List<Part> parts = new ArrayList<>();
     BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
     Map<?, ?> head = Reply.map(String.valueOf(lines.readLine()));
@@ -178,7 +178,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       Map<?, ?> fields = Reply.map(line);
       if (fields.containsKey(OBJECT)) {
-        parts.get(parts.size() - 1).pieces().add(Piece.of(fields));
+        parts.get(parts.size() - 1).pieces().add(Piece.of(list, fields));
       } else {
         parts.add(new Part(fields, new ArrayList<>()));
       }

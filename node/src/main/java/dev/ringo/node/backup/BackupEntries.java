@@ -77,15 +77,15 @@ final class BackupEntries implements AutoCloseable {
 
   private Entry read() throws IOException {
     if (open.isEmpty()) {
+      isIntact = archive.isIntact(object);
+      if (!isIntact) {
+        archive.damaged().add(object);
+      }
       open = Optional.of(new EntryStream(archive.open(object)));
     }
     Entry entry =
         open.get().next().orElseThrow(() -> CommandFailure.failed("it has too few entries"));
     if (entry.length() <= EntryStream.MOST_IN_MEMORY || isIntact) {
-      return entry;
-    }
-    isIntact = archive.isIntact(object);
-    if (isIntact) {
       return entry;
     }
     // Damage has to show before a part of the value is sent.

@@ -95,7 +95,9 @@ public final class RestoreCommand implements Callable<Integer> {
         }
       }
       if (!archive.damaged().isEmpty()) {
-        missing.add("the entries behind the damage in " + String.join(", ", archive.damaged()));
+        missing.add(
+            "the entries behind the damage in %s. If that is another object, its entries were restored"
+                .formatted(String.join(", ", archive.damaged())));
       }
       if (!missing.isEmpty()) {
         throw CommandFailure.failed("all is restored but " + String.join("; ", missing));

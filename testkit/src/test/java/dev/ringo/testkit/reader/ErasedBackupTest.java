@@ -33,15 +33,16 @@ final class ErasedBackupTest {
       }
     }
     object.writeBytes(Frame.encode(new EntryId(0), Frame.SKIP, bytes("end"), bytes("end")));
-    write("objects/o", object.toByteArray());
+    String name = "0".repeat(64);
+    write("objects/" + name, object.toByteArray());
     byte[] list =
         bytes(
             """
             {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{"%s":2}}
             {"domain":"d","path":"d","creation":"c1","chunks":1}
-            {"object":"o","size":1,"entries":4,"next":"0:5","after":0}
+            {"object":"%s","size":1,"entries":4,"next":"0:5","after":0}
             """
-                .formatted(Erasure.hash(CREATION, bytes("a"))));
+                .formatted(Erasure.hash(CREATION, bytes("a")), name));
     String digest = HexFormat.of().formatHex(Digests.sha256().digest(list));
     write("backups/2026-12-21T00:00:00Z-" + digest, list);
     assertThat(DomainReader.open("d", directory).entries().map(Entry::valueText))
