@@ -140,7 +140,7 @@ final class ChunkProver {
       return Behaviors.same();
     }
     PublishedCopy copy = found.get();
-    long entries = copy.isClosed() ? copy.seal() : copy.committed();
+    long entries = copy.lastingEntries();
     try {
       LeafHashes leaves = leavesOf(copy);
       long last = entries / HashTree.LEAF * HashTree.LEAF;

@@ -1,6 +1,7 @@
 package dev.ringo.proof;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -25,7 +26,8 @@ public record DomainState(String domain, String created, String time, ChunkRoot 
 
   /** Returns the text that is signed: a line for each part. */
   public byte[] text() {
-    return """
+    String form =
+        """
         ringo state 1
         domain %s
         created %s
@@ -34,8 +36,17 @@ public record DomainState(String domain, String created, String time, ChunkRoot 
         entries %d
         root %s
         before %s
-        """
-        .formatted(domain, created, time, log.chunk(), log.entries(), log.root(), log.before())
+        """;
+    return String.format(
+            Locale.ROOT,
+            form,
+            domain,
+            created,
+            time,
+            log.chunk(),
+            log.entries(),
+            log.root(),
+            log.before())
         .getBytes(StandardCharsets.US_ASCII);
   }
 }

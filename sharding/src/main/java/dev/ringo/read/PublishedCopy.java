@@ -21,7 +21,8 @@ import dev.ringo.replication.ReplicaId;
  *     entries up to there
  * @param seal index of the seal, after which there are no data; 0 if there is none. It may not be
  *     committed
- * @param isClosed whether the seal is committed, so that the copy may answer without an owner
+ * @param isClosed whether the seal is committed and the next chunk exists, so that the copy may
+ *     answer without an owner
  * @param started second since 1970 in which the replica started
  */
 public record PublishedCopy(
@@ -49,6 +50,11 @@ public record PublishedCopy(
 
   public boolean isSealed() {
     return seal > 0;
+  }
+
+  /** Returns the number of entries that stay in the chunk for good: none after the seal does. */
+  public long lastingEntries() {
+    return isClosed || (isSealed() && seal < committed) ? seal : committed;
   }
 
   public Copies copies() {

@@ -155,7 +155,7 @@ public final class CheckProofCommand implements Callable<Integer> {
                 earlier == null
                     ? "had %d entries in chunk %d, with the root %s."
                         .formatted(state.log().entries(), state.log().chunk(), state.log().root())
-                    : "still had all that " + earlier + " says.",
+                    : "had only added to what " + earlier + " says.",
                 signer),
         Json.object(
             "domain", nameIn(state),

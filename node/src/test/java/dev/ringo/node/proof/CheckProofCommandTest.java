@@ -191,7 +191,7 @@ final class CheckProofCommandTest {
     ChunkRoot earlier = rootOf(7);
     Path before = write("before", GrowthProof.of(signed(earlier), earlier, List.of(), List.of()));
     Path right = write("right", growthSince(earlier));
-    assertThat(checkGrowth(right, before).out()).contains("still had all that");
+    assertThat(checkGrowth(right, before).out()).contains("had only added to what");
 
     entries.remove(3);
     Path lost = write("lost", growthSince(rootOf(7)));
