@@ -278,8 +278,10 @@ public final class ExportCommand implements Callable<Integer> {
       copy(begin, 0, to, state, List.of(Map.of()));
       return;
     }
-    // A table is written anew.
-    if (inTable.isEmpty() && DomainCommands.isOther(last.get("creation"), creation)) {
+    // A table is written anew, so its state counts no entries.
+    if (inTable.isPresent()
+        ? Reply.number(last, "entries") > 0
+        : DomainCommands.isOther(last.get("creation"), creation)) {
       throw CommandFailure.failed(
           target
               + " is the export of an earlier domain of this name: remove it, or choose another");

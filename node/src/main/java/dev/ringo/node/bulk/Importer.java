@@ -89,7 +89,9 @@ final class Importer {
       if (note.containsKey(OK)) {
         storedBefore.put(String.valueOf(note.get(OK)), String.valueOf(note.get(CONTENTS)));
       } else if (note.containsKey(SENT)) {
-        sent = Reply.number(note, SENT);
+        // The items may have been stored by the first of several attempts.
+        long time = Reply.number(note, SENT);
+        sent = sent == 0 ? time : Math.min(sent, time);
       }
     }
     if (sent > 0 && now() - sent > WINDOW_SECONDS) {

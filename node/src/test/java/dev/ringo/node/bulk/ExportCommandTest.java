@@ -192,6 +192,8 @@ final class ExportCommandTest {
     assertThat(export(file).err()).contains("is the export of an earlier domain of this name");
     Files.delete(file);
     assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in all\n");
+    gateway.on("GET /mon/table/d?size", 200, "{\"size\":0}");
+    assertThat(export(file).err()).contains("is the export of an earlier domain of this name");
   }
 
   @Test

@@ -63,15 +63,29 @@ final class ImportCommandTest {
     file("other/b", "2");
     Path link = directory.resolve("in/link");
     Files.createSymbolicLink(link, directory.resolve("other"));
+    assertThat(warningsOf(directory.resolve("in"), "1 items, 1")).contains("leaves out " + link);
+  }
+
+  private String warningsOf(Path source, String counts) {
     PrintStream before = System.err;
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
     try {
-      assertThat(run(directory.resolve("in")).out()).isEqualTo("imported: 1 items, 1 in all\n");
+      assertThat(run(source).out()).isEqualTo("imported: " + counts + " in all\n");
     } finally {
       System.setErr(before);
     }
-    assertThat(err.toString(StandardCharsets.UTF_8)).contains("leaves out " + link);
+    return err.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void theFirstAttemptWithoutAnAnswerDecidesWhetherItemsMayComeTwice() throws IOException {
+    Path source = file("in.jsonl", LINES);
+    assertThat(warningsOf(source, "5 items, 5")).doesNotContain("stored again");
+    Path state = directory.resolve("in.jsonl.ringo-import");
+    String attempts = "{\"sent\":1}\n{\"sent\":" + System.currentTimeMillis() / 1000 + "}\n";
+    Files.writeString(state, Files.readString(state) + attempts);
+    assertThat(warningsOf(source, "0 items, 5")).contains("stored again");
   }
 
   @Test
