@@ -26,8 +26,9 @@ public record DomainState(String domain, String created, String time, ChunkRoot 
 
   /** Returns the text that is signed: a line for each part. */
   public byte[] text() {
-    String form =
-        """
+    return String.format(
+            Locale.ROOT,
+            """
         ringo state 1
         domain %s
         created %s
@@ -36,10 +37,7 @@ public record DomainState(String domain, String created, String time, ChunkRoot 
         entries %d
         root %s
         before %s
-        """;
-    return String.format(
-            Locale.ROOT,
-            form,
+        """,
             domain,
             created,
             time,
