@@ -5,12 +5,16 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 
 /** The name of a persistent actor's directory. */
 final class DirectoryName {
 
   /** Longest name in bytes; file systems allow 255. */
   private static final int LONGEST = 200;
+
+  /** The files of the journal itself. An id with such a name has its first letter encoded. */
+  private static final Set<String> TAKEN = Set.of(InfoFile.NAME, "lock", "commit-0", "commit-1");
 
   private DirectoryName() {}
 
@@ -19,7 +23,8 @@ final class DirectoryName {
     StringBuilder name = new StringBuilder();
     for (byte b : persistenceId.getBytes(StandardCharsets.UTF_8)) {
       char c = (char) (b & 0xff);
-      if (c < 0x80 && (Character.isLetterOrDigit(c) || c == '-' || c == '_')) {
+      boolean isTaken = name.isEmpty() && TAKEN.contains(persistenceId);
+      if (!isTaken && c < 0x80 && (Character.isLetterOrDigit(c) || c == '-' || c == '_')) {
         name.append(c);
       } else {
         name.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));

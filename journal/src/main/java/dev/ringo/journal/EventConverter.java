@@ -2,6 +2,7 @@ package dev.ringo.journal;
 
 import akka.actor.ActorSystem;
 import akka.persistence.PersistentRepr;
+import akka.persistence.journal.Tagged;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
@@ -23,7 +24,7 @@ final class EventConverter {
 
   /** Converts an event, which {@code following} others of the same write follow. */
   Committer.Event written(PersistentRepr event, int following) throws NotSerializableException {
-    Object payload = event.payload();
+    Object payload = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
     List<byte[]> entries = List.of();
     Serialized rest;
     if (serialization.findSerializerFor(payload) instanceof EntrySerializer splitting) {

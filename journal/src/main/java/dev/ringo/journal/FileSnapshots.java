@@ -1,6 +1,8 @@
 package dev.ringo.journal;
 
 import akka.actor.ClassicActorSystemProvider;
+import akka.japi.pf.ReceiveBuilder;
+import akka.persistence.SaveSnapshotFailure;
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import akka.persistence.SnapshotSelectionCriteria;
@@ -25,8 +27,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.OptionConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * The snapshot store for Akka Persistence with files beside the events: {@code
@@ -64,6 +68,17 @@ public final class FileSnapshots extends SnapshotStore {
 
   /** The files that are being written. */
   private final Set<Path> underWay = ConcurrentHashMap.newKeySet();
+
+  /** The last snapshot that could not be saved. */
+  private Optional<SnapshotMetadata> failed = Optional.empty();
+
+  @Override
+  public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+    return ReceiveBuilder.create()
+        .match(SaveSnapshotFailure.class, failure -> failed = Optional.of(failure.metadata()))
+        .build()
+        .onMessage();
+  }
 
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
@@ -207,10 +222,14 @@ public final class FileSnapshots extends SnapshotStore {
 
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+    // Akka deletes a failed snapshot at once, and names an earlier one of its sequence number too.
+    boolean hasFailed = failed.filter(metadata::equals).isPresent();
+    failed = Optional.empty();
     return delete(
         metadata.persistenceId(),
         stored ->
-            stored.sequenceNumber() == metadata.sequenceNr()
+            !hasFailed
+                && stored.sequenceNumber() == metadata.sequenceNr()
                 && (metadata.timestamp() == 0 || stored.timestamp() == metadata.timestamp()));
   }
 

@@ -6,6 +6,7 @@ import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.pattern.Patterns;
 import akka.persistence.Persistence;
+import akka.persistence.PersistentRepr;
 import akka.persistence.SaveSnapshotFailure;
 import akka.persistence.SaveSnapshotSuccess;
 import akka.persistence.SnapshotMetadata;
@@ -14,6 +15,7 @@ import akka.persistence.SnapshotProtocol.LoadSnapshotFailed;
 import akka.persistence.SnapshotProtocol.LoadSnapshotResult;
 import akka.persistence.SnapshotProtocol.SaveSnapshot;
 import akka.persistence.SnapshotSelectionCriteria;
+import akka.persistence.journal.Tagged;
 import akka.serialization.SerializerWithStringManifest;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
@@ -28,6 +30,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -178,6 +181,33 @@ final class FileSnapshotsTest {
   void oneInPartsIsNeverInMemoryAsAWhole() throws Exception {
     save(1, new Parts(40));
     assertThat(loaded()).isEqualTo(new Parts(40));
+  }
+
+  /** Akka deletes a snapshot that failed, by its sequence number alone. */
+  @Test
+  void aFailedSnapshotLeavesTheEarlierOneOfItsSequenceNumber() throws Exception {
+    save(1, "one");
+    SnapshotMetadata again = new SnapshotMetadata(WrittenEvents.ID, 1, 0);
+    assertThat(ask(new SaveSnapshot(again, new Parts(ROOM + 1))))
+        .isInstanceOf(SaveSnapshotFailure.class);
+    // A deletion would have begun before this snapshot.
+    save(0, new Parts(ROOM));
+    assertThat(loaded()).isEqualTo("one");
+  }
+
+  @Test
+  void anEventWithTagsIsStoredWithoutThem() throws Exception {
+    EventConverter converter = new EventConverter(system);
+    PersistentRepr event =
+        PersistentRepr.apply(
+            new Tagged("x", Set.of("tag")),
+            1,
+            WrittenEvents.ID,
+            "",
+            false,
+            ActorRef.noSender(),
+            "writer");
+    assertThat(converter.read(converter.written(event, 0).trailer().event())).isEqualTo("x");
   }
 
   @Test

@@ -96,4 +96,12 @@ final class PersistenceIdsTest {
     file.recover();
     assertThat(file.highest()).isEqualTo(3);
   }
+
+  @Test
+  void noActorHasTheNameOfAFileOfTheJournal() {
+    for (String id : List.of("info", "lock", "commit-0", "commit-1")) {
+      assertThat(DirectoryName.of(id)).isNotEqualTo(id);
+      assertThat(DirectoryName.persistenceId(DirectoryName.of(id))).contains(id);
+    }
+  }
 }
