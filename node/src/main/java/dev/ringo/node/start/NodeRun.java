@@ -289,7 +289,7 @@ final class NodeRun {
       waiting.until("joining", up);
       return;
     }
-    Rejoin.announceThatItOnlyJoins(system);
+    Rejoin.announceThatItOnlyJoins(system, up);
     Duration limit = setting("join-timeout");
     Duration limitIfOpen = setting("start-timeout");
     Duration pause = FIRST_JOIN_PAUSE;

@@ -1,7 +1,9 @@
 package dev.ringo.node.start;
 
+import akka.Done;
 import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
@@ -11,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -32,7 +35,7 @@ final class Rejoin {
   /** The name of an actor that a node has if it only joins, for instance with a new disk. */
   private static final String ONLY_JOINS = "ringo-only-joins";
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(20);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   static final String WAY_OUT =
       "If some are gone for good, or have new addresses, name a node that runs with --join"
@@ -59,9 +62,10 @@ final class Rejoin {
     this.members = all.stream().sorted(Comparator.comparing(Endpoint::toString)).toList();
   }
 
-  /** Lets the other members find out that this node will not begin the cluster. */
-  static void announceThatItOnlyJoins(ActorSystem<?> system) {
-    system.systemActorOf(Behaviors.ignore(), ONLY_JOINS, Props.empty());
+  /** Lets the others find out that this node will not begin the cluster, until it has joined. */
+  static void announceThatItOnlyJoins(ActorSystem<?> system, CompletionStage<Done> up) {
+    Behavior<Done> untilUp = Behaviors.receiveMessage(done -> Behaviors.stopped());
+    up.thenAccept(system.systemActorOf(untilUp, ONLY_JOINS, Props.empty())::tell);
   }
 
   private void askWhetherItOnlyJoins(Endpoint member) {
@@ -115,7 +119,17 @@ final class Rejoin {
    * the others runs, as these may be lost for good.
    */
   static List<Endpoint> members(
-      List<Endpoint> last, List<Endpoint> join, Endpoint self, Predicate<Endpoint> runs) {
+      List<Endpoint> last, List<Endpoint> given, Endpoint self, Predicate<Endpoint> runs) {
+    // A name in place of an address would change the order, on which all nodes have to agree.
+    List<Endpoint> join =
+        given.stream()
+            .map(
+                named ->
+                    last.stream()
+                        .filter(one -> SeedNodes.isSame(named, one))
+                        .findFirst()
+                        .orElse(named))
+            .toList();
     boolean namesItself = join.stream().anyMatch(named -> SeedNodes.isSame(named, self));
     Stream<Endpoint> others =
         last.stream()

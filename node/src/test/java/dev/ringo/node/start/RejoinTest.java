@@ -51,6 +51,13 @@ final class RejoinTest {
     assertThat(Rejoin.members(List.of(B, C), List.of(), A, other -> true)).containsExactly(B, C);
   }
 
+  /** All nodes have to sort the members alike, or each may take itself for the first. */
+  @Test
+  void membersKeepTheAddressesThatTheyHadInTheCluster() {
+    List<Endpoint> names = List.of(new Endpoint("localhost", 1), new Endpoint("localhost", 2));
+    assertThat(Rejoin.members(List.of(B), names, A, other -> true)).contains(B).hasSize(2);
+  }
+
   /** The first node of a cluster may have been told to join only itself. */
   @Test
   void theLastMembersCountIfOneOfThemRuns() {
