@@ -105,7 +105,6 @@ public final class Encryption {
   public static InputStream required(String name, InputStream file) throws IOException {
     InputStream in = new BufferedInputStream(file);
     if (!begins(in, MAGIC)) {
-      in.close();
       throw new IOException(name + " is not encrypted: if you trust it, read it without a key");
     }
     return in;

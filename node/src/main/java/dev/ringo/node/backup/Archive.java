@@ -112,7 +112,13 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   /** Opens an object, decrypted and decompressed. With a key, it has to be encrypted. */
   InputStream open(String name) throws IOException {
-    return Encryption.decoded(trusted(name, store.open(name)), this::key);
+    InputStream file = store.open(name);
+    try {
+      return Encryption.decoded(trusted(name, file), this::key);
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
   }
 
   private InputStream trusted(String name, InputStream file) throws IOException {
