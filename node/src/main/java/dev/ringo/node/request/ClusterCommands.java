@@ -249,7 +249,22 @@ public final class ClusterCommands {
                 loss(health, "doubtful", "may lack values that only the missing nodes have"))
             .flatMap(Optional::stream)
             .toList();
-    return losses.isEmpty() ? List.of("nothing is lost") : losses;
+    // A node that was not seen since all nodes started is known only by its address.
+    if (missing(health).stream().anyMatch(node -> !node.contains("@"))) {
+      String unknown = "domains and tables that were only on the missing nodes, if there are any";
+      return Stream.concat(losses.stream(), Stream.of(unknown)).toList();
+    }
+    return losses.isEmpty() ? List.of(withoutKnownLoss(health)) : losses;
+  }
+
+  /** Health counts too few lost chunks while copies move, and none while a node is silent. */
+  private static String withoutKnownLoss(Map<?, ?> health) {
+    if (!missing(health).containsAll(Reply.list(health.get("away")))) {
+      return "the losses are not known while other nodes do not answer: ask again later";
+    }
+    return Reply.number(health, "filling") + Reply.number(health, "leaving") > 0
+        ? "the losses are not known while copies are moving: ask again later"
+        : "nothing is lost";
   }
 
   private static Optional<String> loss(Map<?, ?> health, String figure, String what) {
