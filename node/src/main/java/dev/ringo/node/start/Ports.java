@@ -37,7 +37,8 @@ public final class Ports {
       }
       return address;
     } catch (UnknownHostException e) {
-      throw CommandFailure.usage("--host " + host + ": there is no such host");
+      // Not wrong usage, which systemd does not retry: the name server may still be starting.
+      throw CommandFailure.failed("--host " + host + ": there is no such host");
     }
   }
 
