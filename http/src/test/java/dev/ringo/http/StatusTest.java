@@ -3,6 +3,7 @@ package dev.ringo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.NodeReport;
+import dev.ringo.health.AbsentChunks;
 import dev.ringo.health.ClusterHealth.Answer;
 import dev.ringo.health.NodeHealth;
 import dev.ringo.health.NodeHealth.Filling;
@@ -110,7 +111,8 @@ final class StatusTest {
             List.of(),
             new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
             Map.of(),
-            OutdatedCopies.NONE);
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
     gateway.ringo.health = List.of(new Answer(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(

@@ -2,9 +2,11 @@ package dev.ringo.catalog;
 
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -138,9 +140,9 @@ class CatalogView {
     return Optional.ofNullable(byChunk.get(chunk)).flatMap(this::find);
   }
 
-  /** Returns the number of chunks of all domains. */
-  public long chunks() {
-    return byChunk.size();
+  /** Returns the chunks of all domains, as a view that follows changes. */
+  public Set<ChunkId> chunks() {
+    return Collections.unmodifiableSet(byChunk.keySet());
   }
 
   /** Returns domains after a name, in the order of the names. */

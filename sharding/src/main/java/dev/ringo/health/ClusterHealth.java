@@ -194,15 +194,22 @@ public record ClusterHealth(
   }
 
   /**
-   * Counts the known chunks that no copy speaks for; 0 unless all reachable members answered.
-   * Subtracts moving copies, because another copy may speak for their chunk between two answers.
+   * Counts lost chunks in two ways, each of which may give too few: those that are absent on all
+   * nodes, and those that no copy speaks for. The second way subtracts moving copies, because
+   * another copy may speak for their chunk between two answers. A reachable member that did not
+   * answer may have any chunk, but copies on a joining member cannot be read yet.
    */
   private static long missing(List<Answer> members, List<NodeHealth> answers) {
+    List<Answer> silent =
+        members.stream().filter(m -> m.reachable() && m.health().isEmpty()).toList();
+    if (!silent.stream().allMatch(Answer::joining)) {
+      return 0;
+    }
     long known = answers.stream().mapToLong(NodeHealth::known).min().orElse(0);
     long moving = sum(answers, NodeHealth::filling) + sum(answers, NodeHealth::leaving);
-    return members.stream().allMatch(m -> !m.reachable() || m.health().isPresent())
-        ? Math.max(0, known - sum(answers, NodeHealth::chunks) - moving)
-        : 0;
+    return Math.max(
+        AbsentChunks.onAll(answers.stream().map(NodeHealth::absent).toList()),
+        silent.isEmpty() ? known - sum(answers, NodeHealth::chunks) - moving : 0);
   }
 
   private static List<Trouble> troubles(List<Answer> members) {

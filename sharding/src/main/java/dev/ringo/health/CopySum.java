@@ -10,6 +10,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import dev.ringo.store.StoreHealth;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ final class CopySum {
   private final Ring ring;
   private final Predicate<ReplicaId> isThere;
   private final Set<ChunkId> owned;
+  private final long known;
+  private final BitSet absent;
+  private final BitSet held = new BitSet();
   private final Predicate<PublishedCopy> isLate;
   private final Predicate<PublishedCopy> mayBeGivenUp;
   private final PriorityQueue<Filling> moving = new PriorityQueue<>(LEAST_FIRST);
@@ -42,6 +46,8 @@ final class CopySum {
   /**
    * Creates an empty sum.
    *
+   * @param known the chunks in the catalog, which are read now: a new chunk has copies before the
+   *     catalog lists it
    * @param isThere whether a replica can be reached
    * @param owned chunks whose owners run on this node
    * @param isLate whether a copy has lacked entries for longer than they take to arrive
@@ -50,12 +56,15 @@ final class CopySum {
   CopySum(
       NodeId self,
       Ring ring,
+      Set<ChunkId> known,
       Predicate<ReplicaId> isThere,
       Set<ChunkId> owned,
       Predicate<PublishedCopy> isLate,
       Predicate<PublishedCopy> mayBeGivenUp) {
     this.self = self;
     this.ring = ring;
+    this.known = known.size();
+    this.absent = AbsentChunks.bitsOf(known);
     this.isThere = isThere;
     this.owned = owned;
     this.isLate = isLate;
@@ -68,6 +77,10 @@ final class CopySum {
     boolean counts = copy.copies().contains(copy.replica());
     if (speaks(copy, isThere)) {
       speak(copy);
+    }
+    // A copy that is being filled is of no use without a copy to fill it from.
+    if (counts || copy.copies().members().stream().anyMatch(isThere)) {
+      held.set(AbsentChunks.bitOf(chunk));
     }
     boolean late = isLate.test(copy);
     behind += copy.lacks();
@@ -88,6 +101,9 @@ final class CopySum {
   void addUnread(int copies) {
     incomplete += copies;
     filling += copies;
+    if (copies > 0) {
+      absent.clear();
+    }
   }
 
   /** Whether a copy speaks for its chunk, because it is the first reachable one. */
@@ -125,7 +141,21 @@ final class CopySum {
     }
   }
 
-  NodeHealth toHealth(long known, List<MissingNode> missingNodes, StoreHealth.Report disk) {
+  /** Returns the chunks of which this node has a useful copy, as bits of {@link AbsentChunks}. */
+  BitSet held() {
+    return held;
+  }
+
+  /**
+   * Counts the chunks of the last sum as present. Otherwise a single copy that moves between the
+   * reports of two nodes could be absent in both, on the client's second look as well.
+   */
+  void addHeldBefore(BitSet before) {
+    absent.andNot(before);
+  }
+
+  NodeHealth toHealth(List<MissingNode> missingNodes, StoreHealth.Report disk) {
+    absent.andNot(held);
     List<Filling> most = moving.stream().sorted(LEAST_FIRST.reversed()).toList();
     return new NodeHealth(
         known,
@@ -142,6 +172,7 @@ final class CopySum {
         missingNodes,
         disk,
         Map.of(),
-        OutdatedCopies.NONE);
+        OutdatedCopies.NONE,
+        AbsentChunks.of(absent));
   }
 }

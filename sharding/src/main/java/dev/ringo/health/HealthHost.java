@@ -16,6 +16,7 @@ import dev.ringo.store.LocalCopies;
 import dev.ringo.store.StoreHealth;
 import dev.ringo.wire.ControlMessage;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,7 @@ public final class HealthHost {
   private final BadStateTimes badSince = new BadStateTimes();
   private final Reused<NodeHealth> health = new Reused<>(this::sum);
   private final Reused<List<DomainSize>> sizes = new Reused<>(this::sumSizes);
+  private BitSet heldBefore = new BitSet();
 
   private HealthHost(ActorSystem<?> system) {
     view = ClusterView.get(system);
@@ -144,14 +146,13 @@ public final class HealthHost {
   }
 
   private NodeHealth sum() {
-    // Read before the copies, because a new chunk has copies before the catalog lists it.
-    long known = catalog.chunks();
     Membership membership = view.membership();
     late.keepOnly(chunk -> local.copyOf(chunk).isPresent());
     CopySum sum =
         new CopySum(
             self,
             membership.ring(),
+            catalog.chunks(),
             member -> isThere(membership, member),
             local.owned().chunks(),
             copy -> late.isLate(copy, System.nanoTime()) || local.longer().areAheadOf(copy),
@@ -162,8 +163,10 @@ public final class HealthHost {
         .forEach(sum::add);
     int unread = store.unread(chunk -> local.copyOf(chunk).isPresent());
     sum.addUnread(unread);
+    sum.addHeldBefore(heldBefore);
+    heldBefore = sum.held();
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
-    NodeHealth now = sum.toHealth(known, view.missingNodes(), disk.orTrouble(local.fullness()));
+    NodeHealth now = sum.toHealth(view.missingNodes(), disk.orTrouble(local.fullness()));
     return now.with(badSince.note(now.badStates(), Instant.now()), outdated(unread));
   }
 

@@ -29,6 +29,7 @@ import java.util.Set;
  * @param moving the incomplete copies that lack most entries, the worst first
  * @param badSince the bad states of this node's copies and disk, and the time when each began
  * @param outdated missing in the reports of nodes of the last release
+ * @param absent missing in these reports, too
  */
 public record NodeHealth(
     long known,
@@ -45,13 +46,15 @@ public record NodeHealth(
     List<MissingNode> missingNodes,
     StoreHealth.Report disk,
     Map<State, Instant> badSince,
-    OutdatedCopies outdated)
+    OutdatedCopies outdated,
+    AbsentChunks absent)
     implements ControlMessage {
 
   public static final int MOST_MOVING = 20;
 
   public NodeHealth {
     outdated = Objects.requireNonNullElse(outdated, OutdatedCopies.NONE);
+    absent = Objects.requireNonNullElse(absent, AbsentChunks.NONE);
   }
 
   /** Returns the bad states that the copies and the disk are in. */
@@ -85,7 +88,8 @@ public record NodeHealth(
         missingNodes,
         disk,
         times,
-        copies);
+        copies,
+        absent);
   }
 
   /** An incomplete copy, and the numbers of its entries and of the missing ones. */

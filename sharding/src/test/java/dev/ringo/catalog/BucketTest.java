@@ -121,7 +121,7 @@ class BucketTest {
         assertThat(view.findByChunk(entry.chunk(chunk))).contains(entry);
       }
     }
-    assertThat(view.chunks()).isEqualTo(listed.stream().mapToLong(CatalogEntry::chunks).sum());
+    assertThat(view.chunks()).hasSize((int) listed.stream().mapToLong(CatalogEntry::chunks).sum());
     assertThat(view.findByChunk(ChunkId.of(7, new DomainName("a")))).isEmpty();
   }
 

@@ -34,7 +34,7 @@ final class CatalogViewTest {
     assertThat(view.current(NAME)).isEqualTo(SECOND);
     assertThat(view.learn(entry(NAME, 4))).isFalse();
     assertThat(view.page(Optional.empty(), 10)).isEmpty();
-    assertThat(view.chunks()).isZero();
+    assertThat(view.chunks()).isEmpty();
 
     assertThat(view.learn(entry(SECOND, 1))).isTrue();
     assertThat(view.page(Optional.empty(), 10)).containsExactly(entry(SECOND, 1));
@@ -51,7 +51,7 @@ final class CatalogViewTest {
     view.learn(entry(SECOND, 2));
     view.learn(entry(NAME, 5));
     assertThat(view.page(Optional.empty(), 10)).containsExactly(entry(SECOND, 2));
-    assertThat(view.chunks()).isEqualTo(2);
+    assertThat(view.chunks()).hasSize(2);
     assertThat(view.isDeleted(NAME)).isFalse();
   }
 
@@ -62,7 +62,7 @@ final class CatalogViewTest {
     view.learn(few);
     assertThat(view.find(NAME)).contains(few);
     assertThat(view.findByChunk(few.chunk(3))).contains(few);
-    assertThat(view.chunks()).isEqualTo(4);
+    assertThat(view.chunks()).hasSize(4);
   }
 
   @Test
@@ -77,7 +77,7 @@ final class CatalogViewTest {
       view.delete(NAME);
       learned.get(1, TimeUnit.MINUTES);
       assertThat(view.page(Optional.empty(), 10)).isEmpty();
-      assertThat(view.chunks()).isZero();
+      assertThat(view.chunks()).isEmpty();
     } finally {
       other.shutdownNow();
     }

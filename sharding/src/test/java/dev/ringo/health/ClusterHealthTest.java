@@ -41,12 +41,28 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        OutdatedCopies.NONE);
+        OutdatedCopies.NONE,
+        AbsentChunks.NONE);
   }
 
   private static NodeHealth on(Report disk) {
     return new NodeHealth(
-        1, 1, 0, 0, 0, 3, 0, 0, 0, 0, List.of(), List.of(), disk, Map.of(), OutdatedCopies.NONE);
+        1,
+        1,
+        0,
+        0,
+        0,
+        3,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        List.of(),
+        disk,
+        Map.of(),
+        OutdatedCopies.NONE,
+        AbsentChunks.NONE);
   }
 
   private static NodeHealth filling(int copies, long behind) {
@@ -70,7 +86,8 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        OutdatedCopies.NONE);
+        OutdatedCopies.NONE,
+        AbsentChunks.NONE);
   }
 
   private static Answer member(int number, boolean reachable, Optional<NodeHealth> health) {
@@ -150,7 +167,8 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE);
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
     NodeHealth other = of(1, 0, 0, 0);
     assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
@@ -170,7 +188,8 @@ final class ClusterHealthTest {
             List.of(missing),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE);
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
     says(
         health(forced, misses, other),
         State.COPIES_MISSING,
@@ -198,7 +217,8 @@ final class ClusterHealthTest {
             List.of(new MissingNode("b", Instant.EPOCH), new MissingNode(first, Instant.EPOCH)),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE);
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
     ClusterHealth health =
         ClusterHealth.of(
             List.of(
@@ -244,7 +264,8 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE);
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,

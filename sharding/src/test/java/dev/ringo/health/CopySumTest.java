@@ -2,6 +2,7 @@ package dev.ringo.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.health.ClusterHealth.Answer;
 import dev.ringo.health.NodeHealth.Filling;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.ChunkInfo;
@@ -11,8 +12,10 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
 import dev.ringo.store.StoreHealth;
 import java.time.Duration;
@@ -21,7 +24,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The sums over copies, for domains of three copies on a ring of three or four nodes. */
@@ -29,6 +35,7 @@ final class CopySumTest {
 
   private static final Epoch EPOCH = new Epoch(1, 1);
 
+  private final Set<ChunkId> known = new HashSet<>();
   private final Set<NodeId> down = new HashSet<>();
   private final Set<PublishedCopy> givenUp = new HashSet<>();
 
@@ -69,17 +76,21 @@ final class CopySumTest {
         null);
   }
 
+  private CopySum emptySum(Ring ring, int node) {
+    return new CopySum(
+        node(node),
+        ring,
+        known,
+        member -> !down.contains(member.node()),
+        Set.of(),
+        copy -> copy.lacks() > 1_000,
+        givenUp::contains);
+  }
+
   private NodeHealth sum(Ring ring, int node, PublishedCopy... copies) {
-    CopySum sum =
-        new CopySum(
-            node(node),
-            ring,
-            member -> !down.contains(member.node()),
-            Set.of(),
-            copy -> copy.lacks() > 1_000,
-            givenUp::contains);
+    CopySum sum = emptySum(ring, node);
     List.of(copies).forEach(sum::add);
-    return sum.toHealth(1, List.of(), StoreHealth.Report.NONE);
+    return sum.toHealth(List.of(), StoreHealth.Report.NONE);
   }
 
   private List<NodeHealth> ofAll(ChunkInfo info, boolean closed, int... up) {
@@ -157,12 +168,66 @@ final class CopySumTest {
   /** The copy of another node then speaks for the chunk, or none does, and it is not missing. */
   @Test
   void aCopyThatIsNotReadYetIsMissedByItsChunk() {
-    CopySum sum =
-        new CopySum(node(1), ring(3), member -> true, Set.of(), copy -> false, copy -> false);
+    known.add(chunk("d").id());
+    CopySum sum = emptySum(ring(3), 1);
     sum.addUnread(1);
-    NodeHealth health = sum.toHealth(1, List.of(), StoreHealth.Report.NONE);
+    NodeHealth health = sum.toHealth(List.of(), StoreHealth.Report.NONE);
     assertThat(health.incomplete()).isEqualTo(1);
     assertThat(health.filling()).isEqualTo(1);
+    assertThat(health.absent()).isEqualTo(AbsentChunks.NONE);
+  }
+
+  private static ClusterHealth cluster(List<NodeHealth> sums, Answer... more) {
+    NodeName name = new NodeName(node(1), "host");
+    Stream<Answer> answers =
+        sums.stream().map(sum -> new Answer(name, true, false, true, Optional.of(sum)));
+    return ClusterHealth.of(Stream.concat(answers, Stream.of(more)).toList(), List.of());
+  }
+
+  /** Returns the sums of three nodes, while a chunk with one entry is copied to the third. */
+  private List<NodeHealth> whileFilling(ChunkInfo info) {
+    return IntStream.rangeClosed(1, 3)
+        .mapToObj(node -> sum(ring(3), node, copy(info, node, List.of(1, 2), 1, 1, false)))
+        .toList();
+  }
+
+  @Test
+  void aCopyThatMovesDoesNotHideALostChunk() {
+    known.add(chunk("d").id());
+    assertThat(cluster(whileFilling(chunk("d"))).missing()).isZero();
+    known.add(chunk("lost").id());
+    assertThat(cluster(whileFilling(chunk("d"))).missing()).isEqualTo(1);
+  }
+
+  @Test
+  void aChunkIsLostIfItsOnlyCopyHasNothingToBeFilledFrom() {
+    known.add(chunk("d").id());
+    PublishedCopy filling = copy(chunk("d"), 3, List.of(1), 40, 100, false);
+    assertThat(cluster(List.of(sum(ring(3), 3, filling))).missing()).isZero();
+    down.add(node(1));
+    assertThat(cluster(List.of(sum(ring(3), 3, filling))).missing()).isEqualTo(1);
+  }
+
+  @Test
+  void aCopyThatHasJustMovedAwayIsNotAbsentYet() {
+    known.add(chunk("d").id());
+    CopySum before = emptySum(ring(3), 1);
+    before.add(copy(chunk("d"), 1, List.of(1), 1, 1, false));
+    CopySum now = emptySum(ring(3), 1);
+    now.addHeldBefore(before.held());
+    assertThat(now.toHealth(List.of(), StoreHealth.Report.NONE).absent())
+        .isEqualTo(AbsentChunks.NONE);
+  }
+
+  @Test
+  void aSilentMemberMayHaveAChunkUnlessItIsStillJoining() {
+    known.add(chunk("d").id());
+    List<NodeHealth> sums = List.of(sum(ring(3), 1));
+    NodeName name = new NodeName(node(4), "host");
+    Answer leaving = new Answer(name, false, false, true, Optional.empty());
+    Answer joining = new Answer(name, false, true, true, Optional.empty());
+    assertThat(cluster(sums, leaving).missing()).isZero();
+    assertThat(cluster(sums, joining).missing()).isEqualTo(1);
   }
 
   @Test

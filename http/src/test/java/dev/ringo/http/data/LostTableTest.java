@@ -3,6 +3,7 @@ package dev.ringo.http.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
+import dev.ringo.health.AbsentChunks;
 import dev.ringo.health.ClusterHealth;
 import dev.ringo.health.NodeHealth;
 import dev.ringo.health.OutdatedCopies;
@@ -41,7 +42,8 @@ final class LostTableTest {
             List.of(missing),
             disk,
             Map.of(),
-            OutdatedCopies.NONE);
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.Answer(node, true, false, true, Optional.of(health))), List.of());
