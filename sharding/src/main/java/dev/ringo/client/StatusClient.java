@@ -29,7 +29,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
-import dev.ringo.store.LocalCopies;
 import dev.ringo.store.ReplicaHost;
 import dev.ringo.store.ReplicaHost.CopyList;
 import java.time.Duration;
@@ -165,9 +164,8 @@ abstract class StatusClient extends RingoClient {
 
   @Override
   public final LeaveStatus leaveStatus() {
-    LocalCopies local = LocalCopies.get(system);
-    return new LeaveStatus(
-        view.isLeaving(), HandOver.chunks(local).size(), HandOver.waitingFor(local));
+    HandOver handOver = HandOver.get(system);
+    return new LeaveStatus(view.isLeaving(), handOver.reportCopies(), handOver.waitingFor());
   }
 
   @Override

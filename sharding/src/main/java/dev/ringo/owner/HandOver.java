@@ -3,15 +3,19 @@ package dev.ringo.owner;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.extension.OnePerSystem;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.store.BackgroundTask;
 import dev.ringo.store.LocalCopies;
+import dev.ringo.store.StoreHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +31,16 @@ import org.slf4j.LoggerFactory;
  * The hand-over of a node that leaves: it announces that, serves until other nodes have its copies,
  * and only then leaves the cluster. The first phase of the coordinated shutdown.
  */
-public final class HandOver {
+public final class HandOver implements Extension {
 
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration REPORT = Duration.ofSeconds(5);
+  private static final ExtensionId<HandOver> ID = new OnePerSystem<>(HandOver::new);
+
+  /** Time to see that no copy is left: a closed gateway may also have given up or died. */
+  private static final Duration LAST_QUESTION = Duration.ofSeconds(4);
+
   private static final int MAX_NAMED = 5;
   private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
@@ -40,11 +49,18 @@ public final class HandOver {
   private final LocalCopies local;
   private final Duration limit;
 
-  private HandOver(ActorSystem<?> system, Duration limit) {
+  /** Whether someone has been told of copies, and may wait to hear that none is left. */
+  private volatile boolean isWatched;
+
+  private HandOver(ActorSystem<?> system) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.local = LocalCopies.get(system);
-    this.limit = limit;
+    this.limit = system.settings().config().getDuration("ringo.leave.timeout");
+  }
+
+  public static HandOver get(ActorSystem<?> system) {
+    return ID.apply(system);
   }
 
   /**
@@ -62,8 +78,7 @@ public final class HandOver {
           phase,
           "it has to be longer than ringo.leave.timeout, which is " + limit.toSeconds() + " s");
     }
-    CoordinatedShutdown.get(system)
-        .addTask(PHASE, "hand-over-copies", () -> new HandOver(system, limit).begin());
+    CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-copies", () -> get(system).begin());
   }
 
   private CompletionStage<Done> begin() {
@@ -90,36 +105,51 @@ public final class HandOver {
   private Done handOver() {
     long started = System.nanoTime();
     long reported = started;
-    while (!chunks(local).isEmpty() && !view.membership().ring().isEmpty()) {
+    while (copies() > 0 && !view.membership().ring().isEmpty()) {
       long now = System.nanoTime();
       if (now - started > limit.toNanos()) {
         LOG.warn(
             "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",
-            chunks(local).size(),
+            copies(),
             limit.toSeconds(),
-            waitingFor(local));
+            waitingFor());
         return Done.done();
       } else if (now - reported > REPORT.toNanos()) {
         reported = now;
-        LOG.info(
-            "Leaving: {} chunks are to be handed over: {}",
-            chunks(local).size(),
-            waitingFor(local));
+        LOG.info("Leaving: {} chunks are to be handed over: {}", copies(), waitingFor());
       }
       LockSupport.parkNanos(POLL.toNanos());
+    }
+    if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
+      LockSupport.parkNanos(LAST_QUESTION.toNanos());
     }
     return Done.done();
   }
 
-  /** Returns the chunks that a node has a copy of, or owns. */
-  public static Set<ChunkId> chunks(LocalCopies local) {
+  /** Returns the number of chunks that are to be handed over, for someone who watches. */
+  public int reportCopies() {
+    int copies = copies();
+    if (copies > 0) {
+      isWatched = true;
+    }
+    return copies;
+  }
+
+  private int copies() {
+    int unread = StoreHealth.get(system).unread(chunk -> local.copyOf(chunk).isPresent());
+    return unread + chunks().size();
+  }
+
+  /** Returns the chunks that this node has a readable copy of, or owns. */
+  private Set<ChunkId> chunks() {
     Set<ChunkId> chunks = new TreeSet<>(local.owned().chunks());
     local.after(Optional.empty()).forEach(copy -> chunks.add(copy.info().id()));
     return chunks;
   }
 
-  public static List<String> waitingFor(LocalCopies local) {
-    return chunks(local).stream()
+  /** Returns the names of some chunks that are to be handed over. */
+  public List<String> waitingFor() {
+    return chunks().stream()
         .limit(MAX_NAMED)
         .map(chunk -> local.copyOf(chunk).map(HandOver::name).orElse("the owner of " + chunk))
         .toList();

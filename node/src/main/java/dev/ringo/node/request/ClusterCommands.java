@@ -161,23 +161,24 @@ public final class ClusterCommands {
   @Command(
       name = "leave",
       description =
-          "Has the node at --url hand its copies to other nodes and end, and waits for that.",
+          "Has the node at --url hand its copies to other nodes and end, and waits for that."
+              + " Ends with 1 if copies remain.",
       footer = "  ringo leave --url http://10.0.0.2:15000")
   static void leave(@Mixin GatewayClient gateway, @Mixin JsonOption json)
       throws InterruptedException {
     gateway.requireOne();
-    reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave").map(), json);
+    long copies = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave").map(), json);
     long deadline = System.nanoTime() + LEAVE_LIMIT.toNanos();
     String trouble = "";
     while (System.nanoTime() - deadline < 0) {
       Thread.sleep(POLL.toMillis());
       Request question = gateway.get(LEAVE);
       try {
-        reportLeaving(question.map(), json);
+        copies = reportLeaving(question.map(), json);
         trouble = "";
       } catch (CommandFailure failure) {
         if (question.isRefused()) {
-          json.say("left: the gateway is closed", Json.object("left", true));
+          reportLeft(copies, json);
           return;
         }
         // The node may still have copies to hand over.
@@ -188,12 +189,25 @@ public final class ClusterCommands {
         "the node has not left within " + LEAVE_LIMIT.toMinutes() + " minutes" + trouble);
   }
 
-  private static void reportLeaving(Map<?, ?> status, JsonOption json) {
-    Object copies = status.get("copies");
+  /** A node that has handed over all copies says so before it closes its gateway. */
+  private static void reportLeft(long copies, JsonOption json) {
+    if (copies > 0) {
+      throw CommandFailure.failed(
+          "the node has ended, and may not have handed over "
+              + copies
+              + " copies: keep its directory until the other nodes say ok in 'ringo status'");
+    }
+    json.say("left: the gateway is closed", Json.object("left", true));
+  }
+
+  /** Prints the progress, and returns the number of copies that the node still has. */
+  private static long reportLeaving(Map<?, ?> status, JsonOption json) {
+    long copies = Reply.number(status, "copies");
     List<?> waitsFor = Reply.list(status.get("waiting_for"));
     json.say(
         "leaving: " + copies + " copies to be handed over " + waitsFor,
         Json.object("left", false, "copies", copies, "waiting_for", waitsFor));
+    return copies;
   }
 
   @Command(
@@ -257,7 +271,7 @@ public final class ClusterCommands {
     return losses.isEmpty() ? List.of(withoutKnownLoss(health)) : losses;
   }
 
-  /** Health counts too few lost chunks while copies move, and none while a node is silent. */
+  /** Health may count too few lost chunks while copies move, and none while a node is silent. */
   private static String withoutKnownLoss(Map<?, ?> health) {
     if (!missing(health).containsAll(Reply.list(health.get("away")))) {
       return "the losses are not known while other nodes do not answer: ask again later";

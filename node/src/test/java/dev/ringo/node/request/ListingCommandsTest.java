@@ -32,10 +32,11 @@ final class ListingCommandsTest {
     assertThat(gateway.asked()).isEmpty();
   }
 
-  @Test
-  void aNodeHasLeftOnlyWhenItsPortIsClosed() {
-    String status = "{\"leaving\":true,\"copies\":1,\"waiting_for\":[]}";
-    gateway.on("POST /mon/ring/leave", 202, status);
+  /** Has a node leave that has one copy at first, and fails to answer once. */
+  private CommandRun leave(int copiesAtLast) {
+    String form = "{\"leaving\":true,\"copies\":%d,\"waiting_for\":[]}";
+    String status = form.formatted(copiesAtLast);
+    gateway.on("POST /mon/ring/leave", 202, form.formatted(1));
     gateway.on(
         "GET /mon/ring/leave",
         exchange -> {
@@ -45,10 +46,28 @@ final class ListingCommandsTest {
             default -> gateway.close();
           }
         });
-    CommandRun leave = run("leave");
+    return run("leave");
+  }
+
+  @Test
+  void aNodeHasLeftOnlyWhenItsPortIsClosed() {
+    CommandRun leave = leave(0);
     assertThat(leave.code()).isEqualTo(ExitCode.OK);
-    String line = "leaving: 1 copies to be handed over []\n";
-    assertThat(leave.out()).isEqualTo(line + line + "left: the gateway is closed\n");
+    assertThat(leave.out())
+        .isEqualTo(
+            """
+            leaving: 1 copies to be handed over []
+            leaving: 0 copies to be handed over []
+            left: the gateway is closed
+            """);
+  }
+
+  @Test
+  void aNodeThatEndsWithCopiesHasNotLeftInGoodOrder() {
+    CommandRun leave = leave(1);
+    assertThat(leave.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(leave.out()).doesNotContain("left:");
+    assertThat(leave.err()).contains("may not have handed over 1 copies: keep its directory");
   }
 
   private CommandRun run(String command) {
