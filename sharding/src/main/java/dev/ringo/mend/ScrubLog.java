@@ -81,10 +81,16 @@ final class ScrubLog {
     seconds.remove(copy);
   }
 
-  void save() {
+  /** Writes the file, in which {@code damaged} copies are due: a restart forgets their damage. */
+  void save(Set<ChunkId> damaged) {
     String lines =
         seconds.entrySet().stream()
-            .map(copy -> copy.getKey() + " " + copy.getValue() + "\n")
+            .map(
+                copy ->
+                    copy.getKey()
+                        + " "
+                        + (damaged.contains(copy.getKey()) ? 0 : copy.getValue())
+                        + "\n")
             .collect(Collectors.joining());
     try {
       Disk.replace(file, lines.getBytes(StandardCharsets.UTF_8));

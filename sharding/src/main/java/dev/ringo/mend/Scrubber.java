@@ -30,6 +30,7 @@ import dev.ringo.wire.ControlMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,6 +115,7 @@ public final class Scrubber {
   private volatile long memoryChecked;
 
   private long saved = now();
+  private Set<ChunkId> savedAsDamaged = Set.of();
 
   private Scrubber(
       ActorSystem<?> system,
@@ -215,10 +217,12 @@ public final class Scrubber {
   private void look() {
     recheck();
     checkFilesOfMemory();
-    if (now() - saved > SAVE.toSeconds()) {
+    Set<ChunkId> damaged = damagedCopies();
+    if (now() - saved > SAVE.toSeconds() || !savedAsDamaged.containsAll(damaged)) {
       saved = now();
+      savedAsDamaged = damaged;
       log.copies().stream().filter(copy -> !isThere(copy)).forEach(log::forget);
-      log.save();
+      log.save(damaged);
     }
     wanted.removeIf(chunk -> !isThere(chunk));
     wanted.stream()
@@ -227,6 +231,19 @@ public final class Scrubber {
         .or(() -> log.due(published.keySet(), now()))
         .map(published::get)
         .ifPresentOrElse(this::scrub, () -> LockSupport.parkNanos(REST.toNanos()));
+  }
+
+  private Set<ChunkId> damagedCopies() {
+    Set<ChunkId> damaged = new HashSet<>();
+    damagedValues.forEach(value -> damaged.add(value.chunk()));
+    published.forEach(
+        (chunk, copy) -> {
+          Read last = read.get(chunk);
+          if (copy.entries().damagedPlaces() > 0 || (last != null && !last.damaged().isEmpty())) {
+            damaged.add(chunk);
+          }
+        });
+    return damaged;
   }
 
   private void scrub(PublishedCopy copy) {

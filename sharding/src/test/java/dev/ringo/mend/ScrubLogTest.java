@@ -49,13 +49,13 @@ final class ScrubLogTest {
     ScrubLog before = log();
     before.done(ONE, NOW - PERIOD.toSeconds());
     before.done(OTHER, NOW);
-    before.save();
+    before.save(Set.of());
 
     ScrubLog log = log();
     assertThat(log.due(Set.of(), NOW)).isEmpty();
     assertThat(log.due(Set.of(OTHER), NOW)).isEmpty();
     assertThat(log.due(Set.of(ONE, OTHER), NOW)).contains(ONE);
-    log.save();
+    log.save(Set.of());
     assertThat(log().copies()).containsExactlyInAnyOrder(ONE, OTHER);
   }
 
@@ -68,12 +68,23 @@ final class ScrubLogTest {
   }
 
   @Test
+  void aDamagedCopyIsDueAfterARestartOnly() {
+    ScrubLog log = log();
+    log.done(ONE, NOW);
+    log.done(OTHER, NOW);
+    log.save(Set.of(ONE));
+    assertThat(log.due(Set.of(ONE, OTHER), NOW)).isEmpty();
+    assertThat(log().due(Set.of(ONE), NOW)).contains(ONE);
+    assertThat(log().due(Set.of(OTHER), NOW)).isEmpty();
+  }
+
+  @Test
   void aCopyThatWasDroppedIsForgotten() {
     ScrubLog log = log();
     log.done(ONE, NOW);
     log.done(OTHER, NOW);
     log.forget(ONE);
-    log.save();
+    log.save(Set.of());
     assertThat(log().copies()).containsExactly(OTHER);
   }
 
@@ -94,7 +105,7 @@ final class ScrubLogTest {
     Files.writeString(directory.resolve("scrubbed"), "no such line");
     ScrubLog log = log();
     log.done(ONE, NOW);
-    log.save();
+    log.save(Set.of());
     assertThat(log().copies()).containsExactly(ONE);
   }
 }
