@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** Puts of many values, some hundred with each request. */
@@ -27,6 +28,9 @@ final class Batches {
 
   /** The type of items that have their own idempotency keys. */
   private static final String LINES = "application/x-ndjson";
+
+  /** Failures that end a batch at an item which another attempt may get past. */
+  private static final Set<String> BROKEN_BODY = Set.of("body-cut-off", "body-too-slow");
 
   /**
    * An item as it is sent.
@@ -47,7 +51,7 @@ final class Batches {
   private String once = "";
 
   /** The last answers to the batch, up to an item that cannot be read. */
-  private List<PutResult> answers = List.of();
+  private List<PutResult> answers = new ArrayList<>();
 
   Batches(Gateways gateways, String path, Duration limit) {
     this.gateways = gateways;
@@ -91,15 +95,21 @@ final class Batches {
   private void send() {
     while (!batch.isEmpty()) {
       boolean isSure;
-      answers = List.of();
+      answers = new ArrayList<>();
       once = UUID.randomUUID().toString();
       try {
         isSure = gateways.call(filled(), limit, this::readAnswers);
       } catch (ReadException failed) {
         isSure = failed.isSurelyNotDone;
         if (answers.isEmpty()) {
-          answers = Collections.nCopies(batch.size(), new NotStored(failed.failure()));
+          answers.addAll(Collections.nCopies(batch.size(), new NotStored(failed.failure())));
         }
+      }
+      if (!isSure
+          && answers.get(answers.size() - 1) instanceof NotStored last
+          && BROKEN_BODY.contains(last.failure().code())) {
+        // Another attempt may have got further, so a new batch could store the rest twice.
+        answers.addAll(Collections.nCopies(batch.size() - answers.size(), last));
       }
       for (int item = 0; item < answers.size(); item++) {
         // Another attempt may have stored what the last one could not.

@@ -78,4 +78,20 @@ final class BatchesTest {
     assertThat(put(1, full)).hasOnlyElementsOfType(NotStored.class);
     assertThat(put(1, "", full)).hasOnlyElementsOfType(Unknown.class);
   }
+
+  @Test
+  void itemsAfterACutAreSentAnewOnlyIfNoEarlierAttemptMayHaveStoredThem() throws Exception {
+    String cut =
+        """
+        ["error","body-cut-off","Cut off."]
+        {"end":false,"items":1,"stored":0}
+        """;
+    String rest =
+        """
+        ["ok","n","C","2"]
+        {"end":true,"items":1,"stored":1}
+        """;
+    assertThat(put(2, cut, rest)).endsWith(new Stored("2"));
+    assertThat(put(2, "", cut, rest)).hasSize(2).hasOnlyElementsOfType(Unknown.class);
+  }
 }
