@@ -98,7 +98,7 @@ class Run:
         self.gateways = Gateways(node, scenario.get("gateways", {}))
         given = scenario.get("addresses", list(self.gateways.all)[:1])
         self.options = {
-            "addresses": [self.gateways.address(name) for name in given] or [node.url],
+            "addresses": [f"http://{self.gateways.address(name)}" for name in given] or [node.url],
             "token": node.tokens[scenario.get("token", "admin")],
             "ca": node.ca,
             "timeout": scenario.get("timeout", 60),

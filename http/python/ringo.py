@@ -503,7 +503,7 @@ class _Connections:
         self._given = self._hosts = hosts
         self._ca = ca
         encrypted = any(scheme == "https" for scheme, _, _ in self._hosts)
-        self._trust = ssl.create_default_context(cafile=ca or os.environ.get("RINGO_CA") or None) if encrypted else None
+        self._trust = ssl.create_default_context(cafile=ca) if encrypted else None
         self._current = 0
         self._open: weakref.WeakSet[Reply] = weakref.WeakSet()
         self._idle: List[Tuple[http.client.HTTPConnection, float]] = []
@@ -626,8 +626,8 @@ class _Connections:
             connection.close()
 
 
-def _host(host: str) -> Tuple[str, str, int]:
-    parts = urllib.parse.urlsplit(host if "://" in host else f"http://{host}")
+def _host(host: str, scheme: str) -> Tuple[str, str, int]:
+    parts = urllib.parse.urlsplit(host if "://" in host else f"{scheme}://{host}")
     if parts.scheme not in ("http", "https") or not parts.hostname or parts.path not in ("", "/") or parts.query:
         raise ValueError(f"{host!r} is no gateway; a gateway is HOST, HOST:PORT or https://HOST:PORT")
     return parts.scheme, parts.hostname, parts.port or 15000
@@ -882,11 +882,12 @@ class Ringo:
         :param timeout: seconds for calls that say nothing else
         :param token: what the gateways know the caller by; otherwise that of the environment's RINGO_TOKEN, if any
         :param ca: the file with the certificate authority of encrypted gateways, their ``ca.crt``; otherwise what
-            RINGO_CA names, or those of the system
+            RINGO_CA names, or those of the system. With a file, gateways are encrypted unless they begin with ``http://``
         """
         secret = os.environ.get("RINGO_TOKEN", "").strip() if token is None else token
         self._authorization = {"Authorization": f"Bearer {secret}"} if secret else {}
-        self._connections = _Connections([_host(each) for each in (host, *more_hosts)], ca)
+        ca = ca or os.environ.get("RINGO_CA") or None
+        self._connections = _Connections([_host(each, "https" if ca else "http") for each in (host, *more_hosts)], ca)
         self._timeout = timeout
         self._next_discovery = 0.0
 
@@ -1131,6 +1132,13 @@ class Ringo:
         except Unavailable:
             if not answers:
                 raise
+        last = answers[-1]
+        if isinstance(last, RingoError) and last.code in ("body-cut-off", "body-too-slow") and not outcome.is_surely_nothing:
+            # Another attempt may have got further, so a new batch could store the rest twice.
+            for item in range(len(answers), len(batch)):
+                unknown = _error(last.code, last.message)
+                unknown.idempotency_key = f"{once}/{item}"
+                answers.append(unknown)
         for answer in answers:
             if isinstance(answer, RingoError) and not outcome.is_surely_nothing:
                 # Another attempt may have stored what this one could not.

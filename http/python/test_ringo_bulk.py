@@ -218,6 +218,18 @@ class BatchTest(unittest.TestCase):
                     ringo.put_many("packages", [("a", b"1")])
                 self.assertIs(stored, raised.exception.stored)
 
+    def test_items_after_a_cut_are_sent_anew_only_if_no_earlier_attempt_may_have_stored_them(self) -> None:
+        cut = chunked(b'["error","body-cut-off","Cut off."]\n{"end":false,"items":1,"stored":0}\n')
+        items = [("a", b"1"), ("b", b"2")]
+        with GatewayStub(cut, answers_for) as stub, Ringo(stub.host) as ringo:
+            self.assertEqual(1, ringo.put_many("packages", items, result=lambda *_: None))
+        seen: List[Union[Stored, RingoError]] = []
+        with GatewayStub(None, cut, answers_for) as stub, Ringo(stub.host) as ringo:
+            self.assertEqual(0, ringo.put_many("packages", items, result=lambda _, got: seen.append(got)))
+            assert isinstance(seen[1], RingoError)
+            self.assertIsNone(seen[1].stored)
+            self.assertEqual(stub.requests[0].headers["idempotency-key"] + "/1", seen[1].idempotency_key)
+
     def test_an_item_that_failed_has_the_key_to_put_it_again(self) -> None:
         busy = chunked(b'["ok","n","c","1"]\n["error","busy","Later."]\n{"end":true,"items":2,"stored":1}\n')
         seen: List[Union[Stored, RingoError]] = []

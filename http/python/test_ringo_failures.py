@@ -311,6 +311,10 @@ class EncryptedTest(unittest.TestCase):
                 self.assertEqual(ringo.get("d", "k", single=True), b"value")
             self.assertEqual(self.stub.connections, 1)
 
+    def test_an_authority_makes_an_address_without_a_scheme_encrypted(self) -> None:
+        with self.stub, Ringo(self.stub.host, ca=self.ca) as ringo:
+            self.assertEqual(ringo.get("d", "k", single=True), b"value")
+
     def test_an_unknown_authority_is_refused_at_once(self) -> None:
         with self.stub, Ringo(f"https://{self.stub.host}") as ringo:
             with self.assertRaisesRegex(Refused, "RINGO_CA"):

@@ -22,9 +22,10 @@ final class Addresses {
 
   private Addresses() {}
 
-  static URI of(String address) {
+  /** Reads an address, which gets {@code scheme} if it has none. */
+  static URI of(String address, String scheme) {
     try {
-      URI uri = URI.create(address.contains("://") ? address : "http://" + address);
+      URI uri = URI.create(address.contains("://") ? address : scheme + "://" + address);
       boolean hasPath = uri.getRawPath().length() > 1 || uri.getRawQuery() != null;
       if (uri.getHost() != null && uri.getScheme().matches("https?") && !hasPath) {
         return of(uri.getScheme(), uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());

@@ -39,7 +39,9 @@ final class Gateways {
 
   Gateways(Settings settings) {
     this.settings = settings;
-    given = settings.addresses().stream().map(Addresses::of).toList();
+    // Whoever names an authority expects that the token is encrypted.
+    String scheme = settings.authority().isPresent() ? "https" : "http";
+    given = settings.addresses().stream().map(address -> Addresses.of(address, scheme)).toList();
     addresses = given;
     current = given.get(0);
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);

@@ -49,7 +49,10 @@ public record Settings(
     return new Settings(addresses, Optional.of(token), authority, writeTimeout, readTimeout);
   }
 
-  /** Trusts the nodes' own authority, their file {@code ca.crt}. */
+  /**
+   * Trusts the nodes' own authority, their file {@code ca.crt}, and makes {@code https} the scheme
+   * of addresses that have none.
+   */
   public Settings withAuthority(Path file) {
     return new Settings(addresses, token, Optional.of(file), writeTimeout, readTimeout);
   }

@@ -16,9 +16,9 @@ final class AddressesTest {
 
   @Test
   void aMissingPortIsThatOfRingo() {
-    assertThat(Addresses.of("10.0.0.1")).hasToString("http://10.0.0.1:15000");
-    assertThat(Addresses.of("https://node")).hasToString("https://node:15000");
-    assertThat(Addresses.of("https://[::1]:443/")).hasToString("https://[::1]:443");
+    assertThat(Addresses.of("10.0.0.1", "http")).hasToString("http://10.0.0.1:15000");
+    assertThat(Addresses.of("https://node", "http")).hasToString("https://node:15000");
+    assertThat(Addresses.of("https://[::1]:443/", "http")).hasToString("https://[::1]:443");
   }
 
   @Test

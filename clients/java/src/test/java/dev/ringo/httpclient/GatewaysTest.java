@@ -10,12 +10,17 @@ import dev.ringo.httpclient.ValueResult.Found;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class GatewaysTest {
 
@@ -85,6 +90,21 @@ final class GatewaysTest {
       first.stop(0);
       second.stop(0);
       third.stop(0);
+    }
+  }
+
+  @Test
+  void anAuthorityMakesAnAddressWithoutASchemeEncrypted(@TempDir Path directory) throws Exception {
+    // An empty file is a list of no authorities.
+    Path authority = Files.createFile(directory.resolve("ca.crt"));
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      node.setSoTimeout(60_000);
+      Settings settings = Settings.of("127.0.0.1:" + node.getLocalPort()).withAuthority(authority);
+      threads.execute(() -> Ringo.connect(settings).domain("d").put("k", new byte[1]));
+      try (Socket client = node.accept()) {
+        client.setSoTimeout(60_000);
+        assertThat(client.getInputStream().read()).as("the first byte of TLS").isEqualTo(0x16);
+      }
     }
   }
 }
