@@ -162,12 +162,20 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     return (now.isAfter(next) ? now : next).toString();
   }
 
-  /** Returns the newest backup whose list is intact; empty if there is none. */
+  /**
+   * Returns the newest backup whose list is intact; empty if there is none. With a key, encrypted
+   * lists come first, because anybody can add a plain one.
+   */
   Optional<Backup> last() throws IOException {
     List<String> all = backups();
+    Optional<Backup> last = last(all, encryption.isPresent());
+    return last.isEmpty() && encryption.isPresent() ? last(all, false) : last;
+  }
+
+  private Optional<Backup> last(List<String> all, boolean skipsPlain) throws IOException {
     Optional<Backup> last = Optional.empty();
     for (int i = all.size() - 1; i >= 0 && last.isEmpty(); i--) {
-      last = intact(all.get(i));
+      last = skipsPlain && isPlain(all.get(i)) ? last : intact(all.get(i));
     }
     return last;
   }
