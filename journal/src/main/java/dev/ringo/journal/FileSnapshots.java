@@ -162,7 +162,12 @@ public final class FileSnapshots extends SnapshotStore {
   /** Checks the frames in the newest snapshot of a persistent actor. */
   public static FileCheck.Part check(ClassicActorSystemProvider system, String persistenceId)
       throws IOException {
-    List<Stored> all = stored(JournalFiles.get(system).directoryOf(persistenceId));
+    return check(JournalFiles.get(system).directoryOf(persistenceId));
+  }
+
+  /** Checks the frames in the newest snapshot in a directory. Needs no running journal. */
+  public static FileCheck.Part check(Path directory) throws IOException {
+    List<Stored> all = stored(directory);
     if (all.isEmpty()) {
       return FileCheck.Part.beyond(0);
     }

@@ -319,9 +319,9 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
       checked(check, State.DAMAGED);
       return this;
     }
-    LOG.error("{} of {} is damaged or missing", check.value(), check.chunk());
     try {
       if (pulls.find(check.chunk(), check.value().name()).isEmpty()) {
+        LOG.error("{} of {} is damaged or missing", check.value(), check.chunk());
         files.setAside(check.chunk(), check.value());
       }
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package dev.ringo.node.files;
 
 import dev.ringo.journal.EventReader;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.log.ChunkFile;
 import dev.ringo.log.DerivedFiles;
@@ -82,6 +83,9 @@ public final class VerifyCommand implements Callable<Integer> {
           chunks.contains(events) ? verifyChunk(events, progress) : verifyOther(events);
       if (unfinished > 0 && !JournalLock.isTaken(directory)) {
         damage.add(events.getFileName() + ": the last " + unfinished + " bytes are no event");
+      }
+      if (!FileSnapshots.check(events).damaged().isEmpty()) {
+        damage.add(events.getFileName() + ": the newest snapshot is damaged");
       }
       bytes += sizeOf(events);
       progress.at(bytes);

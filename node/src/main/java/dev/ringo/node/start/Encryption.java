@@ -159,7 +159,8 @@ public final class Encryption {
       if (isNew) {
         out.println("Within an hour, this joins another machine:");
         String place =
-            data.map(parent -> "--data $(./ringo create-node " + parent + ")").orElse("--tls tls");
+            data.map(parent -> "--data $(./ringo create-node " + quoted(parent) + ")")
+                .orElse("--tls tls");
         out.println(
             "./ringo start " + place + " --invitation " + invitation(authority.get(), address));
         out.flush();
@@ -167,6 +168,12 @@ public final class Encryption {
     } catch (IOException e) {
       LOG.warn("{}: {}", directory, e.toString());
     }
+  }
+
+  /** Returns a path as one word of a shell's command. */
+  private static String quoted(Path path) {
+    String text = path.toString();
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** Returns an invitation to the node that last used a directory of certificates. */

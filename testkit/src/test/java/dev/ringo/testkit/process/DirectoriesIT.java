@@ -120,8 +120,9 @@ final class DirectoriesIT {
       byte[] longValue = Files.readAllBytes(value);
       longValue[300_000] ^= 1;
       Files.write(value, longValue);
+      Files.writeString(events.resolveSibling("snapshot-1-1"), "no frame ".repeat(10));
       assertThat(ringo(1, "verify", directory))
-          .contains("archive chunk 0", "wrong CRC")
+          .contains("archive chunk 0", "wrong CRC", "the newest snapshot is damaged")
           .contains(value.getFileName() + " is damaged between bytes 262144 and 524288");
       assertThat(ringo(1, "cat", directory, "archive").lines().filter(line -> line.startsWith("{")))
           .hasSize(KEYS - 1);
