@@ -71,6 +71,9 @@ public final class ParquetFile implements Closeable {
             .withCodecFactory(new GzipPages())
             .withCompressionCodec(CompressionCodecName.GZIP)
             .withRowGroupSize(ROW_GROUP_BYTES)
+            // By default up to 10,000 values pass between two checks, and each may have 100 MB.
+            .withMinRowCountForPageSizeCheck(1)
+            .withMaxRowCountForPageSizeCheck(1)
             .build();
   }
 

@@ -12,7 +12,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -115,5 +117,20 @@ final class ParquetExportTest {
       assertThat(run.err()).contains("--columns " + columns);
     }
     assertThat(export(none, "d.csv", "--columns", "n").err()).contains("ends with .parquet");
+  }
+
+  /** A row group is in memory until it is written. */
+  @Test
+  void rowGroupsOfLongValuesStaySmall() throws Exception {
+    Entries entries = new Entries();
+    Random random = new Random(1);
+    byte[] value = new byte[700_000];
+    for (int i = 0; i < 60; i++) {
+      random.nextBytes(value);
+      entries.entry("k" + i, Base64.getEncoder().encodeToString(value));
+    }
+    assertThat(export(entries.end("0:61"), "d.parquet").code()).isZero();
+    assertThat(row("select num_rows, num_row_groups from parquet_file_metadata(FILE)", "d.parquet"))
+        .containsExactly("60", "2");
   }
 }
