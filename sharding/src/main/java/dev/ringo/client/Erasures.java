@@ -82,7 +82,8 @@ record Erasures(StatusClient client, TableClient tables) {
    */
   private CompletionStage<Existing> existing(
       CompletionStage<ValuesResult<Value>> page, Existing before) {
-    return page.thenCompose(
+    // Local copies in memory answer at once, and each of their pages would deepen the stack.
+    return page.thenComposeAsync(
         result -> {
           if (result instanceof ValuesResult.Failed<Value> failed && areAway(failed.failure())) {
             return CompletableFuture.completedFuture(before);
@@ -98,7 +99,8 @@ record Erasures(StatusClient client, TableClient tables) {
               .more()
               .map(more -> existing(client.next(more), all))
               .orElse(CompletableFuture.completedFuture(all));
-        });
+        },
+        client.system.executionContext());
   }
 
   /** Gets find nothing in a domain without an index, so its entries from now on are scanned. */
@@ -121,7 +123,7 @@ record Erasures(StatusClient client, TableClient tables) {
     GetOptions later = GetOptions.within(left(deadline)).since(Instant.ofEpochSecond(least + 1));
     return client
         .entries(kept, scan, PAGE, later)
-        .thenCompose(
+        .thenComposeAsync(
             result -> {
               if (result instanceof ScanResult.ScanFailed failed && areAway(failed.failure())) {
                 return CompletableFuture.completedFuture(least);
@@ -135,7 +137,8 @@ record Erasures(StatusClient client, TableClient tables) {
               return page.more()
                   .map(rest -> newestSecond(kept, key, rest, newest, deadline))
                   .orElse(CompletableFuture.completedFuture(newest));
-            });
+            },
+            client.system.executionContext());
   }
 
   private long now() {
