@@ -176,12 +176,28 @@ final class KeyOrder {
     if (data.isPresent() && !isInFile && open()) {
       return;
     }
-    while (upTo - sorted.upTo() >= least) {
-      long last = Math.min(upTo, sorted.upTo() + run);
-      Iterator<byte[]> keys = sortedKeys(scan, sorted.upTo() + 1, last, new byte[0]);
-      sorted = sorted.plus(SortedKeys.of(SortedKeys.written(0, last, keys)));
+    Sorted now = sorted;
+    while (upTo - now.upTo() >= least) {
+      long last = Math.min(upTo, now.upTo() + run);
+      Iterator<byte[]> keys = sortedKeys(scan, now.upTo() + 1, last, new byte[0]);
+      Sorted more = now.plus(SortedKeys.of(SortedKeys.written(0, last, keys)));
+      if (!replace(now, more)) {
+        return;
+      }
+      now = more;
     }
-    data.ifPresent(this::write);
+    if (data.isPresent()) {
+      write(data.get(), now);
+    }
+  }
+
+  /** Returns false if a search has discarded the runs meanwhile; the next search begins anew. */
+  private synchronized boolean replace(Sorted before, Sorted after) {
+    if (!sorted.equals(before)) {
+      return false;
+    }
+    sorted = after;
+    return true;
   }
 
   private static Iterator<byte[]> sortedKeys(LogScan scan, long from, long upTo, byte[] least) {
@@ -191,8 +207,8 @@ final class KeyOrder {
     return new MergedKeys(List.of(keys.iterator()));
   }
 
-  private void write(EntryFile entries) {
-    byte[] file = sorted.written(entries.id(), sorted.runs());
+  private void write(EntryFile entries, Sorted all) {
+    byte[] file = all.written(entries.id(), all.runs());
     synchronized (this) {
       if (!isClosed) {
         try {
