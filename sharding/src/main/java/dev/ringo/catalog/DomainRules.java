@@ -289,7 +289,11 @@ public record DomainRules(SortedMap<String, Register> registers) {
         changes.stream()
             .map(RuleChange::rule)
             .anyMatch(rule -> rule.startsWith(RuleChange.HOLD) && !registers.containsKey(rule));
-    int bytes = with(changes).registers.keySet().stream().mapToInt(String::length).sum();
+    int bytes =
+        with(changes).registers.keySet().stream()
+            .filter(rule -> rule.startsWith(RuleChange.HOLD))
+            .mapToInt(String::length)
+            .sum();
     return addsHold && bytes > MOST_BYTES ? Decision.TOO_MANY_HOLDS : Decision.DONE;
   }
 

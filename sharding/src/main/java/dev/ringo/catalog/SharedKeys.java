@@ -19,7 +19,7 @@ record SharedKeys<D extends ReplicatedData>(List<Key<D>> all) {
 
   /**
    * The names of deleted domains and tables, which are never removed: there is room for half a
-   * million of 24 bytes.
+   * million of 24 bytes, but only for a sixteenth of that under one name.
    */
   static final SharedKeys<GSet<String>> DELETED = of("deleted-", 16);
 

@@ -160,14 +160,23 @@ final class DomainRulesTest {
   /** Otherwise the held values could never be removed. */
   @Test
   void theLimitForHeldKeysForbidsOnlyMoreOfThem() {
-    DomainRules full = rules(RuleChange.hold(new byte[65_530], true));
+    DomainRules full = rules(RuleChange.hold(new byte[65_536], true));
     for (long chunk = 0; chunk < 9; chunk++) {
       full = full.with(full.expire(chunk, true, soon));
     }
-    assertThat(full.check(List.of(RuleChange.hold(new byte[65_530], false))))
+    assertThat(full.check(List.of(RuleChange.hold(new byte[65_536], false))))
         .isEqualTo(Decision.DONE);
     assertThat(full.check(List.of(RuleChange.keep(Duration.ZERO)))).isEqualTo(Decision.DONE);
     assertThat(full.check(List.of(RuleChange.hold(KEY, true)))).isEqualTo(Decision.TOO_MANY_HOLDS);
+  }
+
+  @Test
+  void chunksThatStayLeaveRoomForHeldKeys() {
+    DomainRules rules = rules(RuleChange.hold(new byte[65_400], true));
+    for (long chunk = 0; chunk < 30; chunk++) {
+      rules = rules.with(rules.expire(chunk, true, soon));
+    }
+    assertThat(rules.check(List.of(RuleChange.hold(KEY, true)))).isEqualTo(Decision.DONE);
   }
 
   /** Each node makes some changes, and receives those of the others in a different order. */
