@@ -75,6 +75,10 @@ export class Table {
   }
 
   async #write(method, key, { version, timeout, body }) {
+    if (typeof version === 'number' && version > Number.MAX_SAFE_INTEGER) {
+      // Rounded, it could be the version of somebody else's write.
+      throw new RangeError(`The version ${version} is too large for JavaScript. Take a table whose name was dropped less often.`);
+    }
     const headers = {};
     if (version !== undefined) {
       headers[version === 0 ? 'If-None-Match' : 'If-Match'] = version === 0 ? '*' : `"${version}"`;

@@ -9,3 +9,8 @@ test('a missing key does not mean the whole domain', async () => {
     await assert.rejects(async () => ringo[call]('users', undefined), /TypeError: Give text or bytes/, call);
   }
 });
+
+test('a version that may be rounded is no condition', async () => {
+  const table = new Ringo('127.0.0.1:1', { timeout: 100 }).table('sessions');
+  await assert.rejects(table.put('k', 'v', { version: 2 ** 53 }), /RangeError: The version/);
+});

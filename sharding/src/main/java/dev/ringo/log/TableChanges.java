@@ -46,6 +46,10 @@ public record TableChanges(
     TablePlace place =
         isAnew ? new TablePlace(1, Math.max(log.compactedTo(), log.horizon())) : from;
     boolean isListing = place.next() <= place.known();
+    if (isAnew && isListing) {
+      // The watcher learns the listing's end first, which the place after each entry has to name.
+      return new TableChanges(true, List.of(), place, false);
+    }
     List<Batch> batches =
         log.read(runs, place.next(), upTo, isListing ? place.known() : 0, maxBytes);
     List<TableEntry> changes = new ArrayList<>();

@@ -27,10 +27,11 @@ public record TableWatchReply(
     changes = List.copyOf(changes);
   }
 
-  /** Returns the watcher's place after one of the changes. */
-  public TablePlace placeAfter(TableValue change) {
+  /** Returns the place after one of the changes, for a watcher that has asked {@code from}. */
+  public TablePlace placeAfter(TablePlace from, TableValue change) {
     boolean isListing = place.known() >= place.next();
-    return new TablePlace(change.version() + 1, isListing ? place.known() : change.version());
+    long known = isListing ? place.known() : isAnew ? 0 : from.known();
+    return new TablePlace(change.version() + 1, Math.max(known, change.version()));
   }
 
   public static TableWatchReply failed(long request, ReadStatus status) {

@@ -66,6 +66,9 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     /** The partitions that have not reported all earlier changes yet. */
     private final BitSet behind = new BitSet();
 
+    /** The partitions whose reset waits for their first entries, so that a cache has no gap. */
+    private final BitSet resetting = new BitSet();
+
     private TableCursor cursor;
 
     private Changes(Partitions partitions, List<TablePlace> start) {
@@ -83,6 +86,13 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       int partition = answer.partition();
       // At the start of a watch, its reader has no keys to drop.
       if (news.isAnew() && !answer.from().equals(TablePlace.START)) {
+        resetting.set(partition);
+      }
+      if (news.isAnew() && news.place().next() == TablePlace.START.next()) {
+        return List.of();
+      }
+      if (resetting.get(partition)) {
+        resetting.clear(partition);
         changes.add(
             new Reset<>(
                 partition,
@@ -91,7 +101,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       }
       for (TableValue change : news.changes()) {
         Frame frame = change.frame();
-        TableCursor next = cursor.with(partition, news.placeAfter(change));
+        TableCursor next = cursor.with(partition, news.placeAfter(answer.from(), change));
         long version = partitions.versions().of(change.version());
         changes.add(
             frame.has(Frame.TOMBSTONE)

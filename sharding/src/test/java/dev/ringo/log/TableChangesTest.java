@@ -7,6 +7,8 @@ import dev.ringo.entry.Frame;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class TableChangesTest {
@@ -49,8 +51,9 @@ final class TableChangesTest {
     for (Batch batch : compacted().read(RUNS, 1, 3, 3, 100_000)) {
       fed = fed.plus(batch, 0);
     }
-    TableChanges changes = TableChanges.of(fed, RUNS, 3, TablePlace.behind(1), 100_000);
-    assertThat(changes.isAnew()).isTrue();
+    TableChanges anew = TableChanges.of(fed, RUNS, 3, TablePlace.behind(1), 100_000);
+    assertThat(anew.isAnew()).isTrue();
+    TableChanges changes = TableChanges.of(fed, RUNS, 3, anew.place(), 100_000);
     assertThat(changes.changes()).extracting(TableEntry::version).containsExactly(3L);
     assertThat(changes.place()).isEqualTo(TablePlace.behind(3));
   }
@@ -63,5 +66,22 @@ final class TableChangesTest {
     assertThat(changes.changes()).singleElement().matches(TableEntry::isTombstone);
     assertThat(TableChanges.ofKey(compacted(), RUNS, 3, TablePlace.START, KEY, 100_000).changes())
         .isEmpty();
+  }
+
+  @Test
+  void aWatcherThatTakesOneChangeAtATimeIsNotReset() {
+    TableLog log =
+        new TableLog(10)
+            .plus(entry(1, new byte[] {2}, 0), 0)
+            .plus(entry(2, new byte[] {3}, 0), 1)
+            .plus(entry(3, KEY, Frame.SKIP | Frame.TOMBSTONE), 2)
+            .compacted(3, 3)
+            .compacted(3, 3);
+    TableWatcher watcher = new TableWatcher(Optional.empty(), 0);
+    for (int question = 0; question < 3; question++) {
+      watcher.ask(log, RUNS, 3, 100_000, 1);
+    }
+    assertThat(watcher.timesAnew()).isZero();
+    watcher.check(3, Map.of("\2", "", "\3", ""));
   }
 }

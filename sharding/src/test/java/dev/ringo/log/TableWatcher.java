@@ -87,11 +87,11 @@ final class TableWatcher {
     return place.next() > end && end == newest ? end : 0;
   }
 
-  private static TablePlace placeAfter(TableChanges changes, TableEntry change) {
+  private TablePlace placeAfter(TableChanges changes, TableEntry change) {
     TableWatchReply news =
         new TableWatchReply(
             1, ReadStatus.OK, changes.isAnew(), List.of(), changes.place(), changes.isWhole());
-    return news.placeAfter(new TableValue(change.version(), change.frames()));
+    return news.placeAfter(place, new TableValue(change.version(), change.frames()));
   }
 
   private void take(TableEntry change) {
