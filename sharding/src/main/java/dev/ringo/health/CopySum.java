@@ -98,12 +98,10 @@ final class CopySum {
   }
 
   /** Adds copies that exist on this node and were not read yet, perhaps as the disk fails. */
-  void addUnread(int copies) {
-    incomplete += copies;
-    filling += copies;
-    if (copies > 0) {
-      absent.clear();
-    }
+  void addUnread(Set<ChunkId> copies) {
+    incomplete += copies.size();
+    filling += copies.size();
+    held.or(AbsentChunks.bitsOf(copies));
   }
 
   /** Whether a copy speaks for its chunk, because it is the first reachable one. */

@@ -10,6 +10,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.LocalCopies;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -91,6 +93,9 @@ public final class HealthHost {
   private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int REST = 20;
 
+  /** Time within which a client takes its second look at missing chunks. */
+  private static final long SECOND_LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private final ClusterView view;
   private final LocalCopies local;
   private final Catalog catalog;
@@ -101,6 +106,7 @@ public final class HealthHost {
   private final Reused<NodeHealth> health = new Reused<>(this::sum);
   private final Reused<List<DomainSize>> sizes = new Reused<>(this::sumSizes);
   private BitSet heldBefore = new BitSet();
+  private long heldNanos;
 
   private HealthHost(ActorSystem<?> system) {
     view = ClusterView.get(system);
@@ -161,13 +167,16 @@ public final class HealthHost {
         // Copies of expired chunks count until all nodes know that these have expired.
         .filter(copy -> !catalog.isDeleted(copy.info().domain()))
         .forEach(sum::add);
-    int unread = store.unread(chunk -> local.copyOf(chunk).isPresent());
+    Set<ChunkId> unread = store.unread(chunk -> local.copyOf(chunk).isPresent());
     sum.addUnread(unread);
-    sum.addHeldBefore(heldBefore);
+    if (System.nanoTime() - heldNanos < SECOND_LOOK_NANOS) {
+      sum.addHeldBefore(heldBefore);
+    }
     heldBefore = sum.held();
+    heldNanos = System.nanoTime();
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
     NodeHealth now = sum.toHealth(view.missingNodes(), disk.orTrouble(local.fullness()));
-    return now.with(badSince.note(now.badStates(), Instant.now()), outdated(unread));
+    return now.with(badSince.note(now.badStates(), Instant.now()), outdated(unread.size()));
   }
 
   /** A copy that cannot be read may be outdated, and of any domain. */

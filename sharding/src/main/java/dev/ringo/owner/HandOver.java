@@ -105,18 +105,18 @@ public final class HandOver implements Extension {
   private Done handOver() {
     long started = System.nanoTime();
     long reported = started;
-    while (copies() > 0 && !view.membership().ring().isEmpty()) {
+    while (!chunks().isEmpty() && !view.membership().ring().isEmpty()) {
       long now = System.nanoTime();
       if (now - started > limit.toNanos()) {
         LOG.warn(
             "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",
-            copies(),
+            chunks().size(),
             limit.toSeconds(),
             waitingFor());
         return Done.done();
       } else if (now - reported > REPORT.toNanos()) {
         reported = now;
-        LOG.info("Leaving: {} chunks are to be handed over: {}", copies(), waitingFor());
+        LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
       }
       LockSupport.parkNanos(POLL.toNanos());
     }
@@ -128,22 +128,18 @@ public final class HandOver implements Extension {
 
   /** Returns the number of chunks that are to be handed over, for someone who watches. */
   public int reportCopies() {
-    int copies = copies();
+    int copies = chunks().size();
     if (copies > 0) {
       isWatched = true;
     }
     return copies;
   }
 
-  private int copies() {
-    int unread = StoreHealth.get(system).unread(chunk -> local.copyOf(chunk).isPresent());
-    return unread + chunks().size();
-  }
-
-  /** Returns the chunks that this node has a readable copy of, or owns. */
+  /** Returns the chunks that this node has a copy of, readable or not, or owns. */
   private Set<ChunkId> chunks() {
     Set<ChunkId> chunks = new TreeSet<>(local.owned().chunks());
     local.after(Optional.empty()).forEach(copy -> chunks.add(copy.info().id()));
+    chunks.addAll(StoreHealth.get(system).unread(chunk -> local.copyOf(chunk).isPresent()));
     return chunks;
   }
 
@@ -151,7 +147,12 @@ public final class HandOver implements Extension {
   public List<String> waitingFor() {
     return chunks().stream()
         .limit(MAX_NAMED)
-        .map(chunk -> local.copyOf(chunk).map(HandOver::name).orElse("the owner of " + chunk))
+        .map(
+            chunk ->
+                local
+                    .copyOf(chunk)
+                    .map(HandOver::name)
+                    .orElse("the owner or an unread copy of " + chunk))
         .toList();
   }
 

@@ -130,10 +130,10 @@ public final class StoreHealth implements Extension {
     }
   }
 
-  /** Returns the number of copies that exist here and cannot be read, or were not read yet. */
-  public int unread(Predicate<ChunkId> isPublished) {
+  /** Returns the chunks whose copies exist here and cannot be read, or were not read yet. */
+  public Set<ChunkId> unread(Predicate<ChunkId> isPublished) {
     unread.removeIf(isPublished);
-    return unread.size();
+    return Set.copyOf(unread);
   }
 
   /** Notes that all copies from before the node's start are noted as unread, or are read. */

@@ -167,7 +167,7 @@ final class DamagedDomainTest {
         .atMost(PATIENCE)
         .until(() -> Files.notExists(data) && Files.notExists(otherData));
     for (int i : List.of(member - 1, member)) {
-      assertThat(StoreHealth.get(cluster.system(i)).unread(chunk -> false)).isZero();
+      assertThat(StoreHealth.get(cluster.system(i)).unread(chunk -> false)).isEmpty();
     }
   }
 }

@@ -258,6 +258,6 @@ public abstract class ReplicaOnDisk {
         .until(
             () -> awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllRead(answers.ref()))));
     assertThat(published).isEmpty();
-    assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).isOne();
+    assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).hasSize(1);
   }
 }

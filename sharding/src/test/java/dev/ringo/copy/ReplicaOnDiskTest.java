@@ -281,17 +281,17 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     restart();
     ask(Optional.empty());
     StoreHealth health = StoreHealth.get(testKit.system());
-    assertThat(health.unread(published::containsKey)).isZero();
+    assertThat(health.unread(published::containsKey)).isEmpty();
     Path away = Files.move(data(), directory.resolve("away"));
     CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(COPY)));
     host.tell(new ClaimCopy(new Claim(COPY, new Epoch(4, 7), CHUNK, copies), nobody()));
-    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey) == 1);
+    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).size() == 1);
     assertThat(published).isEmpty();
 
     Files.move(away, data());
     assertThat(ask(Optional.empty()).found()).isPresent();
     assertThat(valuesOf("a")).containsExactly("1");
-    assertThat(health.unread(published::containsKey)).isZero();
+    assertThat(health.unread(published::containsKey)).isEmpty();
   }
 
   @Test

@@ -170,11 +170,16 @@ final class CopySumTest {
   void aCopyThatIsNotReadYetIsMissedByItsChunk() {
     known.add(chunk("d").id());
     CopySum sum = emptySum(ring(3), 1);
-    sum.addUnread(1);
+    sum.addUnread(Set.of(chunk("d").id()));
     NodeHealth health = sum.toHealth(List.of(), StoreHealth.Report.NONE);
     assertThat(health.incomplete()).isEqualTo(1);
     assertThat(health.filling()).isEqualTo(1);
     assertThat(health.absent()).isEqualTo(AbsentChunks.NONE);
+
+    CopySum other = emptySum(ring(3), 1);
+    other.addUnread(Set.of(chunk("other").id()));
+    assertThat(cluster(List.of(other.toHealth(List.of(), StoreHealth.Report.NONE))).missing())
+        .isEqualTo(1);
   }
 
   private static ClusterHealth cluster(List<NodeHealth> sums, Answer... more) {

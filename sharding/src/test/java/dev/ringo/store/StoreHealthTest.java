@@ -29,10 +29,10 @@ final class StoreHealthTest extends ReplicaOnDisk {
     Files.createDirectory(data);
     start();
     StoreHealth health = StoreHealth.get(testKit.system());
-    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey) == 1);
+    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).size() == 1);
     Files.delete(data);
     Files.move(away, data);
-    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey) == 0);
+    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).isEmpty());
     assertThat(valuesOf("k")).containsExactly("v");
   }
 
