@@ -333,12 +333,11 @@ final class Archiver {
     private void writeTo(OutputStream out) throws IOException {
       while (entry.isPresent()) {
         Entry current = entry.get();
-        current.copyTo(out);
+        pace.copy(current, out);
         long added = (long) current.head().length + current.length();
         count++;
         length += added;
         reportBytes(added);
-        pace.read(added);
         DomainPosition before = from.place();
         advance();
         if (length >= OBJECT_BYTES && isAtCursor(before)) {

@@ -1,7 +1,11 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.request.Retries;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,6 +14,11 @@ import java.util.regex.Pattern;
 final class ReadRateLimit {
 
   static final ReadRateLimit UNLIMITED = new ReadRateLimit(Long.MAX_VALUE);
+
+  private static final int PART_BYTES = 64 * 1024;
+
+  /** Time that may be made up for later, as pauses last longer than asked. */
+  private static final long CREDIT_NANOS = 20_000_000;
 
   private static final Pattern RATE = Pattern.compile("(\\d{1,9})([kMG])B");
   private static final Map<String, Long> UNITS =
@@ -30,12 +39,35 @@ final class ReadRateLimit {
     return new ReadRateLimit(Long.parseLong(matcher.group(1)) * UNITS.get(matcher.group(2)));
   }
 
+  /**
+   * Copies an entry at this rate. Waits also between the parts of a long value, because the gateway
+   * closes a connection that stands still.
+   */
+  void copy(Entry entry, OutputStream target) throws IOException {
+    var counted =
+        new FilterOutputStream(target) {
+          private long owed;
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+            owed += length;
+            if (owed >= PART_BYTES) {
+              read(owed);
+              owed = 0;
+            }
+          }
+        };
+    entry.copyTo(counted);
+    read(counted.owed);
+  }
+
   /** Waits as long as reading some bytes has to take. */
-  void read(long bytes) {
+  private void read(long bytes) {
     long now = System.nanoTime();
     long end;
     synchronized (this) {
-      freeNanos = Math.max(freeNanos, now) + (long) (1e9 * bytes / bytesInASecond);
+      freeNanos = Math.max(freeNanos, now - CREDIT_NANOS) + (long) (1e9 * bytes / bytesInASecond);
       end = freeNanos;
     }
     Retries.pause(end - now);
