@@ -119,6 +119,14 @@ final class ParquetExportTest {
     assertThat(export(none, "d.csv", "--columns", "n").err()).contains("ends with .parquet");
   }
 
+  @Test
+  void aLongTextInAValueLeavesItsOtherFieldsReadable() throws Exception {
+    String value = "{\"n\":7,\"text\":\"" + "x".repeat(21_000_000) + "\"}";
+    Entries entries = new Entries().entry("k", value).end("0:2");
+    assertThat(export(entries, "d.parquet", "--columns", "n:long").code()).isZero();
+    assertThat(row("select n from FILE", "d.parquet")).containsExactly("7");
+  }
+
   /** A row group is in memory until it is written. */
   @Test
   void rowGroupsOfLongValuesStaySmall() throws Exception {
