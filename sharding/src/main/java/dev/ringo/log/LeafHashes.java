@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * The leaves of a copy's {@link HashTree}, computed by reading its log from the beginning. The log
@@ -142,21 +143,28 @@ public final class LeafHashes {
    */
   public MerkleTree.Hashes hashes(StoredLog log, long upTo) {
     Map<Long, List<byte[]>> leaves = new HashMap<>();
+    LongFunction<List<byte[]>> ofLeaf =
+        leaf ->
+            leaves.computeIfAbsent(
+                leaf,
+                any ->
+                    entries(
+                        log, leaf * HashTree.LEAF + 1, Math.min(upTo, (leaf + 1) * HashTree.LEAF)));
     return (from, to) -> {
       long leaf = from / HashTree.LEAF;
       if (to - from < HashTree.LEAF) {
         long begin = leaf * HashTree.LEAF;
-        List<byte[]> hashes =
-            leaves.computeIfAbsent(
-                leaf, any -> entries(log, begin + 1, Math.min(upTo, begin + HashTree.LEAF)));
-        return MerkleTree.root(hashes.subList((int) (from - begin), (int) (to - begin)));
+        return MerkleTree.root(
+            ofLeaf.apply(leaf).subList((int) (from - begin), (int) (to - begin)));
       }
       List<byte[]> whole = new ArrayList<>(full.subList((int) leaf, (int) (to / HashTree.LEAF)));
       if (whole.contains(unreadable)) {
         throw new DamagedEntryException(0, "an entry was damaged when it was last read");
       }
       if (to % HashTree.LEAF > 0) {
-        whole.add(MerkleTree.root(entries(log, to / HashTree.LEAF * HashTree.LEAF + 1, to)));
+        whole.add(
+            MerkleTree.root(
+                ofLeaf.apply(to / HashTree.LEAF).subList(0, (int) (to % HashTree.LEAF))));
       }
       return MerkleTree.root(whole);
     };

@@ -117,6 +117,9 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       EntryScan entry = entryOf(slot, hash);
       if (entry.frame().hasKey(key)) {
         found.put(slot + 1L, whole(slot, entry::copy));
+      } else {
+        // Fails if the key differs only because it is damaged.
+        whole(slot, entry.frame()::key);
       }
     }
     return found;

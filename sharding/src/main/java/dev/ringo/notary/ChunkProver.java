@@ -142,6 +142,20 @@ final class ChunkProver {
     PublishedCopy copy = found.get();
     long entries = copy.lastingEntries();
     try {
+      if (ask.key().length > 0 && copy.stored().entriesOf(ask.key(), entries, 1).isEmpty()) {
+        // Most chunks lack the key, and need not be hashed.
+        ask.replyTo()
+            .tell(
+                new Proven(
+                    copy.info().creation(),
+                    entries,
+                    Proven.NOTHING,
+                    Proven.NOTHING,
+                    List.of(),
+                    List.of(),
+                    copy.mayLack()));
+        return Behaviors.same();
+      }
       LeafHashes leaves = leavesOf(copy);
       long last = entries / HashTree.LEAF * HashTree.LEAF;
       if (leaves.next() <= last) {
@@ -200,7 +214,8 @@ final class ChunkProver {
     return values;
   }
 
-  private static int bytesOf(ProvenEntry value) {
+  /** Returns about how many bytes a value has as JSON. */
+  static int bytesOf(ProvenEntry value) {
     int path = value.path().stream().mapToInt(hash -> hash.length() + AROUND_TEXT).sum();
     return AROUND_ENTRY + value.entry().length() + path;
   }

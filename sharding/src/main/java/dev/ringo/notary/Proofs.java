@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
@@ -57,6 +58,9 @@ public final class Proofs implements Extension {
 
   /** The number of chunks that are searched for a key at the same time. */
   private static final int AT_ONCE = 16;
+
+  /** Bytes after which the proof of a key takes no more chunks, as it is in memory as a whole. */
+  private static final long MOST_BYTES = 32 * 1024 * 1024;
 
   private static final byte[] NO_KEY = {};
 
@@ -81,7 +85,14 @@ public final class Proofs implements Extension {
   }
 
   /** The proof of a key's values in one chunk; empty if the chunk has none. */
-  private record OfChunk(Optional<ValuesProof> proof, boolean mayLack) {}
+  private record OfChunk(Optional<ValuesProof> proof, boolean mayLack) {
+    private long bytes() {
+      return proof.stream()
+          .flatMap(some -> some.values().stream())
+          .mapToLong(ChunkProver::bytesOf)
+          .sum();
+    }
+  }
 
   private final ActorSystem<?> system;
   private final RequestSender requests;
@@ -104,16 +115,18 @@ public final class Proofs implements Extension {
   }
 
   /**
-   * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message. Empty
-   * if the key has no values.
+   * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message, up to
+   * about 32 MiB in all. Empty if the key has no values.
    */
   public CompletionStage<List<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
+    AtomicLong bytes = new AtomicLong();
     return newest(domain, deadline)
         .thenCompose(
             newest ->
                 Source.from(chunksUpTo(newest))
                     .mapAsync(AT_ONCE, chunk -> ofKey(newest, chunk, key, deadline))
+                    .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MOST_BYTES, true)
                     .runWith(Sink.seq(), system)
                     .thenCompose(chunks -> proofsIn(chunks, newest.domain(), deadline)));
   }
