@@ -222,7 +222,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'How many values there were, and the nodes, all of which have erased them'
+          description: 'How many values were counted in half of the timeout, and the nodes, all of which have erased them'
           content:
             text/plain: {}
         '202':
@@ -260,7 +260,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/proofs/{domain}/{key}:
     get:
-      summary: 'Proofs of the values of a key, a line of JSON for each chunk that has some, with its first 1,000 at most'
+      summary: 'Proofs of the values of a key, a line of JSON for each chunk that has some, with its first 1,000 at most, up to 32 MiB in all'
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'

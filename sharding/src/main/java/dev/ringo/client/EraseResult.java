@@ -9,7 +9,7 @@ public sealed interface EraseResult {
   /**
    * The erasure is decided, and cannot be undone.
    *
-   * @param values how many values a get found before the erasure
+   * @param values how many values a get found before the erasure, in half of its time
    */
   record Erased(ErasureReport report, long values) implements EraseResult {}
 

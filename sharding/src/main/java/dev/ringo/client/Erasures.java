@@ -41,6 +41,14 @@ record Erasures(StatusClient client, TableClient tables) {
   /** The number of a key's values, and the newest second in their ids. */
   private record Existing(long values, long newestSecond) {}
 
+  /**
+   * The count of a key's values.
+   *
+   * @param endNanos the time from which on only values that are later than now are looked for
+   * @param deadlineNanos the end of the whole erasure
+   */
+  private record Count(DomainName domain, byte[] key, long endNanos, long deadlineNanos) {}
+
   /** Erases a key, and waits until all reachable nodes are done, or until the timeout. */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -49,8 +57,10 @@ record Erasures(StatusClient client, TableClient tables) {
         .thenCompose(
             rules -> {
               checkLocks((RulesResult.Found) FailedResult.succeeded(rules), key);
-              GetOptions half = GetOptions.within(left(deadline).dividedBy(2));
-              return existing(client.get(domain, key, half), new Existing(0, 0));
+              Duration half = left(deadline).dividedBy(2);
+              Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
+              return existing(
+                  count, client.get(domain, key, GetOptions.within(half)), new Existing(0, 0));
             })
         .thenCompose(
             values ->
@@ -81,7 +91,7 @@ record Erasures(StatusClient client, TableClient tables) {
    * Values that cannot be read are erased up to now.
    */
   private CompletionStage<Existing> existing(
-      CompletionStage<ValuesResult<Value>> page, Existing before) {
+      Count count, CompletionStage<ValuesResult<Value>> page, Existing before) {
     // Local copies in memory answer at once, and each of their pages would deepen the stack.
     return page.thenComposeAsync(
         result -> {
@@ -95,10 +105,18 @@ record Erasures(StatusClient client, TableClient tables) {
           Existing all =
               new Existing(
                   before.values() + found.values().size(), Math.max(before.newestSecond(), newest));
-          return found
-              .more()
-              .map(more -> existing(client.next(more), all))
-              .orElse(CompletableFuture.completedFuture(all));
+          if (found.more().isEmpty()) {
+            return CompletableFuture.completedFuture(all);
+          } else if (System.nanoTime() - count.endNanos() < 0) {
+            return existing(count, client.next(found.more().get()), all);
+          }
+          Instant later = Instant.ofEpochSecond(Math.max(now(), all.newestSecond()) + 1);
+          GetOptions options = GetOptions.within(left(count.deadlineNanos())).since(later);
+          // These copies have just answered, so a timeout must not count as their absence.
+          return existing(
+              count,
+              client.get(count.domain(), count.key(), options).thenApply(FailedResult::succeeded),
+              all);
         },
         client.system.executionContext());
   }
