@@ -6,6 +6,7 @@ import dev.ringo.client.ChunkRead.Failed;
 import dev.ringo.client.ChunkRead.Some;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.entry.TimeSpan;
+import dev.ringo.log.CopyLog;
 import dev.ringo.log.Selection;
 import dev.ringo.read.KeyPage;
 import dev.ringo.request.Failure;
@@ -101,14 +102,40 @@ record Gets(
                 }
                 pages.add(answer.page());
               }
-              KeysResult found = new KeysResult.Keys(KeyPage.merged(pages, most));
               return reads.stream().anyMatch(Gets::mayLack)
                   ? unlessMissing(
                       domain,
                       budget,
-                      found,
+                      new KeysResult.Keys(KeyPage.merged(pages, most)),
                       missing -> new KeysResult.SearchFailed(KEYS_NOT_SURE.withMissing(missing)))
-                  : completedFuture(found);
+                  : merged(reads, pages, budget).<KeysResult>thenApply(KeysResult.Keys::new);
+            });
+  }
+
+  /**
+   * Joins the chunks' pages. If keys rise with time, one chunk has all the next keys, and its share
+   * of the bytes is too small: it is asked again for more.
+   */
+  private CompletionStage<KeyPage> merged(
+      List<Read> answers, List<KeyPage> pages, ReplyBudget budget) {
+    ReadRequest any = answers.get(0).request();
+    KeyPage page = KeyPage.merged(pages, any.maxEntries());
+    boolean isShort = page.hasMore() && page.keys().size() < any.maxEntries() / 2;
+    if (!isShort
+        || any.maxBytes() >= CopyLog.MAX_READ_BYTES
+        || !budget.growTo(CopyLog.MAX_READ_BYTES + KEY_BYTES)) {
+      return completedFuture(page);
+    }
+    int first = pages.indexOf(KeyPage.firstToEnd(pages).orElseThrow());
+    ReadRequest again = answers.get(first).request().goingOn(any.from(), any.upTo());
+    return reads
+        .read(again, first < pages.size() - 1, budget)
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof ChunkRead.Keys more && more.chunks() > 0 && !more.mayLack()) {
+                pages.set(first, more.page());
+              }
+              return KeyPage.merged(pages, any.maxEntries());
             });
   }
 

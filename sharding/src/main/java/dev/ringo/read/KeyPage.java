@@ -5,7 +5,9 @@ import dev.ringo.log.MergedKeys;
 import dev.ringo.read.CopyReader.ReadReply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A page of distinct keys, in the order of their unsigned bytes.
@@ -31,13 +33,7 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
    * @param most largest number of keys in the page
    */
   public static KeyPage merged(List<KeyPage> pages, int most) {
-    byte[] end = null;
-    for (KeyPage page : pages) {
-      if (page.hasMore()) {
-        byte[] last = page.keys().get(page.keys().size() - 1);
-        end = end == null || Arrays.compareUnsigned(last, end) < 0 ? last : end;
-      }
-    }
+    byte[] end = firstToEnd(pages).map(KeyPage::last).orElse(null);
     MergedKeys all = new MergedKeys(pages.stream().map(page -> page.keys().iterator()).toList());
     List<byte[]> keys = new ArrayList<>();
     while (all.hasNext()) {
@@ -48,5 +44,16 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
       keys.add(key);
     }
     return new KeyPage(keys, end != null);
+  }
+
+  /** Returns the page with more keys whose last key is the lowest. */
+  public static Optional<KeyPage> firstToEnd(List<KeyPage> pages) {
+    return pages.stream()
+        .filter(KeyPage::hasMore)
+        .min(Comparator.comparing(KeyPage::last, Arrays::compareUnsigned));
+  }
+
+  private byte[] last() {
+    return keys.get(keys.size() - 1);
   }
 }

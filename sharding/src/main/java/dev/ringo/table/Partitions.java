@@ -1,6 +1,7 @@
 package dev.ringo.table;
 
 import dev.ringo.entry.Frame;
+import dev.ringo.log.CopyLog;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -27,5 +28,13 @@ record Partitions(DomainName table, TableVersions versions, List<ChunkId> chunks
 
   ChunkId chunkOf(byte[] key) {
     return chunks.get(numberOf(key));
+  }
+
+  /**
+   * Returns the bytes of each answer if all partitions are asked at once: about 1 MiB in all, but
+   * room for some of the longest keys.
+   */
+  int bytesOfEach() {
+    return Math.max(16 * 1024, Math.min(CopyLog.MAX_READ_BYTES, 1024 * 1024 / chunks.size()));
   }
 }

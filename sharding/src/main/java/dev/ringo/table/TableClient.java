@@ -212,21 +212,22 @@ public final class TableClient implements Extension {
             known ->
                 RequestSender.all(
                     known.chunks().stream()
-                        .map(chunk -> keys(known.table(), chunk, wanted, most, timeout))
+                        .map(chunk -> keys(known, chunk, wanted, most, timeout))
                         .toList()))
         .thenApply(pages -> KeyPage.merged(pages, most));
   }
 
   private CompletionStage<KeyPage> keys(
-      DomainName kept, ChunkId chunk, Selection wanted, int most, Duration timeout) {
+      Partitions table, ChunkId chunk, Selection wanted, int most, Duration timeout) {
     return requests
         .<ReadReply>ask(
             deadline(timeout),
             (number, messenger) ->
                 messenger.toOwner(
                     CopyReader.Read.first(
-                        chunk, wanted, most, CopyLog.MAX_READ_BYTES, number, messenger.replyTo())),
-            reply -> reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), kept))
+                        chunk, wanted, most, table.bytesOfEach(), number, messenger.replyTo())),
+            reply ->
+                reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()))
         .thenApply(
             answer -> {
               ReadReply reply =
@@ -256,7 +257,7 @@ public final class TableClient implements Extension {
                     table.chunks().get(partition),
                     from,
                     key,
-                    CopyLog.MAX_READ_BYTES,
+                    key.isPresent() ? CopyLog.MAX_READ_BYTES : table.bytesOfEach(),
                     waits,
                     0,
                     number,

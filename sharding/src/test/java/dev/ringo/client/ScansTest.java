@@ -320,4 +320,16 @@ final class ScansTest {
     assertThat(failed.failure().reason()).isEqualTo(Reason.INVALID);
     assertThat(failed.failure().message()).contains("0:999");
   }
+
+  /** Each of the 34 chunks has five keys, and its share of the first answers is one key. */
+  @Test
+  void aPageHasAllKeysOfAChunkIfKeysRiseWithTime() throws Exception {
+    DomainName domain = created("rising", false);
+    for (int i = 0; i < 170; i++) {
+      put(0, domain, (1_000 + i) + "-".repeat(4_000), 0);
+    }
+    KeysResult first = await(cluster.client(0).keys(domain, bytes(""), bytes(""), MANY, GET));
+    assertThat(((KeysResult.Keys) first).page().keys()).hasSizeGreaterThanOrEqualTo(5);
+    assertThat(keys(1, domain, "100", MANY)).hasSize(10).isSorted();
+  }
 }
