@@ -70,6 +70,11 @@ public final class StorageLimit {
     return maxBytes;
   }
 
+  /** Returns the number of entries whose index fits into the memory. */
+  public long mostEntries() {
+    return maxBytes / ENTRY_OVERHEAD;
+  }
+
   /** Returns the bytes of the disk that are kept free of values. */
   public long keptFree() {
     return keptFree;

@@ -9,6 +9,7 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,10 @@ import java.util.function.Consumer;
 final class CopyLinks {
 
   private static final Duration THROTTLE = Duration.ofMillis(20);
+  private static final Duration AWAIT_TURN = Duration.ofMillis(200);
+
+  /** The part of a node's memory for copies that the fills from one other node may take: 1/8. */
+  private static final int FILLING_NODES = 8;
 
   private final ChunkContext chunk;
   private final Ownership ownership;
@@ -31,6 +36,9 @@ final class CopyLinks {
 
   /** Copies whose next fetch waits for the budget. */
   private final Set<ReplicaId> throttled = new HashSet<>();
+
+  /** Copies that are filled in their turn, and the first entry of their last fetch. */
+  private final Map<ReplicaId, Long> filling = new HashMap<>();
 
   CopyLinks(ChunkContext chunk) {
     this.chunk = chunk;
@@ -58,10 +66,12 @@ final class CopyLinks {
   }
 
   void close(ReplicaId copy) {
+    endTurn(copy);
     end(links.remove(copy));
   }
 
   void closeAll() {
+    links.keySet().forEach(this::endTurn);
     links.values().forEach(this::end);
   }
 
@@ -79,7 +89,8 @@ final class CopyLinks {
     }
     RateLimit catchUp = chunk.limits().catchUp();
     long now = System.nanoTime();
-    if (catchUp.pause(now) > 0) {
+    boolean hasTurn = takeTurn(copy, from, now);
+    if (!hasTurn || catchUp.pause(now) > 0) {
       throttled.add(copy);
       LinkReport later =
           new LinkReport(
@@ -88,7 +99,7 @@ final class CopyLinks {
                 throttled.remove(copy);
                 fetch(copy, from, replyTo);
               });
-      chunk.actor().scheduleOnce(THROTTLE, chunk.actor().getSelf(), later);
+      chunk.actor().scheduleOnce(hasTurn ? THROTTLE : AWAIT_TURN, chunk.actor().getSelf(), later);
       return;
     }
     catchUp.use(chunk.settings().feed().batchBytes(), now);
@@ -102,6 +113,44 @@ final class CopyLinks {
             ownership.liveUpTo(copy),
             from,
             replyTo));
+  }
+
+  /**
+   * Only new copies of closed chunks take turns: no client waits for them, and they come to an end.
+   */
+  private boolean takeTurn(ReplicaId copy, long from, long now) {
+    boolean isResent = Long.valueOf(from).equals(filling.get(copy));
+    if (isResent || !ownership.isClosed() || !ownership.learners().containsKey(copy)) {
+      return true;
+    }
+    ChunkId id = chunk.info().id();
+    long entries = ownership.log().last();
+    if (from > 1) {
+      turnsAt(copy).advance(id, entries, now);
+    } else if (!turnsAt(copy)
+        .begin(id, entries, chunk.local().mostEntries() / FILLING_NODES, now)) {
+      return false;
+    }
+    filling.put(copy, from);
+    return true;
+  }
+
+  private void endTurn(ReplicaId copy) {
+    if (filling.remove(copy) != null) {
+      turnsAt(copy).end(chunk.info().id());
+    }
+  }
+
+  private FillTurns turnsAt(ReplicaId copy) {
+    return chunk.limits().fills().computeIfAbsent(copy.node(), node -> new FillTurns());
+  }
+
+  /** Notes how far a copy has the log, and whether its store is full. */
+  void matched(ReplicaId copy, long index, boolean full) {
+    if (filling.containsKey(copy) && index >= ownership.log().last()) {
+      endTurn(copy);
+    }
+    ownership.matched(copy, index, full);
   }
 
   /** Returns the unused part of a fetch's bytes to the budget. */

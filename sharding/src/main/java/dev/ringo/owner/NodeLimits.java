@@ -3,6 +3,7 @@ package dev.ringo.owner;
 import dev.ringo.load.RateLimit;
 import dev.ringo.owner.EarlierIdempotencyKeys.Sealed;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.NodeId;
 import java.lang.ref.SoftReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param uncommitted bytes that all owners have appended and not committed yet
  * @param moves a permit for each chunk that moves a copy although none is missing
+ * @param fills by the node that gets the copies
  * @param keys idempotency keys that are kept for open chunks
  * @param sealedKeys idempotency keys of sealed chunks, for the owners of the next ones. They may
  *     vanish when memory is short
@@ -23,6 +25,7 @@ record NodeLimits(
     AtomicLong uncommitted,
     RateLimit catchUp,
     Semaphore moves,
+    Map<NodeId, FillTurns> fills,
     AtomicLong keys,
     Map<ChunkInfo, SoftReference<Sealed>> sealedKeys) {
 
@@ -32,6 +35,7 @@ record NodeLimits(
         new AtomicLong(),
         new RateLimit(settings.catchUpBytesPerSecond()),
         new Semaphore(settings.movesAtOnce()),
+        new ConcurrentHashMap<>(),
         new AtomicLong(),
         new ConcurrentHashMap<>());
   }

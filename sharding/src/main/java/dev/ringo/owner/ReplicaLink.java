@@ -206,7 +206,7 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
 
   @Override
   public void matched(long index, boolean full) {
-    report(links -> links.ownership().matched(copy, index, full));
+    report(links -> links.matched(copy, index, full));
   }
 
   @Override

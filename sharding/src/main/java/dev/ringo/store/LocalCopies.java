@@ -176,4 +176,9 @@ public final class LocalCopies implements Extension {
   public Optional<PublishedCopy> copyOf(ChunkId chunk) {
     return Optional.ofNullable(published.get(chunk));
   }
+
+  /** Returns the number of entries whose index fits into the memory; 0 without a store. */
+  public long mostEntries() {
+    return limit == null ? 0 : limit.mostEntries();
+  }
 }

@@ -8,17 +8,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.health.ClusterHealth;
 import dev.ringo.request.GetOptions;
+import dev.ringo.request.RequestSender;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.store.LocalCopies;
+import dev.ringo.store.NodeDirectory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Copies that follow the ring when nodes join, leave and fail. */
 @Tag("system")
@@ -164,6 +173,41 @@ final class MovingCopiesTest {
       cluster.awaitEndOf(3);
       awaitOrder(cluster.client(0), 3);
       checkAll(cluster.client(1));
+    }
+  }
+
+  /** The memory holds the indexes of five chunks, but not the beginnings of all twenty. */
+  @Test
+  void anEmptyDiskIsFilledAlthoughFewIndexesFitIntoMemory(@TempDir Path root) throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "ringo.domain.chunk-size", "64 KiB",
+            "ringo.memory.max-bytes", "2560 KiB",
+            "ringo.replication.catch-up-bytes-per-second", "1 MiB");
+    try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      RingoClient client = cluster.client(0);
+      assertThat(await(client.create(domain(0), CreateOptions.within(PATIENCE).withReplicas(2))))
+          .isInstanceOf(Created.class);
+      Awaitility.await("twenty closed chunks")
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(1))
+          .until(
+              () -> {
+                await(
+                    RequestSender.all(
+                        Stream.generate(() -> client.put(domain(0), bytes("k"), new byte[7], PUT))
+                            .limit(500)
+                            .toList()));
+                return LocalCopies.get(cluster.system(1))
+                    .copyOf(ChunkId.of(20, domain(0)))
+                    .isPresent();
+              });
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      Awaitility.await("three copies of all chunks")
+          .atMost(PATIENCE)
+          .until(() -> await(client.health(PATIENCE)).state() == ClusterHealth.State.OK);
     }
   }
 }
