@@ -181,7 +181,7 @@ final class MovingCopiesTest {
   void anEmptyDiskIsFilledAlthoughFewIndexesFitIntoMemory(@TempDir Path root) throws Exception {
     Map<String, Object> settings =
         Map.of(
-            "ringo.domain.chunk-size", "64 KiB",
+            "ringo.domain.chunk-size", "384 KiB",
             "ringo.memory.max-bytes", "2560 KiB",
             "ringo.replication.catch-up-bytes-per-second", "1 MiB");
     try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
