@@ -32,7 +32,7 @@ final class ListingCommandsTest {
     assertThat(gateway.asked()).isEmpty();
   }
 
-  /** Has a node leave that has one copy at first, and fails to answer once. */
+  /** Runs {@code leave} on a node that has one copy at first, and fails to answer once. */
   private CommandRun leave(int copiesAtLast) {
     String form = "{\"leaving\":true,\"copies\":%d,\"waiting_for\":[]}";
     String status = form.formatted(copiesAtLast);
