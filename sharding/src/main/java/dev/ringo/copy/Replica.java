@@ -138,6 +138,9 @@ public final class Replica extends CopyActor<ReplicaState> {
   /** Whether the index file that is being written has erased keys. */
   private boolean hasIndexErasedKeys;
 
+  /** Whether the copy is among the node's {@link PartialCopies}. */
+  private boolean isPartial;
+
   private long recoveredNanos;
 
   private Replica(
@@ -259,11 +262,29 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   boolean mustWait(ReplicaState state, Append command, Event event) {
+    if (!mayGrow(state, command.append(), (Appended) event)) {
+      refuseForRoom(state, command);
+      return true;
+    }
     boolean areMissing = missingValues.areMissingFor(command, event, nodesWithCopies(state));
     if (areMissing && missingValues.haveNoRoom()) {
       refuseForRoom(state, command);
     }
     return areMissing;
+  }
+
+  /** Only a new copy on disk may have to wait for others: no commit waits for it yet. */
+  private boolean mayGrow(ReplicaState state, Protocol.Append append, Appended event) {
+    boolean isLearner = !state.log().copies().copies().contains(state.log().self());
+    PartialCopies partial = node.limit().partial();
+    if (isLearner && index.isPresent() && append.end().index() < append.committed()) {
+      isPartial = true;
+      return partial.grow(chunk, state.counted(), sizeOf(event.batches()), System.nanoTime());
+    } else if (isPartial) {
+      isPartial = false;
+      partial.remove(chunk);
+    }
+    return true;
   }
 
   private static List<NodeId> nodesWithCopies(ReplicaState state) {
@@ -345,6 +366,7 @@ public final class Replica extends CopyActor<ReplicaState> {
   @Override
   void onStopped(ReplicaState state) {
     super.onStopped(state);
+    node.limit().partial().remove(chunk);
     state.entries().close();
     entries.close();
   }

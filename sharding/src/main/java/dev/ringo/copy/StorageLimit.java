@@ -29,6 +29,7 @@ public final class StorageLimit {
   private final boolean entriesOnDisk;
   private final Optional<Path> disk;
   private final long keptFree;
+  private final PartialCopies partial;
   private final AtomicLong stored = new AtomicLong();
 
   /** The free bytes of the disk, and the time of the next look at it. */
@@ -52,6 +53,7 @@ public final class StorageLimit {
     this.entriesOnDisk = entriesOnDisk;
     this.disk = disk;
     this.keptFree = keptFree;
+    this.partial = new PartialCopies(maxBytes / 4);
     this.free = disk.map(StorageLimit::look).orElse(Long.MAX_VALUE);
     this.lookNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
   }
@@ -82,6 +84,10 @@ public final class StorageLimit {
 
   public long stored() {
     return stored.get();
+  }
+
+  PartialCopies partial() {
+    return partial;
   }
 
   boolean isFull() {

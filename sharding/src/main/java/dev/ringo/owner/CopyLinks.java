@@ -149,6 +149,9 @@ final class CopyLinks {
   void matched(ReplicaId copy, long index, boolean full) {
     if (filling.containsKey(copy) && index >= ownership.log().last()) {
       endTurn(copy);
+    } else if (filling.containsKey(copy) && full) {
+      // The turn lasts while the copy waits for room, as further chunks would only wait too.
+      turnsAt(copy).advance(chunk.info().id(), ownership.log().last(), System.nanoTime());
     }
     ownership.matched(copy, index, full);
   }

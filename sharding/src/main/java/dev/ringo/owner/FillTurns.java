@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The closed chunks whose owners on this node may fill a new copy on one other node now. A copy has
- * its index in memory until it is complete. If all were filled side by side, the memory could be
- * used up before the first one is complete, and stay so. Thread-safe.
+ * The closed chunks whose owners on this node may fill a new copy on one other node now. That node
+ * has memory for only a few incomplete copies. It would refuse the appends to all others, which the
+ * owners would keep in their memory and send again and again. Thread-safe.
  */
 final class FillTurns {
 

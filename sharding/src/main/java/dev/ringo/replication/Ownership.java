@@ -302,6 +302,7 @@ public class Ownership extends OwnershipState {
     if (phase == Phase.SERVING && !quorum.fed.contains(replica)) {
       quorum.addLearner(replica, committed());
       open(List.of(replica), copiesAt());
+      effects.committed(committed(), byAll());
     }
   }
 

@@ -86,8 +86,13 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts another member with copies on disk, and returns its number. */
   int join(NodeDirectory directory) {
+    return join(directory, Map.of());
+  }
+
+  int join(NodeDirectory directory, Map<String, Object> own) {
     Config onDisk =
-        ConfigFactory.parseMap(settings)
+        ConfigFactory.parseMap(own)
+            .withFallback(ConfigFactory.parseMap(settings))
             .withFallback(
                 ConfigFactory.parseMap(
                     Map.of("ringo.journal.directory", directory.path().toString())))

@@ -176,13 +176,12 @@ final class MovingCopiesTest {
     }
   }
 
-  /** The memory holds the indexes of five chunks, but not the beginnings of all twenty. */
+  /** The new node's memory holds five indexes, but not the beginnings of all twenty. */
   @Test
   void anEmptyDiskIsFilledAlthoughFewIndexesFitIntoMemory(@TempDir Path root) throws Exception {
     Map<String, Object> settings =
         Map.of(
             "ringo.domain.chunk-size", "384 KiB",
-            "ringo.memory.max-bytes", "2560 KiB",
             "ringo.replication.catch-up-bytes-per-second", "1 MiB");
     try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
       cluster.join(NodeDirectory.create(root, NodeId.random()));
@@ -204,7 +203,9 @@ final class MovingCopiesTest {
                     .copyOf(ChunkId.of(20, domain(0)))
                     .isPresent();
               });
-      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(
+          NodeDirectory.create(root, NodeId.random()),
+          Map.of("ringo.memory.max-bytes", "2560 KiB"));
       Awaitility.await("three copies of all chunks")
           .atMost(PATIENCE)
           .until(() -> await(client.health(PATIENCE)).state() == ClusterHealth.State.OK);
