@@ -28,7 +28,8 @@ final class ChangeOfCopiesTest extends OwnershipScript {
     ownership.matched(D, 1, false);
     assertThat(ownership.learners()).containsExactly(Map.entry(D, 1L));
     ownership.dropLearner(D);
-    assertThat(happened()).containsExactly("open D", "begin D at 1", "close D", "drop D");
+    assertThat(happened())
+        .containsExactly("open D", "committed 1, by all 0", "begin D at 1", "close D", "drop D");
     assertThat(ownership.learners()).isEmpty();
   }
 
