@@ -1,6 +1,5 @@
 package dev.ringo.death;
 
-import akka.actor.Address;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
@@ -12,6 +11,7 @@ import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -87,25 +87,21 @@ final class ProcessWatch implements PortWatch.Listener {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
   }
 
-  /**
-   * Registers a new member with Akka's failure detector, which would do that only after a second.
-   * The detector reports a proof to the cluster only for members that it knows.
-   */
   @Override
   public void reached(UniqueAddress member) {
     proofs.reached(member, System.nanoTime());
-    Address address = member.address();
-    if (!cluster.failureDetector().isMonitoring(address)) {
-      cluster.failureDetector().heartbeat(address);
-    }
   }
 
   @Override
   public void died(UniqueAddress member) {
+    Optional<Member> dead = members().filter(one -> one.uniqueAddress().equals(member)).findAny();
+    // Akka's failure detector reports a proof only for members that it knows, and learns of a new
+    // one after a second. A living member must not be registered: it may send no heartbeats here.
+    if (dead.isPresent() && !cluster.failureDetector().isMonitoring(member.address())) {
+      cluster.failureDetector().heartbeat(member.address());
+    }
     proofs.add(member, System.nanoTime());
-    members()
-        .filter(dead -> dead.uniqueAddress().equals(member))
-        .forEach(dead -> LOG.info("The process of {} is dead: its port refuses connections", dead));
+    dead.ifPresent(one -> LOG.info("The process of {} is dead: its port refuses connections", one));
     cluster.system().eventStream().publish(new ProcessDied(member));
   }
 

@@ -1,0 +1,45 @@
+package dev.ringo.death;
+
+import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.Cluster;
+import dev.ringo.client.LocalCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+final class ProcessWatchTest {
+
+  /** A node would wait in vain for the heartbeats of the others, and report them as unreachable. */
+  @Test
+  void aNodeExpectsHeartbeatsOnlyFromTheMembersThatAkkaChose() {
+    Map<String, Object> settings =
+        Map.of("akka.cluster.failure-detector.monitored-by-nr-of-members", 1);
+    try (LocalCluster cluster = LocalCluster.start(0, 3, settings)) {
+      List<Cluster> all =
+          IntStream.range(0, 3)
+              .mapToObj(i -> Cluster.get(Adapter.toClassic(cluster.system(i))))
+              .toList();
+      for (Cluster node : all) {
+        List<Cluster> others = all.stream().filter(other -> !other.equals(node)).toList();
+        DeathProofs proofs = DeathProofs.of(node.system().eventStream());
+        Awaitility.await()
+            .atMost(LocalCluster.PATIENCE)
+            .until(
+                () ->
+                    others.stream()
+                        .allMatch(other -> proofs.hasReached(other.selfUniqueAddress())));
+        Awaitility.await()
+            .atMost(LocalCluster.PATIENCE)
+            .until(
+                () ->
+                    others.stream()
+                            .filter(
+                                other -> node.failureDetector().isMonitoring(other.selfAddress()))
+                            .count()
+                        == 1);
+      }
+    }
+  }
+}
