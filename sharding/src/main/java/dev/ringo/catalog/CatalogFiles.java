@@ -45,6 +45,11 @@ final class CatalogFiles extends AbstractActor {
 
   private final Map<String, RuleSet> rules = new TreeMap<>();
 
+  /**
+   * The text that this process last wrote to each file. Akka also stores data that it only read.
+   */
+  private final Map<Path, String> written = new HashMap<>();
+
   private CatalogFiles(Path directory) {
     this.deletedFile = directory.resolve("deleted");
     this.rulesFile = directory.resolve("rules");
@@ -132,9 +137,13 @@ final class CatalogFiles extends AbstractActor {
     return write(deletedFile, deleted);
   }
 
-  private static boolean write(Path file, Map<String, ?> content) {
+  private boolean write(Path file, Map<String, ?> content) {
     try {
-      CheckedFile.replace(file, JSON.writeValueAsString(content));
+      String text = JSON.writeValueAsString(content);
+      if (!text.equals(written.remove(file))) {
+        CheckedFile.replace(file, text);
+      }
+      written.put(file, text);
       return true;
     } catch (IOException e) {
       LOG.warn("{} cannot be written: {}", file, e.toString());
