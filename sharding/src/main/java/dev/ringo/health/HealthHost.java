@@ -5,10 +5,10 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.read.PublishedCopy;
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The actor that reports the state of this node's copies. It reuses a report for at least 250 ms,
@@ -82,9 +83,12 @@ public final class HealthHost {
       implements HealthRequest {
     @Override
     public void answer(HealthHost host) {
-      replyTo.tell(
-          new DomainSizes(
-              host.sizesOf(info -> info.domain().equals(kept) && info.number() >= first)));
+      long chunks = host.catalog.find(kept).map(CatalogEntry::chunks).orElse(0L);
+      Stream<PublishedCopy> copies =
+          LongStream.range(first, chunks)
+              .mapToObj(number -> host.local.copyOf(ChunkId.of(number, kept)))
+              .flatMap(Optional::stream);
+      replyTo.tell(new DomainSizes(host.sizesOf(copies)));
     }
   }
 
@@ -190,18 +194,16 @@ public final class HealthHost {
   }
 
   private List<DomainSize> sumSizes() {
-    return sizesOf(info -> !catalog.isGone(info));
+    return sizesOf(
+        local.after(Optional.empty()).stream().filter(copy -> !catalog.isGone(copy.info())));
   }
 
-  private List<DomainSize> sizesOf(Predicate<ChunkInfo> isWanted) {
+  private List<DomainSize> sizesOf(Stream<PublishedCopy> copies) {
     Membership membership = view.membership();
     Map<DomainName, DomainSize> sums = new HashMap<>();
-    for (PublishedCopy copy : local.after(Optional.empty())) {
-      if (isWanted.test(copy.info())
-          && CopySum.speaks(copy, member -> isThere(membership, member))) {
-        sums.merge(copy.info().domain(), DomainSize.of(copy), DomainSize::plus);
-      }
-    }
+    copies
+        .filter(copy -> CopySum.speaks(copy, member -> isThere(membership, member)))
+        .forEach(copy -> sums.merge(copy.info().domain(), DomainSize.of(copy), DomainSize::plus));
     return List.copyOf(sums.values());
   }
 
