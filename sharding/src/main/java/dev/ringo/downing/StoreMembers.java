@@ -118,10 +118,11 @@ final class StoreMembers {
     return Optional.ofNullable(lastSeen.get(voter));
   }
 
-  /** Returns the last processes of stores that Akka's gossip does not reach. */
+  /** Returns the last processes of stores that Akka's gossip does not reach, if they may live. */
   List<Member> outOfTouch() {
     return lastSeen.values().stream()
         .filter(member -> !contains(member.uniqueAddress()) || isUnreachable(member))
+        .filter(member -> contains(member.uniqueAddress()) || !isReplaced(member))
         .toList();
   }
 

@@ -15,6 +15,7 @@ import dev.ringo.death.ProvenDead;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.TreeSet;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -51,5 +52,23 @@ final class StoreMembersTest {
     members.left(voter, UniqueAddress.apply(process.address(), 1L));
     members.see(voter, process);
     assertThat(members.lost(roster, 0)).isEmpty();
+  }
+
+  @Test
+  void aProcessIsNotSoughtAnyMoreWhenAnotherOneHasItsAddress() {
+    Member former =
+        new Member(
+            UniqueAddress.apply(process.address(), 1L),
+            1,
+            process.status(),
+            process.roles(),
+            process.appVersion());
+    members.see(voter, former);
+    assertThat(members.outOfTouch()).containsExactly(former);
+    cluster.join(process.address());
+    Awaitility.await()
+        .atMost(LocalCluster.PATIENCE)
+        .until(() -> members.contains(process.uniqueAddress()));
+    assertThat(members.outOfTouch()).isEmpty();
   }
 }
