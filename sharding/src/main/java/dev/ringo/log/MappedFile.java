@@ -4,6 +4,8 @@ import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.journal.Disk;
 import dev.ringo.journal.OpenFiles;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -11,6 +13,7 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
@@ -25,6 +28,14 @@ final class MappedFile implements OpenFiles.Reopening {
 
   /** Below the default limit of Linux for the mappings of a process, 65,530 (vm.max_map_count). */
   private static final OpenFiles MAPPED = new OpenFiles(30_000);
+
+  /** The mappings, released ones included, above which the garbage is collected. */
+  private static final int MOST_WITH_RELEASED = 45_000;
+
+  /** The number of new mappings between two counts, which gives a collection time to end some. */
+  private static final int COUNTED_AFTER = 2_000;
+
+  private static final AtomicLong MAPPINGS_MADE = new AtomicLong();
 
   private static final Logger LOG = LoggerFactory.getLogger(MappedFile.class);
 
@@ -70,8 +81,20 @@ final class MappedFile implements OpenFiles.Reopening {
     if (bytes == null) {
       bytes = map();
       MAPPED.opened(this);
+      if (MAPPINGS_MADE.incrementAndGet() % COUNTED_AFTER == 0 && mappings() > MOST_WITH_RELEASED) {
+        // Only a collection ends a released mapping, and a heap with room may never need one.
+        System.gc();
+      }
     }
     return bytes;
+  }
+
+  /** Returns the number of the files that this JVM has mapped. */
+  static long mappings() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(pool -> pool.getName().equals("mapped"))
+        .mapToLong(BufferPoolMXBean::getCount)
+        .sum();
   }
 
   private synchronized ByteBuffer map() {

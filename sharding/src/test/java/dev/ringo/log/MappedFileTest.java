@@ -7,7 +7,11 @@ import dev.ringo.entry.DamagedEntryException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,5 +31,21 @@ final class MappedFileTest {
     assertThat(reports).hasValue(1);
     assertThatThrownBy(file::check).isInstanceOf(DamagedEntryException.class);
     assertThat(reports).hasValue(2);
+  }
+
+  /** With 65,530 mappings, Linux would give the JVM no more memory. */
+  @Test
+  void releasedMappingsEndAlthoughTheHeapHasRoom() throws IOException {
+    Path path = Files.write(directory.resolve("file"), new byte[1]);
+    List<MappedFile> files =
+        Stream.generate(() -> new MappedFile(path, 0, 1, crc -> true, () -> {}))
+            .limit(55_000)
+            .toList();
+    files.subList(0, 30_000).forEach(MappedFile::bytes);
+    // The first mappings get old, so that the usual collections leave them alone.
+    System.gc();
+    files.subList(30_000, files.size()).forEach(MappedFile::bytes);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> MappedFile.mappings() < 47_000);
+    files.forEach(MappedFile::release);
   }
 }
