@@ -306,7 +306,7 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   void appended(ReplicaState state) {
-    state.entries().sortKeys(state.log().committed());
+    state.sortKeys();
     if (state.log().closing().isPresent()) {
       context.getSelf().tell(Close.INSTANCE);
     }
@@ -340,7 +340,7 @@ public final class Replica extends CopyActor<ReplicaState> {
       index.orElseThrow().made(message.index());
       state.sealed(message.index());
       publish(state);
-      state.entries().sortKeys(state.log().committed());
+      state.sortKeys();
     }
     return Effect().none();
   }

@@ -21,6 +21,9 @@ public final class ReplicaState extends CopyState {
   private StoredLog entries;
   private boolean hasSnapshot;
 
+  /** The part of the counted bytes that is for sorted keys. */
+  private long keyBytes;
+
   ReplicaState(StorageLimit limit, EntryStore store) {
     this(limit, store, ReplicaLog::new);
   }
@@ -62,6 +65,14 @@ public final class ReplicaState extends CopyState {
   void sealed(IndexFile index) {
     entries = entries.sealed(index, snapshot());
     release();
+    keyBytes = 0;
+  }
+
+  /** Has the keys of committed entries sorted, and counts those that are against the limit. */
+  void sortKeys() {
+    long before = keyBytes;
+    keyBytes = entries.sortKeys(log().committed());
+    count(counted() + keyBytes - before);
   }
 
   void erased(Map<Long, Long> bytes) {
@@ -74,6 +85,7 @@ public final class ReplicaState extends CopyState {
     entries.close();
     entries = new StoredLog(store, true);
     hasSnapshot = false;
+    keyBytes = 0;
   }
 
   /** Whether to take a snapshot now. A copy takes only one, after its chunk is closed. */

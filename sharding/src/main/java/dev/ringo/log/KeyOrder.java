@@ -50,6 +50,9 @@ final class KeyOrder {
   /** A search has new keys sorted as soon as they are this fraction of a run: 1/16. */
   private static final int SEARCHED = 16;
 
+  /** Bytes of a sorted key that the estimate for the memory of an entry includes. */
+  private static final int SHORT_KEY = 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(KeyOrder.class);
 
   /** A single thread for all copies, so that sorting does not take all processors. */
@@ -278,6 +281,13 @@ final class KeyOrder {
       sources.add(sortedKeys(scan, now.upTo() + 1, upTo, wanted.least()));
     }
     return wanted.page(new MergedKeys(sources), maxEntries, maxBytes);
+  }
+
+  /** Returns the bytes that long keys take of the memory, unless they are bound for a file. */
+  long bytesOfLongKeys() {
+    Sorted now = sorted;
+    long bytes = now.runs().stream().mapToLong(SortedKeys::length).sum();
+    return data.isPresent() ? 0 : Math.max(0, bytes - SHORT_KEY * now.upTo());
   }
 
   /** Makes sure that no file is written from now on. */

@@ -80,6 +80,11 @@ final class SortedKeys {
         () -> bytes, Head.of(bytes), () -> new DamagedEntryException(0, "keys in memory differ"));
   }
 
+  /** Returns the size in bytes. */
+  int length() {
+    return head.length();
+  }
+
   /** Encodes keys, each of which must be greater than the key before. */
   static byte[] written(long dataId, long upTo, Iterator<byte[]> keys) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -286,11 +286,13 @@ public final class StoredLog implements CopyLog {
    * Sorts the keys of new entries in the background, if there are enough.
    *
    * @param upTo index of an entry that is committed
+   * @return the bytes that the keys sorted so far take of the memory because they are long
    */
-  public void sortKeys(long upTo) {
+  public long sortKeys(long upTo) {
     if (isIndexed && !isDamaged()) {
       keys.sort(() -> scan(MAX_READ_BYTES), upTo);
     }
+    return keys.bytesOfLongKeys();
   }
 
   /** Stops writing files in the background. */
