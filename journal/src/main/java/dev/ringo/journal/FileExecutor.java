@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import akka.actor.ActorSystem;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -8,6 +9,10 @@ import scala.jdk.javaapi.FutureConverters;
 
 /** The executor of tasks that read and write files, so that no actor waits for a disk. */
 record FileExecutor(Executor executor) {
+
+  static FileExecutor of(ActorSystem system) {
+    return new FileExecutor(system.dispatchers().lookup("ringo.journal.dispatcher"));
+  }
 
   <T> Future<T> run(Callable<T> task) {
     return FutureConverters.asScala(start(task));

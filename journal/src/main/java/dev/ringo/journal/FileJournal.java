@@ -39,7 +39,7 @@ public final class FileJournal extends AsyncWriteJournal {
   public static final String ASIDE = "damaged.";
 
   private final JournalFiles files = JournalFiles.get(context().system());
-  private final FileExecutor tasks = new FileExecutor(context().dispatcher());
+  private final FileExecutor tasks = FileExecutor.of(context().system());
   private final EventConverter events = new EventConverter(context().system());
 
   /** Opens a system's journal, if it is not open yet. */

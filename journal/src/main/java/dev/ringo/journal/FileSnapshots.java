@@ -64,7 +64,7 @@ public final class FileSnapshots extends SnapshotStore {
 
   private final JournalFiles files = JournalFiles.get(context().system());
   private final EventConverter serialization = new EventConverter(context().system());
-  private final FileExecutor tasks = new FileExecutor(context().dispatcher());
+  private final FileExecutor tasks = FileExecutor.of(context().system());
 
   /** The files that are being written. */
   private final Set<Path> underWay = ConcurrentHashMap.newKeySet();
@@ -137,7 +137,7 @@ public final class FileSnapshots extends SnapshotStore {
   public static CompletionStage<Void> deleteBefore(
       ClassicActorSystemProvider system, String persistenceId, long sequenceNumber) {
     Path directory = JournalFiles.get(system).directoryOf(persistenceId);
-    return new FileExecutor(system.classicSystem().dispatchers().lookup("ringo.journal.dispatcher"))
+    return FileExecutor.of(system.classicSystem())
         .start(() -> delete(directory, stored -> stored.sequenceNumber() < sequenceNumber));
   }
 
