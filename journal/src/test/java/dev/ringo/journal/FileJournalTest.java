@@ -25,7 +25,7 @@ final class FileJournalTest {
     try {
       String threads = "ringo.journal.dispatcher.thread-pool-executor.fixed-pool-size";
       for (int i = 0; i < system.settings().config().getInt(threads); i++) {
-        FileExecutor.of(system).start(end::join);
+        FileExecutor.of(system).executor().execute(end::join);
       }
       TestKit probe = new TestKit(system);
       PersistentRepr event =

@@ -141,6 +141,9 @@ public final class Replica extends CopyActor<ReplicaState> {
   /** Whether the copy is among the node's {@link PartialCopies}. */
   private boolean isPartial;
 
+  /** Whether the copy once had all committed entries, so that its owner may give it a vote. */
+  private boolean hasCaughtUp;
+
   private long recoveredNanos;
 
   private Replica(
@@ -262,22 +265,24 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   boolean mustWait(ReplicaState state, Append command, Event event) {
-    if (!mayGrow(state, command.append(), (Appended) event)) {
-      refuseForRoom(state, command);
-      return true;
-    }
     boolean areMissing = missingValues.areMissingFor(command, event, nodesWithCopies(state));
-    if (areMissing && missingValues.haveNoRoom()) {
+    // A copy that waits for a value must not keep its place before others: the value may be lost.
+    boolean lacksRoom =
+        areMissing
+            ? missingValues.haveNoRoom()
+            : !mayGrow(state, command.append(), (Appended) event);
+    if (lacksRoom) {
       refuseForRoom(state, command);
     }
-    return areMissing;
+    return areMissing || lacksRoom;
   }
 
   /** Only a new copy on disk may have to wait for others: no commit waits for it yet. */
   private boolean mayGrow(ReplicaState state, Protocol.Append append, Appended event) {
     boolean isLearner = !state.log().copies().copies().contains(state.log().self());
     PartialCopies partial = node.limit().partial();
-    if (isLearner && index.isPresent() && append.end().index() < append.committed()) {
+    hasCaughtUp |= append.end().index() >= append.committed();
+    if (isLearner && index.isPresent() && !hasCaughtUp) {
       isPartial = true;
       return partial.grow(chunk, state.counted(), sizeOf(event.batches()), System.nanoTime());
     } else if (isPartial) {
@@ -306,7 +311,10 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   void appended(ReplicaState state) {
-    state.sortKeys();
+    // Long keys could fill the memory before an incomplete copy gets its seal, which frees it.
+    if (!isPartial) {
+      state.sortKeys();
+    }
     if (state.log().closing().isPresent()) {
       context.getSelf().tell(Close.INSTANCE);
     }

@@ -10,12 +10,17 @@ import dev.ringo.entry.EntryScan;
 import dev.ringo.entry.ExternalValue;
 import dev.ringo.entry.ValueDigest;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Copies;
+import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
+import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.NoRoom;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.store.ReplicaHost.DropCopy;
 import dev.ringo.value.ValueHost;
 import java.io.IOException;
@@ -86,6 +91,24 @@ final class MissingValuesTest extends ReplicaOnDisk {
               assertThat(files.holds(CHUNK.id(), value)).isFalse();
               return null;
             });
+  }
+
+  @Test
+  void aNewCopyThatWaitsForAValueKeepsNoOtherFromGrowing() {
+    ExternalValue value = describe();
+    byte[] entry = entry(value, value.frame(EntryId.at(1_000), new byte[] {'a'}));
+    CopiesAt others = CopiesAt.first(EPOCH, new Copies(List.of(new ReplicaId(NODE, 2, 2))));
+    Batch batch = new Batch(EPOCH, 1, 1, Batch.Kind.DATA, entry);
+    Append append = new Append(EPOCH, new LogPosition(Epoch.NONE, 0), List.of(batch), 9);
+    claim(new Claim(COPY, EPOCH, CHUNK, others))
+        .replica()
+        .tell(new Replica.Append(append, testKit.<AppendReply>createTestProbe().ref()));
+    valueHost.expectMessageClass(ValueHost.Pull.class, LIMIT);
+    // The replica answers this only after it has handled the append.
+    claim(new Claim(COPY, EPOCH, CHUNK, others));
+
+    ChunkId other = ChunkId.of(1, CHUNK.domain());
+    assertThat(limit.partial().grow(other, 0, 900_000, System.nanoTime())).isTrue();
   }
 
   @Test

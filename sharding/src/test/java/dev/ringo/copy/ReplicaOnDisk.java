@@ -74,6 +74,7 @@ public abstract class ReplicaOnDisk {
   public NavigableMap<ChunkId, PublishedCopy> published;
   public ActorRef<ReplicaHost.Command> host;
   public ValueFiles files;
+  public StorageLimit limit;
   public TestProbe<ValueHost.Command> valueHost;
 
   @BeforeEach
@@ -84,10 +85,11 @@ public abstract class ReplicaOnDisk {
     files = new ValueFiles(directory);
     valueHost = testKit.createTestProbe();
     Optional<LocalValues> values = Optional.of(new LocalValues(files, valueHost.ref()));
+    limit = new StorageLimit(1_000_000, true);
     host =
         testKit.spawn(
             ReplicaHost.create(
-                new NodeResources(STORE, published, new StorageLimit(1_000_000, true), values),
+                new NodeResources(STORE, published, limit, values),
                 Set.of(),
                 doubted,
                 this::hasEnded));
