@@ -7,16 +7,22 @@ import dev.ringo.node.request.Request;
 import dev.ringo.node.request.Retries;
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
 /** The entries of a domain, read through a gateway. Resumes a broken stream. */
 public final class DomainEntries implements EntrySource {
 
   /** Longest silence of a stream, above the 4 s between a gateway's signs of life. */
   private static final Duration SILENCE = Duration.ofSeconds(20);
+
+  /** Breaks without progress after which a value counts as unreadable. */
+  private static final int MOST_BREAKS_AT_ONE_BYTE = 3;
 
   private final GatewayClient gateway;
   private final String path;
@@ -68,6 +74,20 @@ public final class DomainEntries implements EntrySource {
 
   @Override
   public Optional<Entry> next() throws IOException {
+    return nextOfStream()
+        .map(
+            entry ->
+                entry.length() <= EntryStream.MOST_IN_MEMORY
+                    ? entry
+                    : new Entry(
+                        entry.head(),
+                        entry.id(),
+                        entry.key(),
+                        entry.length(),
+                        new LongValue(entry)));
+  }
+
+  private Optional<Entry> nextOfStream() throws IOException {
     while (true) {
       try {
         if (stream.isEmpty()) {
@@ -86,11 +106,81 @@ public final class DomainEntries implements EntrySource {
           takeCursorOf(stream.get());
           retries.worked();
         }
-        toSkip.addAll(sinceCursor);
-        sinceCursor.clear();
-        close();
-        retries.pauseAfter(e);
+        goBackToCursor(e);
       }
+    }
+  }
+
+  private void goBackToCursor(CommandFailure failure) throws IOException {
+    toSkip.addAll(sinceCursor);
+    sinceCursor.clear();
+    close();
+    retries.pauseAfter(failure);
+  }
+
+  /** A value that is read from the stream, and after a break from the next stream. */
+  private final class LongValue extends InputStream {
+
+    private final EntryId id;
+
+    /** The checksum and the number of the bytes that were returned. */
+    private final CRC32 crc = new CRC32();
+
+    private long returned;
+    private InputStream rest;
+
+    LongValue(Entry entry) {
+      this.id = entry.id();
+      this.rest = entry.value();
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] to, int offset, int length) throws IOException {
+      for (int breaks = 0; ; breaks++) {
+        if (breaks > 0) {
+          findAgain();
+        }
+        try {
+          if (breaks > 0 && !skipsWhatWasReturned()) {
+            break;
+          }
+          int read = rest.read(to, offset, length);
+          crc.update(to, offset, Math.max(0, read));
+          returned += Math.max(0, read);
+          return read;
+        } catch (CommandFailure e) {
+          if (breaks == MOST_BREAKS_AT_ONE_BYTE) {
+            throw e;
+          }
+          goBackToCursor(e);
+        }
+      }
+      throw CommandFailure.temporary("the value of entry " + id + " was damaged on its way");
+    }
+
+    private void findAgain() throws IOException {
+      toSkip.remove(id);
+      rest =
+          nextOfStream()
+              .filter(entry -> entry.id().equals(id))
+              .map(Entry::value)
+              .orElseThrow(
+                  () ->
+                      CommandFailure.temporary(
+                          "entry " + id + " was erased or expired while it was read"));
+    }
+
+    /** The new stream checks only its own bytes, so they must equal those that were returned. */
+    private boolean skipsWhatWasReturned() throws IOException {
+      CheckedInputStream again = new CheckedInputStream(rest, new CRC32());
+      again.skipNBytes(returned);
+      return again.getChecksum().getValue() == crc.getValue();
     }
   }
 

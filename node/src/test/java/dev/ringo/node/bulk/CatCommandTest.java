@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.ExitCode;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +62,61 @@ final class CatCommandTest {
     assertThat(cat.code()).isZero();
     assertThat(cat.out())
         .isEqualTo(Entries.line("a", "1") + Entries.line("b", "2") + Entries.line("c", "3"));
+  }
+
+  /** Runs {@code cat}: the first stream breaks off inside a long value, the next is given. */
+  private CommandRun catWithBreakIn(byte[] value, byte[] next) {
+    byte[] whole = around(value);
+    gateway.on(
+        "GET /mon/data/d?from=0:1",
+        exchange -> {
+          gateway.on("GET /mon/data/d?from=0:1", again -> FakeGateway.answer(again, 200, next));
+          FakeGateway.answer(exchange, 200, Arrays.copyOf(whole, whole.length / 2));
+        });
+    return run("cat d --raw");
+  }
+
+  private static byte[] around(byte[] value) {
+    return new Entries().entry("a", "1").entry("b", value).entry("c", "3").end("0:4").bytes();
+  }
+
+  private static byte[] longValue() {
+    byte[] value = new byte[2 * EntryStream.MOST_IN_MEMORY];
+    new Random(1).nextBytes(value);
+    return value;
+  }
+
+  @Test
+  void aLongValueGoesOnAfterABreak() {
+    CommandRun cat = catWithBreakIn(longValue(), around(longValue()));
+    assertThat(cat.code()).isZero();
+    assertThat(cat.bytes())
+        .isEqualTo(new Entries().entry("a", "1").entry("b", longValue()).entry("c", "3").bytes());
+  }
+
+  @Test
+  void aValueThatAlwaysBreaksOffEndsTheCommand() {
+    byte[] whole = around(longValue());
+    CommandRun cat = catWithBreakIn(longValue(), Arrays.copyOf(whole, whole.length / 2));
+    assertThat(cat.code()).isNotZero();
+    assertThat(cat.err()).contains("wrong or incomplete value");
+  }
+
+  @Test
+  void wrongBytesBeforeABreakAreNoticed() {
+    byte[] damaged = longValue();
+    damaged[7]++;
+    CommandRun cat = catWithBreakIn(damaged, around(longValue()));
+    assertThat(cat.code()).isNotZero();
+    assertThat(cat.err()).contains("was damaged on its way");
+  }
+
+  @Test
+  void aValueThatIsErasedDuringABreakEndsTheCommand() {
+    Entries without = new Entries().entry("a", "1").entry("c", "3").end("0:4");
+    CommandRun cat = catWithBreakIn(longValue(), without.bytes());
+    assertThat(cat.code()).isNotZero();
+    assertThat(cat.err()).contains("was erased or expired while it was read");
   }
 
   @Test
