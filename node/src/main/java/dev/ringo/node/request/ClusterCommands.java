@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -156,6 +158,13 @@ public final class ClusterCommands {
               .toArray());
     }
     json.print(table, nodes);
+    Set<String> silent = new TreeSet<>(missing(gateway.get(Paths.HEALTH).map()));
+    gateway.get(Paths.NODES).rows().forEach(node -> silent.add(String.valueOf(node.get("node"))));
+    nodes.forEach(node -> silent.remove(String.valueOf(node.get("node"))));
+    if (!silent.isEmpty()) {
+      System.err.println(
+          "ringo scrub: these nodes do not answer, or have no disk: " + String.join(", ", silent));
+    }
   }
 
   @Command(
