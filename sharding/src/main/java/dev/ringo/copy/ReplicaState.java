@@ -21,9 +21,6 @@ public final class ReplicaState extends CopyState {
   private StoredLog entries;
   private boolean hasSnapshot;
 
-  /** The part of the counted bytes that is for sorted keys. */
-  private long keyBytes;
-
   ReplicaState(StorageLimit limit, EntryStore store) {
     this(limit, store, ReplicaLog::new);
   }
@@ -37,7 +34,7 @@ public final class ReplicaState extends CopyState {
     super(limit, newLog);
     this.limit = limit;
     this.store = store;
-    entries = new StoredLog(store, true);
+    entries = new StoredLog(store, true, limit::add);
   }
 
   /** Returns the state in a sealed chunk's snapshot, to which the events after it are applied. */
@@ -65,14 +62,11 @@ public final class ReplicaState extends CopyState {
   void sealed(IndexFile index) {
     entries = entries.sealed(index, snapshot());
     release();
-    keyBytes = 0;
   }
 
-  /** Has the keys of committed entries sorted, and counts those that are against the limit. */
+  /** Has the keys of committed entries sorted. */
   void sortKeys() {
-    long before = keyBytes;
-    keyBytes = entries.sortKeys(log().committed());
-    count(counted() + keyBytes - before);
+    entries.sortKeys(log().committed());
   }
 
   void erased(Map<Long, Long> bytes) {
@@ -83,9 +77,8 @@ public final class ReplicaState extends CopyState {
   public void restart() {
     super.restart();
     entries.close();
-    entries = new StoredLog(store, true);
+    entries = new StoredLog(store, true, limit::add);
     hasSnapshot = false;
-    keyBytes = 0;
   }
 
   /** Whether to take a snapshot now. A copy takes only one, after its chunk is closed. */
@@ -105,7 +98,7 @@ public final class ReplicaState extends CopyState {
   void add(PersistedEvent persisted) {
     Event event = persisted.event();
     if (event instanceof Claimed claimed && entries.last() == 0) {
-      entries = new StoredLog(store, !claimed.info().noindex());
+      entries = new StoredLog(store, !claimed.info().noindex(), limit::add);
     } else if (event instanceof Appended appended) {
       if (appended.keep() < entries.last()) {
         entries = entries.upTo(appended.keep());

@@ -19,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,10 +108,18 @@ final class KeyOrder {
   private volatile boolean isInFile;
   private boolean isClosed;
 
-  private KeyOrder(int run, Optional<EntryFile> data, Sorted sorted) {
+  /** The receiver of each change of {@link #counted}. */
+  private final LongConsumer memory;
+
+  /** The bytes that long keys take of the memory, unless they are bound for a file. */
+  private long counted;
+
+  private KeyOrder(int run, Optional<EntryFile> data, Sorted sorted, LongConsumer memory) {
     this.run = run;
     this.data = data;
     this.sorted = sorted;
+    this.memory = memory;
+    count();
   }
 
   private static Executor sorter() {
@@ -130,23 +139,29 @@ final class KeyOrder {
     return executor;
   }
 
-  /** Returns the key order of an empty log. */
-  static KeyOrder create() {
-    return create(RUN);
+  /**
+   * Returns the key order of an empty log.
+   *
+   * @param memory receives the bytes by which the memory for long keys grows, on any thread
+   */
+  static KeyOrder create(LongConsumer memory) {
+    return create(RUN, memory);
   }
 
-  static KeyOrder create(int run) {
-    return new KeyOrder(run, Optional.empty(), Sorted.NONE);
+  static KeyOrder create(int run, LongConsumer memory) {
+    return new KeyOrder(run, Optional.empty(), Sorted.NONE, memory);
   }
 
-  /** Returns the key order of the same log after its seal, in a file beside the entries. */
+  /** Closes this order, and returns that of the same log after its seal, in a file. */
   KeyOrder sealed(Optional<EntryFile> entries) {
-    return new KeyOrder(run, entries, sorted);
+    close();
+    return new KeyOrder(run, entries, sorted, memory);
   }
 
-  /** Returns the key order of the log without the entries after an index. */
+  /** Closes this order, and returns that of the log without the entries after an index. */
   KeyOrder upTo(long last) {
-    return new KeyOrder(run, data, sorted.upTo() <= last ? sorted : Sorted.NONE);
+    close();
+    return new KeyOrder(run, data, sorted.upTo() <= last ? sorted : Sorted.NONE, memory);
   }
 
   /**
@@ -194,12 +209,13 @@ final class KeyOrder {
     }
   }
 
-  /** Returns false if a search has discarded the runs meanwhile; the next search begins anew. */
+  /** Returns false if the order is closed, or if a search has discarded the runs meanwhile. */
   private synchronized boolean replace(Sorted before, Sorted after) {
-    if (!sorted.equals(before)) {
+    if (isClosed || !sorted.equals(before)) {
       return false;
     }
     sorted = after;
+    count();
     return true;
   }
 
@@ -283,15 +299,16 @@ final class KeyOrder {
     return wanted.page(new MergedKeys(sources), maxEntries, maxBytes);
   }
 
-  /** Returns the bytes that long keys take of the memory, unless they are bound for a file. */
-  long bytesOfLongKeys() {
-    Sorted now = sorted;
-    long bytes = now.runs().stream().mapToLong(SortedKeys::length).sum();
-    return data.isPresent() ? 0 : Math.max(0, bytes - SHORT_KEY * now.upTo());
+  private synchronized void count() {
+    long all = sorted.runs().stream().mapToLong(SortedKeys::length).sum();
+    long bytes = isClosed || data.isPresent() ? 0 : Math.max(0, all - SHORT_KEY * sorted.upTo());
+    memory.accept(bytes - counted);
+    counted = bytes;
   }
 
-  /** Makes sure that no file is written from now on. */
+  /** Ends the sorting and the counting, and makes sure that no file is written from now on. */
   synchronized void close() {
     isClosed = true;
+    count();
   }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -54,7 +55,12 @@ public final class StoredLog implements CopyLog {
   private final Damage damage;
   private final ArrivalTimes arrivals;
 
-  public StoredLog(EntryStore store, boolean isIndexed) {
+  /**
+   * Creates an empty log.
+   *
+   * @param keyMemory receives the bytes by which the memory for long sorted keys grows or shrinks
+   */
+  public StoredLog(EntryStore store, boolean isIndexed, LongConsumer keyMemory) {
     this(
         store,
         isIndexed,
@@ -62,7 +68,7 @@ public final class StoredLog implements CopyLog {
         LogRuns.EMPTY,
         0,
         0,
-        KeyOrder.create(),
+        KeyOrder.create(keyMemory),
         new Damage(),
         new ArrivalTimes());
   }
@@ -286,16 +292,14 @@ public final class StoredLog implements CopyLog {
    * Sorts the keys of new entries in the background, if there are enough.
    *
    * @param upTo index of an entry that is committed
-   * @return the bytes that the keys sorted so far take of the memory because they are long
    */
-  public long sortKeys(long upTo) {
+  public void sortKeys(long upTo) {
     if (isIndexed && !isDamaged()) {
       keys.sort(() -> scan(MAX_READ_BYTES), upTo);
     }
-    return keys.bytesOfLongKeys();
   }
 
-  /** Stops writing files in the background. */
+  /** Stops sorting keys and writing files in the background. */
   public void close() {
     keys.close();
   }

@@ -17,6 +17,7 @@ import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -47,17 +48,23 @@ final class ReplicaStateTest {
   void longKeysCountOnceAgainstTheLimitWhileTheyAreSortedInMemory() {
     fillWithLongKeys();
     long all = (long) KEYS * KEY_BYTES;
-    Awaitility.await()
-        .atMost(ReplicaOnDisk.LIMIT)
-        .until(
-            () -> {
-              state.sortKeys();
-              return limit.stored() > all;
-            });
+    state.sortKeys();
+    Awaitility.await().atMost(ReplicaOnDisk.LIMIT).until(() -> limit.stored() > all);
     state.sortKeys();
     assertThat(limit.stored()).isLessThan(all + all / 10);
     state.restart();
-    state.sortKeys();
     assertThat(limit.stored()).isZero();
+  }
+
+  @Test
+  void keysThatAListingHasSortedCountUntilAnErasureDropsThem() {
+    fillWithLongKeys();
+    long unsorted = limit.stored();
+    state.entries().hasSortedKeys(KEYS);
+    Awaitility.await()
+        .atMost(ReplicaOnDisk.LIMIT)
+        .until(() -> limit.stored() > (long) KEYS * KEY_BYTES);
+    state.erased(Map.of());
+    assertThat(limit.stored()).isEqualTo(unsorted);
   }
 }

@@ -97,7 +97,7 @@ final class IndexFileTest {
       all.writeBytes(entries.get(i));
     }
     Image image = new Image(all.toByteArray());
-    StoredLog open = new StoredLog(image, true);
+    StoredLog open = new StoredLog(image, true, bytes -> {});
     open.add(new Batch(EPOCH, 1, ENTRIES, Batch.Kind.DATA, all.toByteArray()), 0);
     Path file = directory.resolve(IndexFile.NAME);
     IndexWriter.write(file, 7, open.indexInMemory().orElseThrow(), ENTRIES);
@@ -112,7 +112,7 @@ final class IndexFileTest {
             true,
             List.of(CopiesAt.first(EPOCH, new Copies(List.of(COPY)))));
     IndexFile index = IndexFile.open(file, 7, reports::incrementAndGet).orElseThrow();
-    log = new StoredLog(image, true).sealed(index, open.snapshot(snapshot));
+    log = new StoredLog(image, true, bytes -> {}).sealed(index, open.snapshot(snapshot));
     checkAll();
   }
 

@@ -49,7 +49,7 @@ final class KeyOrderTest {
     private final NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     private final EntryFile file = new EntryFile(data, new OpenFiles(10));
     private final OpenIndex index = new OpenIndex();
-    private KeyOrder order = KeyOrder.create(RUN);
+    private KeyOrder order = KeyOrder.create(RUN, bytes -> {});
     private boolean isSealed;
 
     Log() throws IOException {
@@ -83,7 +83,7 @@ final class KeyOrderTest {
     /** Restarts the copy. An open log's keys are sorted again; a sealed one's are in a file. */
     void restart() {
       order.close();
-      order = KeyOrder.create(RUN);
+      order = KeyOrder.create(RUN, bytes -> {});
       if (isSealed) {
         order = order.sealed(Optional.of(file));
       }
@@ -194,7 +194,7 @@ final class KeyOrderTest {
 
   @Test
   void aLogThatIsCutForgetsTheKeysBehindTheCut() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int i = 1; i <= 3; i++) {
       byte[] entry = Frame.encode(new EntryId(1L << 32), 0, new byte[] {(byte) i}, NOTHING);
       log.add(new Batch(new Epoch(1, 1), i, 1, Batch.Kind.DATA, entry), 0);

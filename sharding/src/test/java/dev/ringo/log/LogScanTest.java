@@ -36,7 +36,7 @@ final class LogScanTest {
   }
 
   private static StoredLog logOf(boolean isIndexed, byte[]... entries) {
-    StoredLog log = new StoredLog(new MemoryEntries(), isIndexed);
+    StoredLog log = new StoredLog(new MemoryEntries(), isIndexed, bytes -> {});
     long index = 1;
     for (byte[] entry : entries) {
       log.add(new Batch(EPOCH, index++, 1, Batch.Kind.DATA, entry), 0);

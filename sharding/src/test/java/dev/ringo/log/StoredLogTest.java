@@ -58,7 +58,7 @@ final class StoredLogTest {
       @ForAll @Size(max = 60) List<@IntRange(max = 4) Integer> keys,
       @ForAll @IntRange(min = 1, max = 7) int batchSize,
       @ForAll @IntRange(max = 60) int cut) {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int first = 0; first < keys.size(); first += batchSize) {
       int size = Math.min(batchSize, keys.size() - first);
       byte[][] entries = new byte[size][];
@@ -84,7 +84,7 @@ final class StoredLogTest {
 
   @Test
   void whatIsCutCanBeWrittenAnew() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(batch(1, entry(1, "a", "old 1"), entry(1, "a", "old 2")), 0);
     StoredLog shorter = log.upTo(1);
     shorter.add(batch(2, entry(1, "a", "new 2")), 0);
@@ -94,7 +94,7 @@ final class StoredLogTest {
 
   @Test
   void anAnswerThatIsFullSaysWhereToGoOn() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(batch(1, entry(1, "a", "1"), entry(1, "b", "2"), entry(1, "a", "3")), 0);
     StoredLog.Found first =
         log.find(Selection.ofKey(bytes("a"), TimeSpan.ALWAYS), 1, 3, 1, Integer.MAX_VALUE);
@@ -108,7 +108,7 @@ final class StoredLogTest {
 
   @Test
   void barriersAreCountedInTheLogAndFoundUnderNoKey() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] barrier =
         Frame.encode(new EntryId(0), Frame.SKIP | Frame.BARRIER, new byte[0], new byte[0]);
     log.add(new Batch(EPOCH, 1, 1, Batch.Kind.BARRIER, barrier), 0);
@@ -122,7 +122,7 @@ final class StoredLogTest {
 
   @Test
   void identitiesHaveTheIdempotencyKeysAndTheNewestSecondBeforeThem() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     IdempotencyKey key = IdempotencyKey.of(bytes("order-1"));
     ByteArrayOutputStream noted = new ByteArrayOutputStream();
     noted.writeBytes(key.note());
@@ -140,7 +140,7 @@ final class StoredLogTest {
 
   @Test
   void ofOldEntriesOnlyThoseWithAnIdempotencyKeyAreIdentifiedAndPagesFollowEachOther() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int i = 1; i <= 100; i++) {
       ByteArrayOutputStream noted = new ByteArrayOutputStream();
       if (i % 10 == 0) {
@@ -167,7 +167,7 @@ final class StoredLogTest {
 
   @Test
   void entriesAreReadBackWithTheirEpochsAndKinds() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     Epoch later = new Epoch(2, 1);
     byte[] barrier =
         Frame.encode(new EntryId(0), Frame.SKIP | Frame.BARRIER, new byte[0], new byte[0]);
@@ -193,7 +193,7 @@ final class StoredLogTest {
 
   @Test
   void aDamagedValueIsNeverReturned() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] damaged = entry(1, "a", "value");
     damaged[damaged.length - 5] ^= 1;
     log.add(batch(1, damaged), 0);
@@ -203,7 +203,7 @@ final class StoredLogTest {
   /** The hash still leads to the entry, although its key now differs from all that were put. */
   @Test
   void anEntryWithADamagedKeyIsNotPassedOver() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] damaged = entry(1, "abc", "value");
     damaged[Frame.OVERHEAD - 4] ^= 1;
     log.add(batch(1, damaged), 0);
@@ -214,7 +214,7 @@ final class StoredLogTest {
   @Test
   void theEntriesBeforeADamagedOneAreRead() {
     for (int at : new int[] {8, Frame.OVERHEAD + 1}) {
-      StoredLog log = new StoredLog(new MemoryEntries(), true);
+      StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
       byte[] damaged = entry(1, "c", "3");
       damaged[at] ^= 1;
       log.add(batch(1, entry(1, "a", "1"), entry(1, "b", "2")), 0);
@@ -230,7 +230,7 @@ final class StoredLogTest {
   /** The time of a lost entry is not known, so it may be one of those that are wanted. */
   @Test
   void aReadByTimeDoesNotPassOverALostEntry() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] last = entry(30, "c", "3");
     last[8] ^= 1;
     log.add(batch(1, entry(10, "a", "1"), entry(20, "b", "2"), last), 0);
@@ -253,7 +253,7 @@ final class StoredLogTest {
 
   /** Creates a log whose second entry has a damaged head, its own or that of its note. */
   private static StoredLog withGap(boolean isNote) {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] second = noted("order-2", entry(2, "b", "2"));
     second[(isNote ? 0 : second.length - entry(2, "b", "2").length) + 8] ^= 1;
     log.add(batch(1, noted("order-1", entry(1, "a", "1")), second, entry(3, "c", "3")), 0);
@@ -297,14 +297,14 @@ final class StoredLogTest {
       }
       assertThat(log.identities(4, 4, 4, 9).isComplete()).isTrue();
     }
-    StoredLog intact = new StoredLog(new MemoryEntries(), true);
+    StoredLog intact = new StoredLog(new MemoryEntries(), true, bytes -> {});
     intact.add(batch(1, entry(1, "a", "1")), 0);
     assertThat(intact.identities(1, 1, 1, 9).isComplete()).isTrue();
   }
 
   @Test
   void aNoteWithAWrongKeyIsKnownToBeDamaged() {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] noted = noted("order-1", entry(1, "a", "1"));
     noted[Frame.OVERHEAD] ^= 1;
     log.add(batch(1, noted, entry(1, "b", "2")), 0);
@@ -323,7 +323,7 @@ final class StoredLogTest {
       System.arraycopy(embedded, 0, value, before, embedded.length - 4);
       byte[] damaged = Frame.encode(new EntryId(1L << 32), 0, bytes("a"), value);
       damaged[8] ^= 1;
-      StoredLog log = new StoredLog(new MemoryEntries(), true);
+      StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
       log.add(batch(1, damaged), 0);
       assertThat(log.damage().gaps()).extracting(Damage.Gap::keysKnown).containsExactly(false);
       assertThatThrownBy(() -> find(log, "a", 1, 1)).isInstanceOf(DamagedEntryException.class);
@@ -348,7 +348,7 @@ final class StoredLogTest {
             noted.toByteArray(),
             noted("order-1", noted.toByteArray()))) {
       entry[8] ^= 1;
-      StoredLog log = new StoredLog(new MemoryEntries(), true);
+      StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
       log.add(batch(1, entry), 0);
       assertThat(log.damage().gaps()).extracting(Damage.Gap::keysKnown).containsExactly(true);
       assertThat(find(log, "x", 1, 1)).isEmpty();
@@ -358,7 +358,7 @@ final class StoredLogTest {
 
   @Test
   void readersSeeWholeEntriesWhileTheWriterAdds() throws Exception {
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     int entries = 20_000;
     List<Throwable> failures = new ArrayList<>();
     Thread reader =

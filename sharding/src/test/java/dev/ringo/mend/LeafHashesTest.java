@@ -26,7 +26,7 @@ final class LeafHashesTest {
   /** Returns a log with batches of random sizes. One entry may be replaced by a different one. */
   private static StoredLog log(long seed, int other) {
     Random random = new Random(seed);
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int next = 1; next <= ENTRIES; ) {
       int count = Math.min(ENTRIES - next + 1, 1 + random.nextInt(100));
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -81,7 +81,7 @@ final class LeafHashesTest {
   private static HashTree damagedTree() {
     byte[] entry = Frame.encode(new EntryId(1), 0, new byte[1], new byte[1]);
     entry[entry.length - 5] ^= 1;
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(new Batch(new Epoch(1, 1), 1, 1, Batch.Kind.DATA, entry), 0);
     return new LeafHashes().tree(log, 1).orElseThrow();
   }

@@ -99,7 +99,7 @@ final class RepairTest {
 
   /** Reads a log from a file, like a node at its start. */
   private static StoredLog read(List<Batch> written, byte[] file) {
-    StoredLog log = new StoredLog(new Image(file), true);
+    StoredLog log = new StoredLog(new Image(file), true, bytes -> {});
     int place = 0;
     for (Batch batch : written) {
       int end = place + batch.bytes().length;

@@ -126,7 +126,7 @@ final class CopyReaderTest {
 
   @Test
   void theOwnersNodeDoesNotAnswerForAChunkThatMayNotBeTheNewest() {
-    PublishedCopy sealed = ofDomain(new StoredLog(new MemoryEntries(), true));
+    PublishedCopy sealed = ofDomain(new StoredLog(new MemoryEntries(), true, bytes -> {}));
     OwnedReadRequest ask =
         new OwnedReadRequest(
             sealed.info().id(),
@@ -148,7 +148,7 @@ final class CopyReaderTest {
       frame[Frame.MAGIC_BYTES] ^= (byte) (i == 2 ? 1 : 0);
       entries.writeBytes(frame);
     }
-    StoredLog log = new StoredLog(new MemoryEntries(), true);
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(new Batch(EPOCH, 1, 3, Batch.Kind.DATA, entries.toByteArray()), 0);
     PublishedCopy copy = ofDomain(log);
     TestInbox<Identified> answers = TestInbox.create();

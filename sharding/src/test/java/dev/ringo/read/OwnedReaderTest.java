@@ -46,7 +46,7 @@ final class OwnedReaderTest {
   private final Map<ChunkId, PublishedCopy> published = new ConcurrentHashMap<>();
   private final OwnedLogs owned = new OwnedLogs();
   private final BlockingQueue<Runnable> disk = new LinkedBlockingQueue<>();
-  private final StoredLog log = new StoredLog(new MemoryEntries(), true);
+  private final StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit testKit =
