@@ -1,5 +1,6 @@
 package dev.ringo.log;
 
+import dev.ringo.entry.Frame;
 import java.util.Arrays;
 
 /** A table's key, for use in maps. The bytes are shared and never written to. */
@@ -10,7 +11,8 @@ public final class TableKey {
 
   public TableKey(byte[] bytes) {
     this.bytes = bytes;
-    this.hash = Arrays.hashCode(bytes);
+    // Arrays.hashCode has only 51,406 values for the first three million binary numbers.
+    this.hash = Frame.crcOf(bytes);
   }
 
   public byte[] bytes() {
