@@ -88,7 +88,6 @@ public final class ClusterView implements Extension {
   private final Absences absences = new Absences();
   private final UnseenMembers unseen = new UnseenMembers();
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
-
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
   private final ProvenDead provenDead;
 
@@ -223,6 +222,8 @@ public final class ClusterView implements Extension {
   private void noteMissing() {
     List<String> missing = missing();
     missing.stream()
+        // A node that stops sees no members any more.
+        .filter(node -> !cluster.isTerminated())
         .filter(node -> missingSince.putIfAbsent(node, System.nanoTime()) == null)
         .forEach(node -> log.warn("{} is missing", node));
     List.copyOf(missingSince.keySet()).stream()

@@ -61,6 +61,7 @@ final class ClusterHarnessIT {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "harness"))) {
       List<ProcessNode> nodes = cluster.start(2, NodeSpec.SMALL);
       assertThat(nodes.get(0).terminate()).isEqualTo(ExitCode.OK);
+      assertThat(nodes.get(0).log()).doesNotContain(nodes.get(0).id() + "@127.0.0.1 is missing");
       ProcessNode again = cluster.start(NodeSpec.SMALL.withId(nodes.get(0).id()));
       assertThat(again.gateway()).isEqualTo(nodes.get(0).gateway());
       nodes.get(1).kill();
