@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.copy.NodeResources;
 import dev.ringo.copy.Promises;
@@ -50,6 +51,7 @@ final class LocalReplicas {
   private static final int GIVES_UP_AFTER = 3;
 
   private static final String QUARANTINE = "quarantine-";
+  private static final Props FOR_TABLES = DispatcherSelector.fromConfig("ringo.table.dispatcher");
 
   private final ActorContext<ReplicaHost.Command> context;
   private final NodeResources node;
@@ -199,7 +201,8 @@ final class LocalReplicas {
         tables.contains(chunk)
             ? TableReplica.create(node, chunk, settings, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
-    ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString());
+    Props threads = tables.contains(chunk) && node.store().onDisk() ? FOR_TABLES : Props.empty();
+    ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), threads);
     // The notice of the end may overtake earlier messages of the replica, so it is queued again.
     context.watchWith(replica, new Step(() -> host.tell(new Step(() -> ended(chunk)))));
     replicas.put(chunk, replica);

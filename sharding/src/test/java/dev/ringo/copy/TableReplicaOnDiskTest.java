@@ -3,6 +3,8 @@ package dev.ringo.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ActorRefWithCell;
+import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
@@ -194,5 +196,22 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
         .atMost(LIMIT)
         .until(() -> published.get(PARTITION.id()).table().compactedTo() == 3);
     assertThat(valueIn("b")).isEqualTo("stays");
+  }
+
+  /** The default dispatcher of a node serves its connections. */
+  @Test
+  void theCopyIsReadOnThreadsOfItsOwn() throws IOException {
+    compacted();
+    stop();
+    start();
+    ask(Optional.empty());
+    ActorRefWithCell replica =
+        (ActorRefWithCell)
+            Adapter.toClassic(testKit.system())
+                .actorSelection(host.path().child(PARTITION.id().toString()))
+                .resolveOne(LIMIT)
+                .toCompletableFuture()
+                .join();
+    assertThat(replica.underlying().props().dispatcher()).isEqualTo("ringo.table.dispatcher");
   }
 }
