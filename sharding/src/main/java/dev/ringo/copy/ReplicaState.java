@@ -64,7 +64,7 @@ public final class ReplicaState extends CopyState {
     release();
   }
 
-  /** Has the keys of committed entries sorted. */
+  /** Sorts the keys of committed entries in the background. */
   void sortKeys() {
     entries.sortKeys(log().committed());
   }
