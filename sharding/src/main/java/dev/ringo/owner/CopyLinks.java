@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * The links of an owner to its copies. Entries for copies that lag are fetched from other copies,
- * within the node's budget.
+ * within the node's budget. A copy that clients wait for may exceed the budget.
  */
 final class CopyLinks {
 
@@ -90,7 +90,7 @@ final class CopyLinks {
     RateLimit catchUp = chunk.limits().catchUp();
     long now = System.nanoTime();
     boolean hasTurn = takeTurn(copy, from, now);
-    if (!hasTurn || catchUp.pause(now) > 0) {
+    if (!hasTurn || (catchUp.pause(now) > 0 && !ownership.isNeeded(copy))) {
       throttled.add(copy);
       LinkReport later =
           new LinkReport(

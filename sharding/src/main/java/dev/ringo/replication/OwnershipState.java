@@ -188,6 +188,11 @@ abstract class OwnershipState {
     return quorum.isExcused(copy);
   }
 
+  /** Whether no entry can be committed without a copy, as the others are no majority. */
+  public boolean isNeeded(ReplicaId copy) {
+    return quorum.isNeeded(copy);
+  }
+
   public boolean isGone(ReplicaId copy) {
     return quorum.gone.contains(copy);
   }

@@ -165,6 +165,13 @@ public class Quorum {
     return !full.contains(copy) && !outOfReach.contains(copy) && !gone.contains(copy);
   }
 
+  /** See {@link Ownership#isNeeded}. */
+  final boolean isNeeded(ReplicaId copy) {
+    Copies list = inForce.copies();
+    long others = list.members().stream().filter(c -> !c.equals(copy) && takesEntries(c)).count();
+    return list.contains(copy) && takesEntries(copy) && others < list.majority();
+  }
+
   /** Whether some copies hold an entry, and are a majority only together with the full ones. */
   final boolean waitsForRoom(long index) {
     Copies list = inForce.copies();

@@ -211,4 +211,32 @@ final class MovingCopiesTest {
           .until(() -> await(client.health(PATIENCE)).state() == ClusterHealth.State.OK);
     }
   }
+
+  /** Within the budget, the copy would take an hour to catch up. */
+  @Test
+  void aCopyThatPutsWaitForIsNotThrottled(@TempDir Path root) throws Exception {
+    Map<String, Object> settings = Map.of("ringo.replication.catch-up-bytes-per-second", "1 KiB");
+    try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
+      NodeDirectory behind = NodeDirectory.create(root, NodeId.random());
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(behind);
+      RingoClient client = cluster.client(0);
+      assertThat(await(client.create(domain(0), CreateOptions.within(PATIENCE).withReplicas(2))))
+          .isInstanceOf(Created.class);
+      Awaitility.await("three copies")
+          .atMost(PATIENCE)
+          .until(() -> await(client.health(PATIENCE)).state() == ClusterHealth.State.OK);
+      cluster.crash(3);
+      await(
+          RequestSender.all(
+              Stream.generate(() -> client.put(domain(0), bytes("k"), new byte[4000], PUT))
+                  .limit(1000)
+                  .toList()));
+      cluster.join(behind);
+      cluster.crash(2);
+      assertThat(await(client.put(domain(0), bytes("k"), bytes("v"), PUT)))
+          .isInstanceOf(Stored.class);
+    }
+  }
 }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.replication.Ownership.Phase;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,16 @@ final class OwnershipTest extends OwnershipScript {
     excuse(B);
     ownership.matched(C, 1, false);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
+  }
+
+  @Test
+  void aCopyIsNeededIfTheOthersAreNoMajority() {
+    serve();
+    assertThat(List.of(A, B, C)).filteredOn(ownership::isNeeded).containsExactly(A, B);
+    excuse();
+    assertThat(List.of(A, B, C)).noneMatch(ownership::isNeeded);
+    ownership.matched(A, 1, true);
+    assertThat(List.of(A, B, C)).filteredOn(ownership::isNeeded).containsExactly(B, C);
   }
 
   /** Found by the simulation, seed 50001165: the dead copy had the entry, the live one did not. */
