@@ -119,7 +119,7 @@ public record ClusterHealth(
         members.size() - nodes - joining,
         sum(answers, NodeHealth::chunks),
         missing(members, answers),
-        Math.max(sum(answers, NodeHealth::incomplete), doubtful),
+        Math.max(incomplete(answers), doubtful),
         sum(answers, NodeHealth::unavailable),
         doubtful,
         sum(answers, NodeHealth::filling),
@@ -191,6 +191,13 @@ public record ClusterHealth(
 
   private static long sum(List<NodeHealth> answers, ToLongFunction<NodeHealth> number) {
     return answers.stream().mapToLong(number).sum();
+  }
+
+  /** Several copies may report the same chunk, so the sum is limited to the number of chunks. */
+  private static long incomplete(List<NodeHealth> answers) {
+    long known = answers.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);
+    long chunks = Math.max(known, sum(answers, NodeHealth::chunks));
+    return Math.min(sum(answers, NodeHealth::incomplete), chunks);
   }
 
   /**

@@ -104,10 +104,13 @@ final class CopySum {
     held.or(AbsentChunks.bitsOf(copies));
   }
 
-  /** Whether a copy speaks for its chunk, because it is the first reachable one. */
+  /**
+   * Whether a copy speaks for its chunk, because it is the first reachable one. A node that stops
+   * sees no members any more, so its copies do not speak.
+   */
   static boolean speaks(PublishedCopy copy, Predicate<ReplicaId> isThere) {
     return copy.copies().members().stream()
-        .filter(member -> member.equals(copy.replica()) || isThere.test(member))
+        .filter(isThere)
         .min(Comparator.naturalOrder())
         .filter(copy.replica()::equals)
         .isPresent();

@@ -132,7 +132,7 @@ final class ClusterHealthTest {
         State.COPIES_MISSING,
         "2 chunks have fewer copies than wanted: it takes 3 nodes, and there are 2.");
     says(
-        health(of(1, 1, 1, 0), of(1, 0, 0, 0), of(1, 0, 0, 0)),
+        health(of(1, 1, 1, 0), of(1, 0, 1, 0), of(1, 0, 0, 0)),
         State.COPIES_MISSING,
         "1 chunk has fewer copies than wanted.");
   }

@@ -119,6 +119,13 @@ final class CopySumTest {
   }
 
   @Test
+  void aNodeThatSeesNoMembersCallsNoChunkUnavailable() {
+    down.addAll(List.of(node(1), node(2), node(3)));
+    assertThat(ofAll(chunk("d"), false, 1, 3))
+        .allMatch(sum -> sum.chunks() == 0 && sum.unavailable() == 0);
+  }
+
+  @Test
   void anOpenChunkTakesNothingWithoutAMajority() {
     down.add(node(1));
     down.add(node(2));
