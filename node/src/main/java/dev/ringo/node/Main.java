@@ -17,6 +17,7 @@ import dev.ringo.node.fleet.StartNodesCommand;
 import dev.ringo.node.proof.CheckProofCommand;
 import dev.ringo.node.proof.ProveCommand;
 import dev.ringo.node.request.ClusterCommands;
+import dev.ringo.node.request.Connections;
 import dev.ringo.node.request.DomainCommands;
 import dev.ringo.node.request.DomainsCommand;
 import dev.ringo.node.request.ErasureCommands;
@@ -74,6 +75,7 @@ public final class Main {
               .split(" ", -1));
 
   public static void main(String[] args) {
+    Connections.keepOpen();
     try {
       int code = ringo(args).execute(args);
       if (code == ExitCode.OK && StandardOutput.isCutOff()) {

@@ -19,14 +19,19 @@ public final class Connections<R> implements AutoCloseable {
     void add(R result) throws IOException;
   }
 
-  /** Number of connections that the JDK keeps open. */
-  private static final int MOST = 5;
+  /** The default number of connections. Writes that arrive together share a sync of the disk. */
+  private static final int MOST = 32;
 
   private static final int MOST_UNDER_WAY = 50;
 
   private final ExecutorService threads;
   private final Deque<Future<R>> underWay = new ArrayDeque<>();
   private final Results<R> results;
+
+  /** Has the JDK keep enough connections open, in place of five. Call before the first request. */
+  public static void keepOpen() {
+    System.getProperties().putIfAbsent("http.maxConnections", String.valueOf(MOST));
+  }
 
   public Connections(Results<R> results) {
     this(MOST, results);
