@@ -12,25 +12,33 @@ import picocli.CommandLine;
  * The result of a command that ran in this JVM.
  *
  * @param err the error message, in one line
+ * @param warnings the other output on standard error
  */
-public record CommandRun(int code, byte[] bytes, String err) {
+public record CommandRun(int code, byte[] bytes, String err, String warnings) {
 
   public static CommandRun of(String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream warnings = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
-    CommandLine line = Main.ringo(arguments);
-    Stream.concat(Stream.of(line), line.getSubcommands().values().stream())
-        .forEach(
-            l ->
-                l.setErr(new PrintWriter(err))
-                    .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8)));
-    PrintStream before = System.out;
-    System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+    PrintStream outBefore = System.out;
+    PrintStream errBefore = System.err;
+    // Picocli would drop its own writer if this stream changed after the command line is created.
+    System.setErr(new PrintStream(warnings, true, StandardCharsets.UTF_8));
     try {
-      return new CommandRun(line.execute(arguments), out.toByteArray(), err.toString());
+      CommandLine line = Main.ringo(arguments);
+      Stream.concat(Stream.of(line), line.getSubcommands().values().stream())
+          .forEach(
+              l ->
+                  l.setErr(new PrintWriter(err))
+                      .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8)));
+      System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+      int code = line.execute(arguments);
+      return new CommandRun(
+          code, out.toByteArray(), err.toString(), warnings.toString(StandardCharsets.UTF_8));
     } finally {
       System.out.flush();
-      System.setOut(before);
+      System.setOut(outBefore);
+      System.setErr(errBefore);
     }
   }
 

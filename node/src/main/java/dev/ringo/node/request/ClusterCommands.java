@@ -158,6 +158,14 @@ public final class ClusterCommands {
               .toArray());
     }
     json.print(table, nodes);
+    try {
+      printSilent(nodes, gateway);
+    } catch (CommandFailure e) {
+      System.err.println("ringo scrub: not known whether all nodes answered: " + e.getMessage());
+    }
+  }
+
+  private static void printSilent(List<Map<?, ?>> nodes, GatewayClient gateway) {
     Set<String> silent = new TreeSet<>(missing(gateway.get(Paths.HEALTH).map()));
     gateway.get(Paths.NODES).rows().forEach(node -> silent.add(String.valueOf(node.get("node"))));
     nodes.forEach(node -> silent.remove(String.valueOf(node.get("node"))));
