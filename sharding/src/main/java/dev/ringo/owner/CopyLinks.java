@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * The links of an owner to its copies. Entries for copies that lag are fetched from other copies,
- * within the node's budget. A copy that clients wait for may exceed the budget.
+ * within the node's budget. A copy that puts wait for is fed outside the budget.
  */
 final class CopyLinks {
 
@@ -36,6 +36,9 @@ final class CopyLinks {
 
   /** Copies whose next fetch waits for the budget. */
   private final Set<ReplicaId> throttled = new HashSet<>();
+
+  /** Copies whose last fetch was outside the budget. */
+  private final Set<ReplicaId> free = new HashSet<>();
 
   /** Copies that are filled in their turn, and the first entry of their last fetch. */
   private final Map<ReplicaId, Long> filling = new HashMap<>();
@@ -67,6 +70,7 @@ final class CopyLinks {
 
   void close(ReplicaId copy) {
     endTurn(copy);
+    free.remove(copy);
     end(links.remove(copy));
   }
 
@@ -89,8 +93,9 @@ final class CopyLinks {
     }
     RateLimit catchUp = chunk.limits().catchUp();
     long now = System.nanoTime();
+    boolean isFree = ownership.isNeeded(copy);
     boolean hasTurn = takeTurn(copy, from, now);
-    if (!hasTurn || (catchUp.pause(now) > 0 && !ownership.isNeeded(copy))) {
+    if (!hasTurn || (!isFree && catchUp.pause(now) > 0)) {
       throttled.add(copy);
       LinkReport later =
           new LinkReport(
@@ -102,7 +107,12 @@ final class CopyLinks {
       chunk.actor().scheduleOnce(hasTurn ? THROTTLE : AWAIT_TURN, chunk.actor().getSelf(), later);
       return;
     }
-    catchUp.use(chunk.settings().feed().batchBytes(), now);
+    if (isFree) {
+      free.add(copy);
+    } else {
+      free.remove(copy);
+      catchUp.use(chunk.settings().feed().batchBytes(), now);
+    }
     chunk.ask(
         source.get().copy(),
         new CopyReader.Fetch(
@@ -157,8 +167,10 @@ final class CopyLinks {
   }
 
   /** Returns the unused part of a fetch's bytes to the budget. */
-  void fetched(long bytes) {
-    long excess = bytes - chunk.settings().feed().batchBytes();
-    chunk.limits().catchUp().use(excess, System.nanoTime());
+  void fetched(ReplicaId copy, long bytes) {
+    if (!free.contains(copy)) {
+      long excess = bytes - chunk.settings().feed().batchBytes();
+      chunk.limits().catchUp().use(excess, System.nanoTime());
+    }
   }
 }

@@ -162,7 +162,7 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
 
   private void fetched(CopyReader.Fetched answer) {
     long bytes = answer.batches().stream().mapToLong(batch -> batch.bytes().length).sum();
-    report(links -> links.fetched(bytes));
+    report(links -> links.fetched(copy, bytes));
     feed.fetched(answer.batches());
   }
 

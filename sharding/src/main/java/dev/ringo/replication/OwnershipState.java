@@ -188,9 +188,11 @@ abstract class OwnershipState {
     return quorum.isExcused(copy);
   }
 
-  /** Whether no entry can be committed without a copy, as the others are no majority. */
+  /**
+   * Whether puts wait for a copy: the chunk is open, and the copies ahead of it are no majority.
+   */
   public boolean isNeeded(ReplicaId copy) {
-    return quorum.isNeeded(copy);
+    return !isClosed() && quorum.isNeeded(copy);
   }
 
   public boolean isGone(ReplicaId copy) {

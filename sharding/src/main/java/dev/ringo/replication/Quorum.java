@@ -168,8 +168,11 @@ public class Quorum {
   /** See {@link Ownership#isNeeded}. */
   final boolean isNeeded(ReplicaId copy) {
     Copies list = inForce.copies();
-    long others = list.members().stream().filter(c -> !c.equals(copy) && takesEntries(c)).count();
-    return list.contains(copy) && takesEntries(copy) && others < list.majority();
+    long ahead =
+        list.members().stream()
+            .filter(other -> takesEntries(other) && matchOf(other) > matchOf(copy))
+            .count();
+    return list.contains(copy) && takesEntries(copy) && ahead < list.majority();
   }
 
   /** Whether some copies hold an entry, and are a majority only together with the full ones. */

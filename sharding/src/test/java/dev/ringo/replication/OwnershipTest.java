@@ -48,13 +48,19 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void aCopyIsNeededIfTheOthersAreNoMajority() {
+  void aCopyIsNeededIfThoseAheadOfItAreNoMajority() {
     serve();
-    assertThat(List.of(A, B, C)).filteredOn(ownership::isNeeded).containsExactly(A, B);
     excuse();
-    assertThat(List.of(A, B, C)).noneMatch(ownership::isNeeded);
-    ownership.matched(A, 1, true);
-    assertThat(List.of(A, B, C)).filteredOn(ownership::isNeeded).containsExactly(B, C);
+    assertThat(ownership.isNeeded(C)).isFalse();
+    excuse(B);
+    assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(C);
+    excuse();
+    ownership.matched(B, 1, true);
+    assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(C);
+    ownership.append(frames(2, 1), 1);
+    ownership.matched(A, 2, false);
+    ownership.matched(B, 1, false);
+    assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(B);
   }
 
   /** Found by the simulation, seed 50001165: the dead copy had the entry, the live one did not. */
