@@ -20,8 +20,13 @@ final class ClosableTlsSockets extends SSLSocketFactory {
 
   private final SSLSocketFactory sockets;
 
-  ClosableTlsSockets(SSLSocketFactory sockets) {
+  private ClosableTlsSockets(SSLSocketFactory sockets) {
     this.sockets = sockets;
+  }
+
+  /** Wraps a factory only once, as the JDK reuses a connection only with the same factory. */
+  static SSLSocketFactory of(SSLSocketFactory sockets) {
+    return sockets instanceof ClosableTlsSockets ? sockets : new ClosableTlsSockets(sockets);
   }
 
   private static Socket prompt(Socket socket) throws IOException {

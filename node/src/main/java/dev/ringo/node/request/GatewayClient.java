@@ -14,7 +14,7 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine.Option;
 
 /** The gateway that a command uses. If the options name several, uses one until it fails. */
@@ -51,6 +51,11 @@ public final class GatewayClient {
 
   private boolean isConnected;
 
+  /** The text of the authorities, and the factory that trusts them; null before the first use. */
+  private String trustedPem;
+
+  private SSLSocketFactory sockets;
+
   public Request get(String path) {
     return request("GET", path);
   }
@@ -65,7 +70,7 @@ public final class GatewayClient {
     URI base = all.size() == 1 ? all.get(0) : connected(all);
     Request request = new Request(method, base, path, token()).whenBroken(() -> leave(base, all));
     return authorities.isPresent() && base.getScheme().equals("https")
-        ? request.trusting(trusted(authorities.get()).getSocketFactory())
+        ? request.trusting(trusted(authorities.get()))
         : request;
   }
 
@@ -115,9 +120,15 @@ public final class GatewayClient {
     }
   }
 
-  private static SSLContext trusted(Path file) {
+  /** Keeps the factory, and so its connections, until the authorities in the file change. */
+  private synchronized SSLSocketFactory trusted(Path file) {
     try {
-      return Trust.in(Pem.certificates(Files.readString(file)));
+      String pem = Files.readString(file);
+      if (!pem.equals(trustedPem)) {
+        sockets = ClosableTlsSockets.of(Trust.in(Pem.certificates(pem)).getSocketFactory());
+        trustedPem = pem;
+      }
+      return sockets;
     } catch (FileSystemException e) {
       throw CommandFailure.usage("--ca " + CommandFailure.reason(e));
     } catch (IOException | GeneralSecurityException e) {

@@ -81,7 +81,7 @@ public final class Request {
   /** Trusts the certificate authorities of a factory instead of those of the JDK. */
   Request trusting(SSLSocketFactory connections) {
     if (connection instanceof HttpsURLConnection encrypted) {
-      encrypted.setSSLSocketFactory(new ClosableTlsSockets(connections));
+      encrypted.setSSLSocketFactory(ClosableTlsSockets.of(connections));
     }
     return this;
   }

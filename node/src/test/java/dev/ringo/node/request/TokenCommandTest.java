@@ -1,9 +1,11 @@
 package dev.ringo.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.tls.OwnCertificates;
 import dev.ringo.tls.Authority;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The commands for tokens, and the token that all commands send. */
 final class TokenCommandTest {
@@ -122,18 +125,43 @@ final class TokenCommandTest {
     }
   }
 
-  @Test
-  void aMissingTokenIsNotTakenForAWrongCertificate() throws IOException {
+  /** Starts a gateway that encrypts, and writes its authority to ca.crt. */
+  private FakeGateway encrypted() throws IOException {
     Authority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     SSLContext certificates = Certificates.in(directory).context();
-    try (FakeGateway encrypted = new FakeGateway(Optional.of(certificates))) {
+    return new FakeGateway(Optional.of(certificates));
+  }
+
+  @Test
+  void aMissingTokenIsNotTakenForAWrongCertificate() throws IOException {
+    try (FakeGateway encrypted = encrypted()) {
       on(encrypted, "POST /mon/data/d?create", "");
       on(encrypted, "GET /mon/ring/leave", "");
       String ca = directory.resolve("ca.crt").toString();
       assertThat(CommandRun.of("create", "d", "--url", encrypted.url(), "--ca", ca).err())
           .contains("Set RINGO_TOKEN");
+    }
+  }
+
+  @Test
+  void requestsShareAnEncryptedConnectionUntilTheAuthoritiesChange() throws IOException {
+    try (FakeGateway encrypted = encrypted()) {
+      encrypted.on(
+          "GET /port",
+          exchange ->
+              FakeGateway.answer(
+                  exchange,
+                  200,
+                  String.valueOf(exchange.getRemoteAddress().getPort())
+                      .getBytes(StandardCharsets.UTF_8)));
+      String ca = directory.resolve("ca.crt").toString();
+      GatewayClient client =
+          CommandLine.populateCommand(new GatewayClient(), "--url", encrypted.url(), "--ca", ca);
+      assertThat(client.get("/port").text()).isEqualTo(client.get("/port").text());
+      OwnCertificates.newAuthority().write(directory);
+      assertThatThrownBy(() -> client.get("/port").text()).isInstanceOf(CommandFailure.class);
     }
   }
 }
