@@ -27,7 +27,8 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
 
   /** Restores the table, and returns the number of entries that it lacked. */
   long run() throws IOException {
-    boolean isNew = isOfTokens() || new Retries().repeat(this::create);
+    Retries retries = new Retries();
+    boolean isNew = isOfTokens() || retries.repeat(this::create);
     LongHashSet there = isNew ? new LongHashSet() : present();
     long[] missing = new long[1];
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0);
@@ -37,7 +38,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
         byte[] value = next.get().value().readAllBytes();
         if (!there.contains(hash(next.get().key(), value))) {
           String key = PercentEncoding.encode(next.get().key());
-          connections.send(() -> new Retries().repeat(() -> put(key, value)));
+          connections.send(() -> retries.inParallel().repeat(() -> put(key, value)));
         }
       }
       connections.awaitAll();

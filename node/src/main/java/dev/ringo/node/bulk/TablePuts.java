@@ -23,6 +23,7 @@ public final class TablePuts implements Puts {
   private final GatewayClient gateway;
   private final String path;
   private final Stored stored;
+  private final Retries retries = new Retries();
 
   TablePuts(GatewayClient gateway, String table, Stored stored) {
     this.gateway = gateway;
@@ -74,7 +75,8 @@ public final class TablePuts implements Puts {
 
   private Item put(Item item) {
     try {
-      return new Retries()
+      return retries
+          .inParallel()
           .repeat(
               () -> {
                 String key = PercentEncoding.encode(item.key());

@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The retries after temporary failures, until a minute has passed without progress. */
 public final class Retries {
@@ -20,7 +21,7 @@ public final class Retries {
   private final Duration silence;
   private final PrintStream notices;
   private Optional<Long> failingSince = Optional.empty();
-  private boolean hasSaid;
+  private AtomicBoolean hasSaid = new AtomicBoolean();
 
   public Retries() {
     this(LIMIT, LIMIT);
@@ -36,6 +37,13 @@ public final class Retries {
     this.notices = notices;
     this.limit = limit;
     this.forBusy = forBusy;
+  }
+
+  /** Returns retries for one of several parallel requests, of which only one says why it waits. */
+  public Retries inParallel() {
+    Retries own = new Retries(limit, forBusy, silence, notices);
+    own.hasSaid = hasSaid;
+    return own;
   }
 
   @FunctionalInterface
@@ -58,7 +66,7 @@ public final class Retries {
 
   public void worked() {
     failingSince = Optional.empty();
-    hasSaid = false;
+    hasSaid.set(false);
   }
 
   /** Waits before the next attempt. Throws the failure if another attempt is of no use. */
@@ -70,8 +78,7 @@ public final class Retries {
     if (!failure.isTemporary() || waited.compareTo(most) > 0) {
       throw failure;
     }
-    if (waited.compareTo(silence) >= 0 && !hasSaid) {
-      hasSaid = true;
+    if (waited.compareTo(silence) >= 0 && !hasSaid.getAndSet(true)) {
       notices.printf(
           "ringo: tries again for up to %d s: %s%n", most.toSeconds(), failure.getMessage());
     }
