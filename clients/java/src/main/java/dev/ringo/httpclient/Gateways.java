@@ -8,12 +8,16 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** The nodes of a cluster: sends each request to one of them, and to the next if it fails. */
@@ -173,19 +177,37 @@ final class Gateways {
           "timeout",
           address + " did not answer in time. Allow more time, or look at the cluster's health",
           false);
-    } catch (SSLException failed) {
+    } catch (IOException failed) {
+      if (isUntrusted(failed)) {
+        throw new ReadException(
+            "untrusted",
+            "No encrypted connection to "
+                + address
+                + " ("
+                + failed.getMessage()
+                + "). If its certificate is not trusted, give the nodes' ca.crt with withAuthority",
+            true);
+      }
+      String why = failed instanceof SSLException ? " (" + failed.getMessage() + ")" : "";
       throw new ReadException(
-          "untrusted",
-          "No encrypted connection to "
-              + address
-              + " ("
-              + failed.getMessage()
-              + "). If its certificate is not trusted, give the nodes' ca.crt with withAuthority",
-          true);
-    } catch (IOException lost) {
-      throw new ReadException(
-          "connection-lost", "The connection to " + address + " was lost before the answer", false);
+          "connection-lost",
+          "The connection to " + address + " was lost before the answer" + why,
+          false);
     }
+  }
+
+  /**
+   * Whether the node's certificate was refused, or the node does not encrypt. Other failures of TLS
+   * may pass, and may come after the request was sent.
+   */
+  private static boolean isUntrusted(IOException failed) {
+    return Stream.<Throwable>iterate(failed, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            cause ->
+                cause instanceof CertificateException
+                    // The list of authorities is empty.
+                    || cause instanceof InvalidAlgorithmParameterException
+                    || String.valueOf(cause.getMessage()).contains("recognized SSL message"));
   }
 
   private static ReadException redirected(URI from, String to) {

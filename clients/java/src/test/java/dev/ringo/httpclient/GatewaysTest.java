@@ -107,4 +107,29 @@ final class GatewaysTest {
       }
     }
   }
+
+  @Test
+  void aHandshakeThatBreaksOffLeadsToTheNextNode() throws Exception {
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      HttpServer other = node(exchange -> answer(exchange, 200, "v"));
+      threads.execute(() -> endHandshakes(node));
+      try {
+        Ringo ringo = Ringo.connect("https://127.0.0.1:" + node.getLocalPort(), addressOf(other));
+        assertThat(ringo.domain("d").getOne("k")).isInstanceOf(Found.class);
+      } finally {
+        other.stop(0);
+      }
+    }
+  }
+
+  private static void endHandshakes(ServerSocket node) {
+    while (!node.isClosed()) {
+      try (Socket client = node.accept()) {
+        client.shutdownOutput();
+        client.getInputStream().readAllBytes();
+      } catch (IOException e) {
+        // The client has reset the connection, or the test has ended.
+      }
+    }
+  }
 }

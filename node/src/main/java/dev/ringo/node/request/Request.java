@@ -19,12 +19,15 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -352,7 +355,7 @@ public final class Request {
       return CommandFailure.failed("--url " + base + ": there is no such host");
     }
     if (failure instanceof SSLException) {
-      return CommandFailure.failed(explainTls(failure));
+      return explainTls(failure);
     }
     return CommandFailure.temporary(
         failure instanceof SocketTimeoutException
@@ -370,15 +373,22 @@ public final class Request {
         && String.valueOf(failure.getMessage()).startsWith("Unexpected end of file");
   }
 
-  private String explainTls(IOException failure) {
+  /** A failure of TLS may pass, as when a node stops, unless a certificate was refused. */
+  private CommandFailure explainTls(IOException failure) {
     String why = String.valueOf(failure.getMessage());
     if (why.contains("Unsupported or unrecognized SSL message")) {
-      return base + " does not encrypt: use http:// instead of https://";
+      return CommandFailure.failed(base + " does not encrypt: use http:// instead of https://");
     }
-    return why.contains("PKIX path") || why.contains("another authority")
-        ? ("the certificate of %s is not trusted: name the file with the certificate authority of"
-                + " the nodes, ca.crt, with --ca FILE or RINGO_CA")
-            .formatted(base)
-        : "no encrypted connection to %s: %s".formatted(base, why);
+    if (why.contains("PKIX path") || why.contains("another authority")) {
+      return CommandFailure.failed(
+          ("the certificate of %s is not trusted: name the file with the certificate authority of"
+                  + " the nodes, ca.crt, with --ca FILE or RINGO_CA")
+              .formatted(base));
+    }
+    String message = "no encrypted connection to %s: %s".formatted(base, why);
+    boolean isRefused =
+        Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+            .anyMatch(CertificateException.class::isInstance);
+    return isRefused ? CommandFailure.failed(message) : CommandFailure.temporary(message);
   }
 }

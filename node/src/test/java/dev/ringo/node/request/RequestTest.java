@@ -8,10 +8,14 @@ import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.tls.OwnCertificates;
 import dev.ringo.tls.Authority;
 import dev.ringo.tls.Certificates;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,36 @@ final class RequestTest {
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     leaves(Optional.of(Certificates.in(directory).context()));
+  }
+
+  @Test
+  void aHandshakeThatBreaksOffMayPass() throws Exception {
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      node.setSoTimeout(60_000);
+      URI base = URI.create("https://127.0.0.1:" + node.getLocalPort());
+      Request request = new Request("GET", base, "/a", Optional.empty());
+      CompletableFuture<CommandFailure> failure =
+          CompletableFuture.supplyAsync(
+              () -> catchThrowableOfType(CommandFailure.class, request::text));
+      try (Socket client = node.accept()) {
+        client.shutdownOutput();
+        assertThat(failure.join()).hasMessageContaining("no encrypted connection");
+        assertThat(failure.join().isTemporary()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void aCertificateOfAnotherHostIsRefusedForGood(@TempDir Path directory) throws Exception {
+    Authority authority = OwnCertificates.newAuthority();
+    authority.write(directory);
+    OwnCertificates.renew(directory, authority, "192.0.2.1");
+    SSLContext certificates = Certificates.in(directory).context();
+    try (FakeGateway gateway = new FakeGateway(Optional.of(certificates))) {
+      Request request = new Request("GET", URI.create(gateway.url()), "/a", Optional.empty());
+      request.trusting(certificates.getSocketFactory());
+      assertThat(catchThrowableOfType(CommandFailure.class, request::text).isTemporary()).isFalse();
+    }
   }
 
   private static void leaves(Optional<SSLContext> certificates) {
