@@ -11,7 +11,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
@@ -55,6 +57,8 @@ public final class GatewayClient {
   private String trustedPem;
 
   private SSLSocketFactory sockets;
+
+  private final Map<Path, String> texts = new HashMap<>();
 
   public Request get(String path) {
     return request("GET", path);
@@ -123,7 +127,7 @@ public final class GatewayClient {
   /** Keeps the factory, and so its connections, until the authorities in the file change. */
   private synchronized SSLSocketFactory trusted(Path file) {
     try {
-      String pem = Files.readString(file);
+      String pem = textOf(file);
       if (!pem.equals(trustedPem)) {
         sockets = ClosableTlsSockets.of(Trust.in(Pem.certificates(pem)).getSocketFactory());
         trustedPem = pem;
@@ -141,9 +145,19 @@ public final class GatewayClient {
       return Optional.ofNullable(System.getenv("RINGO_TOKEN")).filter(token -> !token.isBlank());
     }
     try {
-      return Optional.of(Files.readString(tokenFile).strip());
+      return Optional.of(textOf(tokenFile).strip());
     } catch (IOException e) {
       throw CommandFailure.usage("--token-file " + CommandFailure.reason(e));
     }
+  }
+
+  /**
+   * Reads a file anew, as it may be replaced while a command runs. A pipe has its text only once.
+   */
+  private synchronized String textOf(Path file) throws IOException {
+    if (!texts.containsKey(file) || Files.isRegularFile(file)) {
+      texts.put(file, Files.readString(file));
+    }
+    return texts.get(file);
   }
 }

@@ -65,8 +65,10 @@ public final class Retries {
   }
 
   public void worked() {
+    if (failingSince.isPresent()) {
+      hasSaid.set(false);
+    }
     failingSince = Optional.empty();
-    hasSaid.set(false);
   }
 
   /** Waits before the next attempt. Throws the failure if another attempt is of no use. */

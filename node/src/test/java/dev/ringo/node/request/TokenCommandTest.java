@@ -2,6 +2,7 @@ package dev.ringo.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -162,6 +164,20 @@ final class TokenCommandTest {
       assertThat(client.get("/port").text()).isEqualTo(client.get("/port").text());
       OwnCertificates.newAuthority().write(directory);
       assertThatThrownBy(() -> client.get("/port").text()).isInstanceOf(CommandFailure.class);
+    }
+  }
+
+  @Test
+  void aTokenFromAPipeServesAllRequests() throws Exception {
+    String pipe = directory.resolve("pipe").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    Process writer = new ProcessBuilder("sh", "-c", "echo secret > \"$0\"", pipe).start();
+    try {
+      GatewayClient client = CommandLine.populateCommand(new GatewayClient(), "--token-file", pipe);
+      client.get("/first");
+      assertTimeoutPreemptively(Duration.ofMinutes(1), () -> client.get("/second"));
+    } finally {
+      writer.destroy();
     }
   }
 }
