@@ -499,11 +499,9 @@ if hasattr(os, "register_at_fork"):
 class _Connections:
     """Connections that stay open between requests. Any thread."""
 
-    def __init__(self, hosts: List[Tuple[str, str, int]], ca: Optional[str]) -> None:
+    def __init__(self, hosts: List[Tuple[str, str, int]], trust: Optional[ssl.SSLContext]) -> None:
         self._given = self._hosts = hosts
-        self._ca = ca
-        encrypted = any(scheme == "https" for scheme, _, _ in self._hosts)
-        self._trust = ssl.create_default_context(cafile=ca) if encrypted else None
+        self._trust = trust
         self._current = 0
         self._open: weakref.WeakSet[Reply] = weakref.WeakSet()
         self._idle: List[Tuple[http.client.HTTPConnection, float]] = []
@@ -552,7 +550,7 @@ class _Connections:
 
     def copy(self) -> _Connections:
         with self._lock:
-            return _Connections([*self._hosts[self._current :], *self._hosts[: self._current]], self._ca)
+            return _Connections([*self._hosts[self._current :], *self._hosts[: self._current]], self._trust)
 
     @property
     def has_others(self) -> bool:
@@ -887,7 +885,9 @@ class Ringo:
         secret = os.environ.get("RINGO_TOKEN", "").strip() if token is None else token
         self._authorization = {"Authorization": f"Bearer {secret}"} if secret else {}
         ca = ca or os.environ.get("RINGO_CA") or None
-        self._connections = _Connections([_host(each, "https" if ca else "http") for each in (host, *more_hosts)], ca)
+        hosts = [_host(each, "https" if ca else "http") for each in (host, *more_hosts)]
+        encrypted = any(scheme == "https" for scheme, _, _ in hosts)
+        self._connections = _Connections(hosts, ssl.create_default_context(cafile=ca) if encrypted else None)
         self._timeout = timeout
         self._next_discovery = 0.0
 

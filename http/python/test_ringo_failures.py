@@ -311,6 +311,12 @@ class EncryptedTest(unittest.TestCase):
                 self.assertEqual(ringo.get("d", "k", single=True), b"value")
             self.assertEqual(self.stub.connections, 1)
 
+    def test_a_copy_does_not_read_the_authority_again(self) -> None:
+        with self.stub, Ringo(self.stub.host, ca=self.ca) as ringo:
+            os.remove(self.ca)
+            with ringo.copy() as other:
+                self.assertEqual(other.get("d", "k", single=True), b"value")
+
     def test_an_authority_makes_an_address_without_a_scheme_encrypted(self) -> None:
         with self.stub, Ringo(self.stub.host, ca=self.ca) as ringo:
             self.assertEqual(ringo.get("d", "k", single=True), b"value")

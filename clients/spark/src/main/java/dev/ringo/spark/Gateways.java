@@ -7,6 +7,8 @@ import dev.ringo.httpclient.Settings;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -20,6 +22,9 @@ record Gateways(String domain, String urls, String token, String authority)
     implements Serializable {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** A client has a thread and open connections, and cannot be closed. */
+  private static final Map<Map.Entry<Settings, Long>, Ringo> CLIENTS = new ConcurrentHashMap<>();
 
   static Gateways of(CaseInsensitiveStringMap options) {
     String urls = options.getOrDefault("url", System.getenv("RINGO_URL"));
@@ -39,7 +44,13 @@ record Gateways(String domain, String urls, String token, String authority)
     Settings settings = Settings.of(urls.split(",")).withTimeout(TIMEOUT);
     settings = token.isEmpty() ? settings : settings.withToken(token);
     settings = authority.isEmpty() ? settings : settings.withAuthority(Path.of(authority));
-    return Ringo.connect(settings).domain(domain, Codec.bytes(), Codec.bytes());
+    return clientOf(settings).domain(domain, Codec.bytes(), Codec.bytes());
+  }
+
+  /** Returns the client that all tasks share, until the file of the authority changes. */
+  static Ringo clientOf(Settings settings) {
+    long changed = settings.authority().map(file -> file.toFile().lastModified()).orElse(0L);
+    return CLIENTS.computeIfAbsent(Map.entry(settings, changed), key -> Ringo.connect(settings));
   }
 
   /** Omits the token, as Spark logs the objects that it writes with. */
