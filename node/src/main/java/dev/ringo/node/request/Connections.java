@@ -28,7 +28,7 @@ public final class Connections<R> implements AutoCloseable {
   private final Deque<Future<R>> underWay = new ArrayDeque<>();
   private final Results<R> results;
 
-  /** Has the JDK keep enough connections open, in place of five. Call before the first request. */
+  /** Raises the number of connections that the JDK keeps open. Must precede the first request. */
   public static void keepOpen() {
     System.getProperties().putIfAbsent("http.maxConnections", String.valueOf(MOST));
   }
