@@ -10,7 +10,7 @@ import java.util.function.Function;
 /** A writer of little-endian numbers, and of bytes and text after their length of 32 bits. */
 public class FieldWriter {
 
-  private static final int FIRST_BYTES = 1024;
+  private static final int FIRST_BYTES = 256;
 
   private ByteBuffer buffer;
   private boolean grows;

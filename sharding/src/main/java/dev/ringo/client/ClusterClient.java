@@ -315,7 +315,11 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   private static long bytesOf(ValuesResult<Value> result) {
-    return ((ValuesResult.Found<Value>) result).values().stream().mapToLong(Value::length).sum();
+    long bytes = 0;
+    for (Value value : ((ValuesResult.Found<Value>) result).values()) {
+      bytes += value.length();
+    }
+    return bytes;
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -186,6 +187,30 @@ record Gets(
       ReadRequest any, long from, long end, ReplyBudget budget) {
     // The chunks up to the end may have expired meanwhile.
     long to = Math.max(end, chunks.first(any.domain()) + 1);
+    CompletionStage<List<Read>> answers =
+        from == to - 1 ? readNewest(any.ofChunk(from), budget) : readLive(any, from, to, budget);
+    return answers.thenCompose(
+        reads -> {
+          long number = 0;
+          for (Read read : reads) {
+            number = Math.max(number, chunksToldBy(read));
+          }
+          chunks.learn(any.domain(), number);
+          return number <= to
+              ? completedFuture(reads)
+              : readAll(any.probing(bytesOfEach(number, any.wanted().kind())), to, number, budget)
+                  .thenApply(more -> Stream.concat(reads.stream(), more.stream()).toList());
+        });
+  }
+
+  private CompletionStage<List<Read>> readNewest(ReadRequest newest, ReplyBudget budget) {
+    return reads
+        .read(newest, false, Map.of(), budget)
+        .thenApply(outcome -> List.of(new Read(newest, Optional.of(outcome))));
+  }
+
+  private CompletionStage<List<Read>> readLive(
+      ReadRequest any, long from, long to, ReplyBudget budget) {
     List<ReadRequest> requests =
         chunks.live(any.domain(), from, to).mapToObj(any::ofChunk).toList();
     List<ReadRequest> sealed = requests.subList(0, requests.size() - 1);
@@ -209,16 +234,6 @@ record Gets(
                             .thenApply(outcome -> new Read(one, Optional.of(outcome))));
               }
               return RequestSender.all(asked);
-            })
-        .thenCompose(
-            reads -> {
-              long number = reads.stream().mapToLong(Gets::chunksToldBy).max().orElse(0);
-              chunks.learn(any.domain(), number);
-              return number <= to
-                  ? completedFuture(reads)
-                  : readAll(
-                          any.probing(bytesOfEach(number, any.wanted().kind())), to, number, budget)
-                      .thenApply(more -> Stream.concat(reads.stream(), more.stream()).toList());
             });
   }
 

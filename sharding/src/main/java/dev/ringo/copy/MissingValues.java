@@ -4,6 +4,8 @@ import akka.actor.typed.ActorRef;
 import dev.ringo.entry.EntryScan;
 import dev.ringo.entry.ExternalValue;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Copies;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
@@ -61,7 +63,7 @@ final class MissingValues {
   }
 
   /** Whether an append lacks values. Requests them; {@link #pulled} returns the append later. */
-  boolean areMissingFor(Replica.Append append, Event event, List<NodeId> nodes) {
+  boolean areMissingFor(Replica.Append append, Event event, Copies copies) {
     List<ExternalValue> missing = missingIn(event);
     if (missing.isEmpty()) {
       waiting = null;
@@ -76,6 +78,7 @@ final class MissingValues {
       return true;
     }
     long now = System.nanoTime();
+    List<NodeId> nodes = copies.members().stream().map(ReplicaId::node).toList();
     for (ExternalValue value : missing) {
       Long since = pulling.get(value.name());
       if (values.isPresent() && (since == null || now - since > AGAIN.toNanos())) {

@@ -28,7 +28,6 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.ring.NodeId;
 import dev.ringo.value.ValueHost;
 import dev.ringo.wire.ControlMessage;
 import dev.ringo.wire.DataMessage;
@@ -265,7 +264,7 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   boolean mustWait(ReplicaState state, Append command, Event event) {
-    boolean areMissing = missingValues.areMissingFor(command, event, nodesWithCopies(state));
+    boolean areMissing = missingValues.areMissingFor(command, event, state.log().copies().copies());
     // A copy that waits for a value must not keep its place before others: the value may be lost.
     boolean lacksRoom =
         areMissing
@@ -290,10 +289,6 @@ public final class Replica extends CopyActor<ReplicaState> {
       partial.remove(chunk);
     }
     return true;
-  }
-
-  private static List<NodeId> nodesWithCopies(ReplicaState state) {
-    return state.log().copies().copies().members().stream().map(ReplicaId::node).toList();
   }
 
   private Effect<PersistedEvent, ReplicaState> onValuePulled(

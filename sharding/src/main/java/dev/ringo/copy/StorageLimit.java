@@ -60,7 +60,11 @@ public final class StorageLimit {
 
   /** Returns an estimate of the memory that batches take. */
   long sizeOf(List<Batch> batches) {
-    return batches.stream().mapToLong(this::sizeOf).sum();
+    long size = 0;
+    for (Batch batch : batches) {
+      size += sizeOf(batch);
+    }
+    return size;
   }
 
   private long sizeOf(Batch batch) {

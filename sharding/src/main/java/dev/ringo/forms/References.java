@@ -3,7 +3,8 @@ package dev.ringo.forms;
 /** The conversion of references to actors, which only messages have, to text and back. */
 public interface References {
 
-  String textOf(Object reference);
+  /** Returns the actor's path in UTF-8. The caller must not change the bytes. */
+  byte[] pathOf(Object reference);
 
-  Object referenceOf(String text);
+  Object referenceOf(String path);
 }

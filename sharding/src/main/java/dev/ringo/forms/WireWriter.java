@@ -53,7 +53,7 @@ public final class WireWriter extends FieldWriter {
   }
 
   void reference(Object reference) {
-    text(references.textOf(reference));
+    bytes(references.pathOf(reference));
   }
 
   void chunkInfo(ChunkInfo info) {

@@ -112,7 +112,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
             outcome.ids(),
             outcome.horizonSeconds(),
             sealing.chunks());
-    if (Arrays.stream(outcome.statuses()).noneMatch(PutStatus.STORED::equals)) {
+    if (!Arrays.asList(outcome.statuses()).contains(PutStatus.STORED)) {
       put.replyTo().tell(reply);
     } else {
       puts.add(

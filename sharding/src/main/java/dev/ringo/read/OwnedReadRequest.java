@@ -112,7 +112,9 @@ public record OwnedReadRequest(
               request,
               null);
       ReadReply reply = CopyReader.answer(copy, read, erased);
-      bytes += reply.frames().stream().mapToLong(frame -> frame.length).sum();
+      for (byte[] frame : reply.frames()) {
+        bytes += frame.length;
+      }
       if (bytes > CopyLog.MAX_READ_BYTES && !replies.isEmpty()) {
         break;
       }

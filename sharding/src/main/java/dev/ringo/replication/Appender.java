@@ -152,7 +152,10 @@ public final class Appender {
     PutStatus room = room(entries.length);
     long reached = 0;
     long horizon = chunk.known().horizonSeconds();
-    for (Item item : items) {
+    PutStatus[] statuses = new PutStatus[items.size()];
+    long[] ids = new long[items.size()];
+    for (int i = 0; i < ids.length; i++) {
+      Item item = items.get(i);
       judge(item, room, now);
       if (item.status == PutStatus.FORGOTTEN) {
         horizon = Math.max(horizon, item.erasedUpTo);
@@ -168,13 +171,11 @@ public final class Appender {
         remember(item, now);
       }
       reached = Math.max(reached, item.index);
+      statuses[i] = item.status;
+      ids[i] = item.storedAs.value();
     }
     appended(WrittenEntry.append(ownership, entries, items));
-    return new Outcome(
-        items.stream().map(item -> item.status).toArray(PutStatus[]::new),
-        items.stream().mapToLong(item -> item.storedAs.value()).toArray(),
-        reached,
-        horizon);
+    return new Outcome(statuses, ids, reached, horizon);
   }
 
   /**

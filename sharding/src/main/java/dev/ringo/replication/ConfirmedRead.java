@@ -69,11 +69,14 @@ public class ConfirmedRead {
   }
 
   private State state(Standing by) {
-    if (following.values().stream().anyMatch(epoch -> epoch.compareTo(by.epoch()) > 0)) {
-      return State.OVERTAKEN;
+    Set<ReplicaId> agreeing = new HashSet<>();
+    for (Map.Entry<ReplicaId, Epoch> answer : following.entrySet()) {
+      if (answer.getValue().equals(by.epoch())) {
+        agreeing.add(answer.getKey());
+      } else if (answer.getValue().compareTo(by.epoch()) > 0) {
+        return State.OVERTAKEN;
+      }
     }
-    Set<ReplicaId> agreeing = new HashSet<>(following.keySet());
-    agreeing.removeIf(copy -> !isFollowing(copy));
     return isEnough(by.copies(), agreeing) ? State.CONFIRMED : State.WAITING;
   }
 

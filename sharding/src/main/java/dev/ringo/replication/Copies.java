@@ -1,6 +1,7 @@
 package dev.ringo.replication;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,17 +29,30 @@ public record Copies(List<ReplicaId> members) {
   }
 
   public boolean hasMajority(Set<ReplicaId> replicas) {
-    return members.stream().filter(replicas::contains).count() >= majority();
+    return reachedByMajority(copy -> replicas.contains(copy) ? 1 : 0) > 0;
   }
 
   /** Returns the highest number that a majority of the copies has reached. */
   public long reachedByMajority(ToLongFunction<ReplicaId> reached) {
-    long[] sorted = members.stream().mapToLong(reached).sorted().toArray();
+    long[] sorted = new long[members.size()];
+    for (int i = 0; i < sorted.length; i++) {
+      sorted[i] = reached.applyAsLong(members.get(i));
+    }
+    Arrays.sort(sorted);
     return sorted[sorted.length - majority()];
   }
 
   public long reachedByAll(ToLongFunction<ReplicaId> reached) {
-    return members.stream().mapToLong(reached).min().getAsLong();
+    return lowest(members, reached);
+  }
+
+  /** Returns the lowest number of some copies; {@link Long#MAX_VALUE} if there are no copies. */
+  static long lowest(Iterable<ReplicaId> copies, ToLongFunction<ReplicaId> reached) {
+    long lowest = Long.MAX_VALUE;
+    for (ReplicaId copy : copies) {
+      lowest = Math.min(lowest, reached.applyAsLong(copy));
+    }
+    return lowest;
   }
 
   public Copies with(ReplicaId replica) {

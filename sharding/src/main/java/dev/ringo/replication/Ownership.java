@@ -293,7 +293,7 @@ public class Ownership extends OwnershipState {
     show();
     effects.committed(committed(), byAll());
     if (isListCommitted()) {
-      List.copyOf(quorum.fed).stream().filter(copy -> !quorum.isWanted(copy)).forEach(this::close);
+      quorum.unwanted().forEach(this::close);
     }
   }
 

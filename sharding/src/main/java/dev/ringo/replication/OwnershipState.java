@@ -119,7 +119,7 @@ abstract class OwnershipState {
    * learners included. No other existing copy is ever fed again.
    */
   public long heldByFed() {
-    return quorum.fed.stream().mapToLong(this::matchOf).reduce(committed, Math::min);
+    return Math.min(committed, Copies.lowest(quorum.fed, this::matchOf));
   }
 
   /** Returns the bytes that are appended and not committed yet, which the caller has to limit. */

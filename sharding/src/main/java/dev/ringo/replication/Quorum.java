@@ -1,6 +1,7 @@
 package dev.ringo.replication;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +98,13 @@ public class Quorum {
     return required.contains(copy) || learners.contains(copy);
   }
 
+  /** Returns the copies that are still fed, although they neither count nor learn. */
+  final List<ReplicaId> unwanted() {
+    List<ReplicaId> unwanted = new ArrayList<>(fed);
+    unwanted.removeIf(this::isWanted);
+    return unwanted;
+  }
+
   /** Adds a copy as a learner, which is going to be fed. */
   final void addLearner(ReplicaId copy, long committed) {
     learners.add(copy);
@@ -146,7 +154,8 @@ public class Quorum {
    * committed without them.
    */
   final Copies confirming() {
-    List<ReplicaId> counting = required.stream().filter(copy -> !mayLack(copy)).toList();
+    List<ReplicaId> counting = new ArrayList<>(required);
+    counting.removeIf(this::mayLack);
     Copies list = inForce.copies();
     if (counting.equals(list.members())) {
       return list;
@@ -157,7 +166,7 @@ public class Quorum {
   /** Whether no copy is full, or the others that can be reached are a majority. */
   final boolean hasRoom() {
     Copies list = inForce.copies();
-    return list.members().stream().noneMatch(full::contains)
+    return Collections.disjoint(full, list.members())
         || list.members().stream().filter(this::takesEntries).count() >= list.majority();
   }
 
@@ -221,11 +230,7 @@ public class Quorum {
    */
   final long settled(ToLongFunction<ReplicaId> reached) {
     long byAll =
-        required.stream()
-            .filter(copy -> !mayLack(copy))
-            .mapToLong(reached)
-            .min()
-            .orElse(Long.MAX_VALUE);
+        Copies.lowest(required, copy -> mayLack(copy) ? Long.MAX_VALUE : reached.applyAsLong(copy));
     long byMajority =
         reachedByMajority(inForce.copies(), copy -> isInStep(copy) ? reached.applyAsLong(copy) : 0);
     return Math.min(byAll, byMajority);

@@ -53,7 +53,12 @@ public class ReplicaLog {
 
     @Override
     public boolean needsRoom() {
-      return batches.stream().anyMatch(batch -> batch.kind().hasEntries());
+      for (Batch batch : batches) {
+        if (batch.kind().hasEntries()) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 

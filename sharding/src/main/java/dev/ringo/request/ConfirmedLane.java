@@ -90,7 +90,9 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
 
   @Override
   protected final void send(long number, List<KeyRead<T>> some) {
-    ask(number, some.stream().map(KeyRead::key).toList());
+    List<byte[]> wanted = new ArrayList<>(some.size());
+    some.forEach(one -> wanted.add(one.key()));
+    ask(number, wanted);
   }
 
   /** Requests the values of keys; a repeated call means that no answer came in time. */
@@ -218,7 +220,8 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
       }
       case OVERTAKEN -> giveUp();
       case WAITING -> {
-        List<ReplicaId> behind = asked.stream().filter(read::isBehind).toList();
+        List<ReplicaId> behind = new ArrayList<>(asked);
+        behind.removeIf(copy -> !read.isBehind(copy));
         if (!behind.isEmpty()) {
           confirmByOthersThan(behind);
         }

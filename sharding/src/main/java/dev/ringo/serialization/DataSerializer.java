@@ -3,9 +3,6 @@ package dev.ringo.serialization;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import akka.actor.ExtendedActorSystem;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
-import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
 import dev.ringo.copy.Replica;
@@ -26,6 +23,7 @@ import dev.ringo.read.TableScanRequest;
 import dev.ringo.read.TableValues;
 import dev.ringo.read.TableWatchReply;
 import dev.ringo.read.TableWatchRequest;
+import dev.ringo.transport.ActorReferences;
 import dev.ringo.value.ValueHost;
 import dev.ringo.wire.DataMessage;
 import java.nio.ByteBuffer;
@@ -75,10 +73,10 @@ public final class DataSerializer extends SerializerWithStringManifest
   private static final Map<Class<?>, String> MANIFESTS =
       TYPES.entrySet().stream().collect(toUnmodifiableMap(Map.Entry::getValue, Map.Entry::getKey));
 
-  private final ExtendedActorSystem system;
+  private final References references;
 
   public DataSerializer(ExtendedActorSystem system) {
-    this.system = system;
+    this.references = new ActorReferences(system);
   }
 
   @Override
@@ -100,12 +98,12 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public byte[] toBinary(Object message) {
-    return WireWriter.encoded(out -> write(message, out), 0, references());
+    return WireWriter.encoded(out -> write(message, out), 0, references);
   }
 
   @Override
   public void toBinary(Object message, ByteBuffer buffer) {
-    write(message, new WireWriter(buffer, references()));
+    write(message, new WireWriter(buffer, references));
   }
 
   @SuppressWarnings("unchecked")
@@ -120,23 +118,6 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public Object fromBinary(ByteBuffer buffer, String manifest) {
-    return Form.of(known(TYPES.get(manifest), manifest)).read(new WireReader(buffer, references()));
-  }
-
-  private References references() {
-    return new ActorReferences(ActorRefResolver.get(Adapter.toTyped(system)));
-  }
-
-  private record ActorReferences(ActorRefResolver resolver) implements References {
-
-    @Override
-    public String textOf(Object reference) {
-      return resolver.toSerializationFormat((ActorRef<?>) reference);
-    }
-
-    @Override
-    public Object referenceOf(String text) {
-      return resolver.resolveActorRef(text);
-    }
+    return Form.of(known(TYPES.get(manifest), manifest)).read(new WireReader(buffer, references));
   }
 }

@@ -4,50 +4,96 @@ import akka.actor.Address;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to another member, while it is open. Thread-safe. Only {@link Connector} opens and
- * closes it.
+ * The connection to another member, while it is open. Both members may have opened a channel. They
+ * then send on the same channel, so that TCP needs no packets that only acknowledge.
+ *
+ * <p>Thread-safe. Only {@link Connector} opens and closes it.
  */
 final class Connection {
 
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Most bytes of small frames in one buffer. Netty does not reuse very large buffers. */
+  private static final int PIECE_BYTES = 64 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   private final Address member;
   private final AtomicBoolean hasFailed = new AtomicBoolean();
   private final AtomicLong nextAttemptNanos = new AtomicLong(System.nanoTime());
-  private volatile Channel channel;
+  private final boolean prefersOwn;
+
+  /** Frames that leave together as soon as the channel's thread is free. */
+  private List<Frames.Outgoing> gathered = new ArrayList<>();
+
+  private int gatheredBytes;
+
+  /** The channels that this member and the other member opened; null if there is none. */
+  private Channel own;
+
+  private Channel accepted;
   private boolean isOver;
 
-  Connection(Address member) {
+  Connection(Address self, Address member) {
     this.member = member;
+    this.prefersOwn = self.toString().compareTo(member.toString()) < 0;
   }
 
   Address member() {
     return member;
   }
 
+  private synchronized Channel channel() {
+    return accepted == null || (prefersOwn && own != null) ? own : accepted;
+  }
+
   /** Whether the connection is open, and its buffer has room. */
-  boolean isOpen() {
-    Channel open = channel;
-    return open != null && open.isWritable();
+  synchronized boolean isOpen() {
+    Channel open = channel();
+    return open != null && gatheredBytes < open.bytesBeforeUnwritable();
   }
 
   /** Sends a frame; drops it if the connection is lost. */
-  @SuppressWarnings("FutureReturnValueIgnored")
-  void send(ByteBuf frame) {
-    Channel open = channel;
-    if (open == null) {
-      frame.release();
-    } else {
-      open.writeAndFlush(frame, open.voidPromise());
+  synchronized void send(Frames.Outgoing frame) {
+    Channel open = channel();
+    if (open == null || open.eventLoop().isShuttingDown()) {
+      return;
     }
+    if (gathered.isEmpty()) {
+      open.eventLoop().execute(() -> flush(open));
+    }
+    gathered.add(frame);
+    gatheredBytes += frame.size();
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private void flush(Channel open) {
+    List<Frames.Outgoing> frames;
+    int left;
+    synchronized (this) {
+      frames = gathered;
+      left = gatheredBytes;
+      gathered = new ArrayList<>();
+      gatheredBytes = 0;
+    }
+    for (int next = 0; next < frames.size(); ) {
+      ByteBuf piece =
+          open.alloc().ioBuffer(Math.max(frames.get(next).size(), Math.min(left, PIECE_BYTES)));
+      while (next < frames.size() && piece.isWritable(frames.get(next).size())) {
+        frames.get(next++).writeTo(piece);
+      }
+      left -= piece.readableBytes();
+      open.write(piece, open.voidPromise());
+    }
+    open.flush();
   }
 
   /** Logs only the first failure, because a firewall causes the same one for ever. */
@@ -65,30 +111,41 @@ final class Connection {
   boolean isDue() {
     long now = System.nanoTime();
     long next = nextAttemptNanos.get();
-    return channel == null
+    return channel() == null
         && now - next >= 0
         && nextAttemptNanos.compareAndSet(next, now + PAUSE_NANOS);
   }
 
-  /** Uses a new channel; closes it if this connection is closed or has a channel already. */
-  @SuppressWarnings("FutureReturnValueIgnored")
+  /** Uses a channel that this member opened; closes it if it is not needed. */
   synchronized void opened(Channel open) {
-    if (isOver || channel != null) {
-      open.close();
+    if (isOver || own != null) {
+      close(open);
     } else {
-      channel = open;
-      open.closeFuture().addListener(closed -> lost());
+      own = open;
+      open.closeFuture().addListener(closed -> lost(open));
     }
   }
 
-  private synchronized void lost() {
-    channel = null;
+  /** Uses a channel that the other member opened, in place of an earlier channel of that member. */
+  synchronized void accepted(Channel open) {
+    accepted = open;
+    open.closeFuture().addListener(closed -> lost(open));
+  }
+
+  private synchronized void lost(Channel closed) {
+    own = closed.equals(own) ? null : own;
+    accepted = closed.equals(accepted) ? null : accepted;
   }
 
   /** Closes this connection for good; its member may get a new one. */
-  @SuppressWarnings("FutureReturnValueIgnored")
   synchronized void close() {
     isOver = true;
+    close(own);
+    close(accepted);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private static void close(Channel channel) {
     if (channel != null) {
       channel.close();
     }

@@ -16,6 +16,8 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ringo.wire.ControlMessage;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,7 +35,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   static final String NAME = "ringo-transport";
 
-  sealed interface Command permits Open, Learn, TellFormer, AskForPort, Port, Gone {}
+  sealed interface Command permits Open, Accepted, Learn, TellFormer, AskForPort, Port, Gone {}
 
   record Open(Connection connection) implements Command {}
 
@@ -54,9 +56,12 @@ final class Connector extends AbstractBehavior<Connector.Command> {
    * The port at which a member listens.
    *
    * @param uid of the member's process
+   * @param twoWay whether the member can also send on a channel that it accepted
    */
-  record Port(Address member, long uid, int port, String token)
+  record Port(Address member, long uid, int port, String token, boolean twoWay)
       implements Command, ControlMessage {}
+
+  private record Accepted(Address member, Channel channel) implements Command {}
 
   private record Gone(Member member) implements Command {}
 
@@ -89,6 +94,8 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     this.frames = frames;
     this.connections = connections;
     this.cluster = Cluster.get(context.getSystem());
+    ActorRef<Command> self = context.getSelf();
+    listener.onAccepted((member, channel) -> self.tell(new Accepted(member, channel)));
     cluster
         .subscriptions()
         .tell(
@@ -115,6 +122,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Open.class, this::onOpen)
+        .onMessage(Accepted.class, this::onAccepted)
         .onMessage(Learn.class, this::onLearn)
         .onMessage(TellFormer.class, this::onTellFormer)
         .onMessage(AskForPort.class, this::onAskForPort)
@@ -134,6 +142,19 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     return this;
   }
 
+  private Behavior<Command> onAccepted(Accepted incoming) {
+    if (isMember(incoming.member()) && isReachable(incoming.member())) {
+      connections
+          .computeIfAbsent(incoming.member(), member -> new Connection(ownAddress(), member))
+          .accepted(incoming.channel());
+    }
+    return this;
+  }
+
+  private Address ownAddress() {
+    return cluster.selfMember().address();
+  }
+
   private void askForPort(Address member) {
     ActorRefResolver.get(getContext().getSystem())
         .<AskForPort>resolveActorRef(member + "/system/" + NAME)
@@ -151,7 +172,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   private Behavior<Command> onTellFormer(TellFormer message) {
     Port port = known.get(message.uid());
     if (port != null) {
-      ByteBuf frame = frames.write(message.to(), message.message());
+      ByteBuf frame = frames.write(message.to(), message.message()).writeTo(Unpooled.buffer());
       String host = port.member().host().getOrElse(() -> "");
       listener.connect(
           host,
@@ -179,7 +200,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private Behavior<Command> onAskForPort(AskForPort ask) {
     long uid = cluster.selfMember().uniqueAddress().longUid();
-    ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token()));
+    ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token(), true));
     return this;
   }
 
@@ -188,7 +209,8 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     Connection connection = connections.get(told.member());
     if (connection != null && !connection.isOpen()) {
       String host = told.member().host().getOrElse(() -> "");
-      listener.connect(host, told.port(), told.token(), connection::opened, connection::failed);
+      String greeting = told.token() + (told.twoWay() ? ownAddress() : "");
+      listener.connect(host, told.port(), greeting, connection::opened, connection::failed);
     }
     return this;
   }

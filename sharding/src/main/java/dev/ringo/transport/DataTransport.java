@@ -13,7 +13,6 @@ import akka.cluster.UniqueAddress;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.wire.DataMessage;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +29,7 @@ public final class DataTransport implements Extension {
 
   private static final ExtensionId<DataTransport> ID = new OnePerSystem<>(DataTransport::new);
 
+  private final Address self;
   private final Frames frames;
   private final int longestFrame;
   private final boolean carriesData;
@@ -40,7 +40,8 @@ public final class DataTransport implements Extension {
 
   private DataTransport(ActorSystem<?> system) {
     ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-    String ownHost = classic.provider().getDefaultAddress().host().getOrElse(() -> "");
+    this.self = classic.provider().getDefaultAddress();
+    String ownHost = self.host().getOrElse(() -> "");
     TransportSettings settings = TransportSettings.from(system.settings().config(), ownHost);
     this.frames = new Frames(classic);
     this.longestFrame = settings.longestFrame();
@@ -110,16 +111,16 @@ public final class DataTransport implements Extension {
         || !(message instanceof DataMessage)) {
       return false;
     }
-    Connection connection = connections.computeIfAbsent(member, Connection::new);
+    Connection connection =
+        connections.computeIfAbsent(member, other -> new Connection(self, other));
     if (!connection.isOpen()) {
       if (connection.isDue()) {
         connector.get().tell(new Connector.Open(connection));
       }
       return false;
     }
-    ByteBuf frame = frames.write(to, message);
-    if (frame.readableBytes() > longestFrame) {
-      frame.release();
+    Frames.Outgoing frame = frames.write(to, message);
+    if (frame.size() > longestFrame) {
       return false;
     }
     connection.send(frame);

@@ -10,8 +10,10 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Queue;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +40,8 @@ public final class EventLoops extends ExecutorServiceConfigurator {
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
     return () -> {
-      int processors = Runtime.getRuntime().availableProcessors();
+      // One processor is left for the journal, Akka's remoting, the compiler and the collector.
+      int processors = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
       Group group = new Group(TransportSettings.threads(system.config(), processors), threads);
       GROUPS.put(system, group);
       return group;
@@ -76,36 +79,30 @@ public final class EventLoops extends ExecutorServiceConfigurator {
   @SuppressWarnings("deprecation")
   private static final class Group extends NioEventLoopGroup {
 
+    private final ThreadLocal<Tasks> own = ThreadLocal.withInitial(this::tasksOfThisThread);
+
     private Group(int count, ThreadFactory threads) {
       super(count, threads);
+    }
+
+    /** Returns null for a thread outside this group. */
+    private Tasks tasksOfThisThread() {
+      for (EventExecutor loop : this) {
+        if (loop.inEventLoop()) {
+          return new Tasks(loop);
+        }
+      }
+      return null;
     }
 
     /** Runs a task on the calling thread if it is in this group, otherwise on any of the group. */
     @Override
     public void execute(Runnable task) {
-      Runnable guarded = () -> reportingFatalErrors(task);
-      for (EventExecutor loop : this) {
-        if (loop.inEventLoop()) {
-          loop.execute(guarded);
-          return;
-        }
-      }
-      super.execute(guarded);
-    }
-
-    /**
-     * Lets Akka end the actor system after a fatal error. Netty would only log it, and an actor
-     * would go on from a half-done step.
-     */
-    private static void reportingFatalErrors(Runnable task) {
-      try {
-        task.run();
-      } catch (StackOverflowError e) {
-        // A request may be the cause, and must not be able to end one node after the other.
-        throw e;
-      } catch (VirtualMachineError | LinkageError fatal) {
-        Thread thread = Thread.currentThread();
-        thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+      Tasks tasks = own.get();
+      if (tasks == null) {
+        super.execute(() -> own.get().add(task));
+      } else {
+        tasks.add(task);
       }
     }
 
@@ -114,6 +111,55 @@ public final class EventLoops extends ExecutorServiceConfigurator {
     @SuppressWarnings("FutureReturnValueIgnored")
     public void shutdown() {
       shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  /**
+   * The actors' tasks on one thread. They run in turns with Netty's work, so the messages of a turn
+   * leave together, and busy actors do not keep connections from being read.
+   */
+  private static final class Tasks implements Runnable {
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final EventExecutor loop;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private boolean hasTurn;
+
+    Tasks(EventExecutor loop) {
+      this.loop = loop;
+    }
+
+    void add(Runnable task) {
+      waiting.add(task);
+      if (!hasTurn) {
+        hasTurn = true;
+        loop.execute(this);
+      }
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public void run() {
+      long began = System.nanoTime();
+      try {
+        do {
+          waiting.remove().run();
+        } while (!waiting.isEmpty() && System.nanoTime() - began < TURN_NANOS);
+      } catch (StackOverflowError e) {
+        // A request may be the cause, and must not be able to end one node after the other.
+        throw e;
+      } catch (VirtualMachineError | LinkageError fatal) {
+        // Akka ends the actor system. Netty would only log the error, and an actor would go on
+        // from a half-done step.
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+      } finally {
+        hasTurn = !waiting.isEmpty();
+        if (hasTurn) {
+          // Netty reads before a scheduled task, but runs other tasks for up to a second.
+          loop.schedule(this, 0, TimeUnit.NANOSECONDS);
+        }
+      }
     }
   }
 }

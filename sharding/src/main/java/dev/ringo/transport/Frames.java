@@ -2,15 +2,14 @@ package dev.ringo.transport;
 
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
-import akka.actor.typed.javadsl.Adapter;
+import akka.serialization.ByteBufferSerializer;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
+import akka.serialization.SerializerWithStringManifest;
 import akka.serialization.Serializers;
 import dev.ringo.wire.DataMessage;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,15 +34,28 @@ final class Frames {
   private static final char OTHER = 0;
 
   private final Serialization serialization;
-  private final ActorRefResolver resolver;
+  private final ActorReferences references;
+  private final SerializerWithStringManifest data;
 
-  /** Akka's id of the serializer of data messages. */
-  private final int dataSerializer;
+  /** A message and its receiver, ready to be written. */
+  record Outgoing(char manifest, byte[] path, byte[] content) {
+    int size() {
+      return LENGTH_BYTES + FIXED_BYTES + path.length + content.length;
+    }
+
+    ByteBuf writeTo(ByteBuf out) {
+      return out.writeInt(size() - LENGTH_BYTES)
+          .writeByte(manifest)
+          .writeShort(path.length)
+          .writeBytes(path)
+          .writeBytes(content);
+    }
+  }
 
   Frames(ExtendedActorSystem system) {
     this.serialization = SerializationExtension.get(system);
-    this.resolver = ActorRefResolver.get(Adapter.toTyped(system));
-    this.dataSerializer = serializerOf(DataMessage.class).identifier();
+    this.references = new ActorReferences(system);
+    this.data = (SerializerWithStringManifest) serializerOf(DataMessage.class);
   }
 
   private Serializer serializerOf(Class<?> messages) {
@@ -54,21 +66,11 @@ final class Frames {
     }
   }
 
-  ByteBuf write(ActorRef<?> to, Object message) {
-    byte[] path = resolver.toSerializationFormat(to).getBytes(StandardCharsets.UTF_8);
-    boolean isData = message instanceof DataMessage;
-    byte[] content = isData ? serialization.serialize(message).get() : other(message);
-    int length = FIXED_BYTES + path.length;
-    ByteBuf head = Unpooled.buffer(LENGTH_BYTES + length);
-    head.writeInt(length + content.length);
-    head.writeByte(isData ? manifestOf(message) : OTHER);
-    head.writeShort(path.length);
-    head.writeBytes(path);
-    return Unpooled.wrappedBuffer(head, Unpooled.wrappedBuffer(content));
-  }
-
-  private char manifestOf(Object message) {
-    return Serializers.manifestFor(serialization.findSerializerFor(message), message).charAt(0);
+  Outgoing write(ActorRef<?> to, Object message) {
+    byte[] path = references.pathOf(to);
+    return message instanceof DataMessage
+        ? new Outgoing(data.manifest(message).charAt(0), path, data.toBinary(message))
+        : new Outgoing(OTHER, path, other(message));
   }
 
   private byte[] other(Object message) {
@@ -83,32 +85,30 @@ final class Frames {
         .array();
   }
 
-  private Object readOther(ByteBuf frame) {
-    int identifier = frame.readInt();
+  private Object readOther(ByteBuffer frame) {
+    int identifier = frame.getInt();
     String manifest = text(frame);
-    return serialization.deserialize(rest(frame), identifier, manifest).get();
+    return serialization.deserialize(take(frame, frame.remaining()), identifier, manifest).get();
   }
 
-  private static String text(ByteBuf frame) {
-    return frame.readCharSequence(frame.readShort(), StandardCharsets.UTF_8).toString();
+  private static String text(ByteBuffer frame) {
+    return new String(take(frame, frame.getShort()), StandardCharsets.UTF_8);
   }
 
-  private static byte[] rest(ByteBuf frame) {
-    byte[] rest = new byte[frame.readableBytes()];
-    frame.readBytes(rest);
-    return rest;
+  private static byte[] take(ByteBuffer frame, int length) {
+    byte[] bytes = new byte[length];
+    frame.get(bytes);
+    return bytes;
   }
 
   /** Sends the message of a frame, given without its length field, to its receiver. */
-  void deliver(ByteBuf frame) {
-    char manifest = (char) frame.readByte();
+  void deliver(ByteBuffer frame) throws NotSerializableException {
+    char manifest = (char) frame.get();
     String path = text(frame);
     Object message =
         manifest == OTHER
             ? readOther(frame)
-            : serialization
-                .deserialize(rest(frame), dataSerializer, String.valueOf(manifest))
-                .get();
-    resolver.resolveActorRef(path).tell(message);
+            : ((ByteBufferSerializer) data).fromBinary(frame, String.valueOf(manifest));
+    references.referenceOf(path).tell(message);
   }
 }

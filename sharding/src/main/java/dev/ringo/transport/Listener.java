@@ -1,5 +1,7 @@
 package dev.ringo.transport;
 
+import akka.actor.Address;
+import akka.actor.AddressFromURIString;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -7,8 +9,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -16,22 +16,27 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import jdk.net.ExtendedSocketOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The port that receives frames from other members. Also connects to the ports of others. */
 final class Listener {
 
-  private static final int LENGTH_BYTES = 4;
+  private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
   private static final int CONNECT_MILLIS = 1_000;
   private static final int IDLE_SECONDS = 30;
   private static final int PROBE_SECONDS = 5;
@@ -52,6 +57,7 @@ final class Listener {
   private final String token = UUID.randomUUID().toString();
 
   private final int port;
+  private volatile BiConsumer<Address, Channel> accepted = (member, channel) -> {};
 
   /**
    * Listens until {@link #close}.
@@ -68,6 +74,7 @@ final class Listener {
             .group(acceptor, threads)
             .channel(NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
             .childHandler(initializer(this::takeFrames))
             .bind(settings.host(), settings.port())
             .awaitUninterruptibly();
@@ -111,18 +118,37 @@ final class Listener {
   }
 
   private void takeFrames(Channel channel) {
-    int longest = LENGTH_BYTES + settings.longestFrame();
+
     settings
         .certificates()
         .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.fromNode())));
-    channel
-        .pipeline()
-        .addLast(new LengthFieldBasedFrameDecoder(longest, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
-        .addLast(new IncomingConnection(frames, token));
+    readFrames(channel, Optional.of(greeting -> admit(channel, greeting)));
+  }
+
+  private void readFrames(Channel channel, Optional<Predicate<byte[]>> greeting) {
+    channel.pipeline().addLast(new FrameReader(frames, settings.longestFrame(), greeting));
+  }
+
+  private boolean admit(Channel channel, byte[] greeting) {
+    byte[] given = Arrays.copyOf(greeting, token.length());
+    if (!MessageDigest.isEqual(given, token.getBytes(StandardCharsets.UTF_8))) {
+      LOG.warn("{} does not know this member's token", channel.remoteAddress());
+      return false;
+    }
+    String sender = new String(greeting, StandardCharsets.UTF_8).substring(token.length());
+    if (!sender.isEmpty()) {
+      accepted.accept(AddressFromURIString.parse(sender), channel);
+    }
+    return true;
+  }
+
+  /** Sets the receiver of the channels that other members open and read from. */
+  void onAccepted(BiConsumer<Address, Channel> receiver) {
+    accepted = receiver;
   }
 
   /**
-   * Connects to another member's port, and sends that member's token.
+   * Connects to another member's port, and sends the greeting that {@link FrameReader} expects.
    *
    * @param opened receives the connection
    * @param failed receives the reason if there is no connection
@@ -131,7 +157,7 @@ final class Listener {
   void connect(
       String host,
       int otherPort,
-      String otherToken,
+      String greeting,
       Consumer<Channel> opened,
       Consumer<Throwable> failed) {
     new Bootstrap()
@@ -145,7 +171,7 @@ final class Listener {
         .addListener(
             (ChannelFuture made) -> {
               if (made.isSuccess()) {
-                greet(made.channel(), otherToken, opened, failed);
+                greet(made.channel(), greeting, opened, failed);
               } else {
                 failed.accept(made.cause());
               }
@@ -154,7 +180,7 @@ final class Listener {
 
   @SuppressWarnings("FutureReturnValueIgnored")
   private static void greet(
-      Channel channel, String otherToken, Consumer<Channel> opened, Consumer<Throwable> failed) {
+      Channel channel, String greeting, Consumer<Channel> opened, Consumer<Throwable> failed) {
     SslHandler encryption = channel.pipeline().get(SslHandler.class);
     Future<Channel> ready =
         encryption == null
@@ -163,7 +189,7 @@ final class Listener {
     ready.addListener(
         (Future<Channel> done) -> {
           if (done.isSuccess()) {
-            channel.writeAndFlush(greeting(otherToken));
+            channel.writeAndFlush(framed(greeting));
             opened.accept(channel);
           } else {
             failed.accept(done.cause());
@@ -175,26 +201,11 @@ final class Listener {
     settings
         .certificates()
         .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.toNode(host, otherPort))));
-    channel
-        .pipeline()
-        // Sends messages of the same moment together.
-        .addLast(
-            new FlushConsolidationHandler(
-                FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
-        .addLast(new Outgoing());
+    readFrames(channel, Optional.empty());
   }
 
-  /** The handler of an outgoing connection. Nothing arrives there but its end, or an error. */
-  private static final class Outgoing extends ChannelInboundHandlerAdapter {
-    @Override
-    @SuppressWarnings("FutureReturnValueIgnored")
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      context.close();
-    }
-  }
-
-  private static ByteBuf greeting(String token) {
-    byte[] said = token.getBytes(StandardCharsets.UTF_8);
+  private static ByteBuf framed(String greeting) {
+    byte[] said = greeting.getBytes(StandardCharsets.UTF_8);
     return Unpooled.buffer().writeInt(said.length).writeBytes(said);
   }
 

@@ -104,9 +104,15 @@ final class Gets {
 
   /** Returns the memory for sending values. At most one long value is in memory at a time. */
   private static long bytesOf(List<Value> values) {
-    long here = values.stream().filter(Value::isHere).mapToLong(Value::length).sum();
-    long window =
-        values.stream().filter(value -> !value.isHere()).mapToLong(Value::length).max().orElse(0);
+    long here = 0;
+    long window = 0;
+    for (Value value : values) {
+      if (value.isHere()) {
+        here += value.length();
+      } else {
+        window = Math.max(window, value.length());
+      }
+    }
     return here + Math.min(window, IncomingBody.IN_FILE);
   }
 

@@ -28,7 +28,7 @@ final class Processes {
       names = "--heap",
       paramLabel = "SIZE",
       description = "The heap of each process, as -Xmx takes it (${DEFAULT-VALUE}).")
-  private String heap = "1g";
+  private String heap = "3g";
 
   @Option(
       names = "--jvm-option",
