@@ -35,9 +35,10 @@ public class FieldWriter {
 
   private ByteBuffer withRoomFor(int bytes) {
     if (grows && buffer.remaining() < bytes) {
+      // Leaves room for short fields after a long one.
       int used = buffer.position();
       buffer =
-          ByteBuffer.allocate(Math.addExact(used, Math.max(used, bytes)))
+          ByteBuffer.allocate(Math.addExact(used, Math.max(used, bytes) + FIRST_BYTES))
               .order(ByteOrder.LITTLE_ENDIAN)
               .put(buffer.flip());
     }

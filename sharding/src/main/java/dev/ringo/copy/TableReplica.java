@@ -120,7 +120,11 @@ public final class TableReplica extends CopyActor<TableState> {
 
   @Override
   long sizeOf(List<Batch> batches) {
-    return batches.stream().map(Batch::bytes).mapToLong(bytes -> bytes.length).sum();
+    long size = 0;
+    for (Batch batch : batches) {
+      size += batch.bytes().length;
+    }
+    return size;
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.transport.DataTransport;
 import dev.ringo.value.ValueHost;
 import dev.ringo.value.ValueHost.Outcome;
 import dev.ringo.value.ValueNodes;
@@ -183,7 +184,9 @@ public final class ValueTransfer extends AbstractBehavior<ValueTransfer.Command>
     ValueHost.Pull pull =
         new ValueHost.Pull(
             chunk(), List.copyOf(alsoIn), task.value(), sources, task.forPut(), onPulled);
-    hosts.hostOn(node).ifPresent(host -> host.tell(pull));
+    hosts
+        .hostOn(node)
+        .ifPresent(host -> DataTransport.get(getContext().getSystem()).tell(host, pull));
   }
 
   private Behavior<Command> onLocated(Located message) {

@@ -6,8 +6,6 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +19,26 @@ final class Connection {
 
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** Time within which two members may both connect, before they learn of each other's channel. */
+  private static final long AT_ONCE_NANOS = Duration.ofSeconds(5).toNanos();
+
   /** Most bytes of small frames in one buffer. Netty does not reuse very large buffers. */
   private static final int PIECE_BYTES = 64 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-  private final Address member;
-  private final AtomicBoolean hasFailed = new AtomicBoolean();
-  private final AtomicLong nextAttemptNanos = new AtomicLong(System.nanoTime());
+  /**
+   * The key of a connection. Long messages have their own, so that short ones do not wait behind
+   * them.
+   */
+  record Route(Address member, boolean isBulk) {
+    static List<Route> allTo(Address member) {
+      return List.of(new Route(member, false), new Route(member, true));
+    }
+  }
+
+  private final Route route;
+
   private final boolean prefersOwn;
 
   /** Frames that leave together as soon as the channel's thread is free. */
@@ -40,15 +50,19 @@ final class Connection {
   private Channel own;
 
   private Channel accepted;
+  private long nextAttemptNanos = System.nanoTime();
+  private long openedNanos;
+  private boolean isOpening;
+  private boolean hasFailed;
   private boolean isOver;
 
-  Connection(Address self, Address member) {
-    this.member = member;
-    this.prefersOwn = self.toString().compareTo(member.toString()) < 0;
+  Connection(Address self, Route route) {
+    this.route = route;
+    this.prefersOwn = self.toString().compareTo(route.member().toString()) < 0;
   }
 
-  Address member() {
-    return member;
+  Route route() {
+    return route;
   }
 
   private synchronized Channel channel() {
@@ -91,43 +105,63 @@ final class Connection {
         frames.get(next++).writeTo(piece);
       }
       left -= piece.readableBytes();
-      open.write(piece, open.voidPromise());
+      open.writeAndFlush(piece, open.voidPromise());
     }
-    open.flush();
   }
 
   /** Logs only the first failure, because a firewall causes the same one for ever. */
-  void failed(Throwable cause) {
-    if (!hasFailed.getAndSet(true)) {
+  synchronized void failed(Throwable cause) {
+    isOpening = false;
+    if (!hasFailed) {
+      hasFailed = true;
       LOG.warn(
           "No connection to {} (ringo.transport.port), so messages for it go over Akka's remoting,"
               + " which is slower: {}",
-          member,
+          route.member(),
           cause.toString());
     }
   }
 
   /** Whether the connection should be opened now; true at most once a second. */
-  boolean isDue() {
+  synchronized boolean isDue() {
     long now = System.nanoTime();
-    long next = nextAttemptNanos.get();
-    return channel() == null
-        && now - next >= 0
-        && nextAttemptNanos.compareAndSet(next, now + PAUSE_NANOS);
+    boolean isDue = channel() == null && now - nextAttemptNanos >= 0;
+    if (isDue) {
+      nextAttemptNanos = now + PAUSE_NANOS;
+    }
+    return isDue;
   }
 
-  /** Uses a channel that this member opened; closes it if it is not needed. */
+  /**
+   * Whether the caller has to open a channel, and to report to {@link #opened} or {@link #failed}.
+   */
+  synchronized boolean beginsToOpen() {
+    boolean begins = !isOpening && channel() == null;
+    isOpening |= begins;
+    return begins;
+  }
+
+  /** Uses a channel that this member opened; closes it if this connection is closed. */
   synchronized void opened(Channel open) {
-    if (isOver || own != null) {
+    isOpening = false;
+    if (isOver) {
       close(open);
     } else {
       own = open;
+      openedNanos = System.nanoTime();
       open.closeFuture().addListener(closed -> lost(open));
     }
   }
 
-  /** Uses a channel that the other member opened, in place of an earlier channel of that member. */
-  synchronized void accepted(Channel open) {
+  /**
+   * Uses a channel that the other member opened. It does so only if it has no channel, so the
+   * earlier channels are dead, although a network cut may have hidden their end.
+   */
+  synchronized void accepted(Channel open, long nowNanos) {
+    close(accepted);
+    if (nowNanos - openedNanos > AT_ONCE_NANOS) {
+      close(own);
+    }
     accepted = open;
     open.closeFuture().addListener(closed -> lost(open));
   }

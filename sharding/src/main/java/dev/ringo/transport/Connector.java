@@ -14,6 +14,7 @@ import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
+import dev.ringo.transport.Connection.Route;
 import dev.ringo.wire.ControlMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -69,7 +70,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private final Listener listener;
   private final Frames frames;
-  private final Map<Address, Connection> connections;
+  private final Map<Route, Connection> connections;
 
   /** The ports of present and former members, by the uids of their processes. */
   private final Map<Long, Port> known =
@@ -88,7 +89,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
       ActorContext<Command> context,
       Listener listener,
       Frames frames,
-      Map<Address, Connection> connections) {
+      Map<Route, Connection> connections) {
     super(context);
     this.listener = listener;
     this.frames = frames;
@@ -111,10 +112,10 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   }
 
   /**
-   * @param connections by the members' addresses, created with the first message to a member
+   * @param connections created with the first message to a member
    */
   static Behavior<Command> create(
-      Listener listener, Frames frames, Map<Address, Connection> connections) {
+      Listener listener, Frames frames, Map<Route, Connection> connections) {
     return Behaviors.setup(context -> new Connector(context, listener, frames, connections));
   }
 
@@ -132,12 +133,12 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   }
 
   private Behavior<Command> onOpen(Open wanted) {
-    Address member = wanted.connection().member();
+    Address member = wanted.connection().route().member();
     if (isMember(member) && isReachable(member)) {
       askForPort(member);
     } else if (!isMember(member)) {
       // The member was removed before the last message to it was ready.
-      connections.remove(member, wanted.connection());
+      connections.remove(wanted.connection().route(), wanted.connection());
     }
     return this;
   }
@@ -145,8 +146,9 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   private Behavior<Command> onAccepted(Accepted incoming) {
     if (isMember(incoming.member()) && isReachable(incoming.member())) {
       connections
-          .computeIfAbsent(incoming.member(), member -> new Connection(ownAddress(), member))
-          .accepted(incoming.channel());
+          .computeIfAbsent(
+              new Route(incoming.member(), false), route -> new Connection(ownAddress(), route))
+          .accepted(incoming.channel(), System.nanoTime());
     }
     return this;
   }
@@ -206,20 +208,24 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private Behavior<Command> onPort(Port told) {
     known.put(told.uid(), told);
-    Connection connection = connections.get(told.member());
-    if (connection != null && !connection.isOpen()) {
-      String host = told.member().host().getOrElse(() -> "");
-      String greeting = told.token() + (told.twoWay() ? ownAddress() : "");
-      listener.connect(host, told.port(), greeting, connection::opened, connection::failed);
+    for (Route route : Route.allTo(told.member())) {
+      Connection connection = connections.get(route);
+      if (connection != null && connection.beginsToOpen()) {
+        String host = told.member().host().getOrElse(() -> "");
+        String greeting = told.token() + (told.twoWay() && !route.isBulk() ? ownAddress() : "");
+        listener.connect(host, told.port(), greeting, connection::opened, connection::failed);
+      }
     }
     return this;
   }
 
   /** Closes the connection at once: after a network failure, a new one works sooner. */
   private Behavior<Command> onGone(Gone gone) {
-    Connection connection = connections.remove(gone.member().address());
-    if (connection != null) {
-      connection.close();
+    for (Route route : Route.allTo(gone.member().address())) {
+      Connection connection = connections.remove(route);
+      if (connection != null) {
+        connection.close();
+      }
     }
     return this;
   }

@@ -1,22 +1,28 @@
 package dev.ringo.transport;
 
+import akka.Done;
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.cluster.ClusterActorRefProvider;
 import akka.cluster.UniqueAddress;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.transport.Connection.Route;
 import dev.ringo.wire.DataMessage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * The transport of data messages to other members, over connections of its own. A single message
@@ -29,17 +35,19 @@ public final class DataTransport implements Extension {
 
   private static final ExtensionId<DataTransport> ID = new OnePerSystem<>(DataTransport::new);
 
+  private final ActorSystem<?> system;
   private final Address self;
   private final Frames frames;
   private final int longestFrame;
   private final boolean carriesData;
-  private final Map<Address, Connection> connections = new ConcurrentHashMap<>();
+  private final Map<Route, Connection> connections = new ConcurrentHashMap<>();
 
   /** Empty if all messages go over Akka's remoting. */
   private final Optional<ActorRef<Connector.Command>> connector;
 
   private DataTransport(ActorSystem<?> system) {
     ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
+    this.system = system;
     this.self = classic.provider().getDefaultAddress();
     String ownHost = self.host().getOrElse(() -> "");
     TransportSettings settings = TransportSettings.from(system.settings().config(), ownHost);
@@ -62,7 +70,8 @@ public final class DataTransport implements Extension {
               system,
               Connector.create(listener, frames, connections),
               Connector.NAME,
-              Props.empty()));
+              // It looks up the names of hosts.
+              DispatcherSelector.blocking()));
     } catch (IOException e) {
       system
           .log()
@@ -97,6 +106,27 @@ public final class DataTransport implements Extension {
     }
   }
 
+  /** Like {@link #tell}, for a long message that must not hold up short ones. */
+  public <T> void tellBulk(ActorRef<T> to, T message) {
+    if (!send(to, message, true)) {
+      to.tell(message);
+    }
+  }
+
+  /** Like Akka's {@link AskPattern#ask}, but sends the request as {@link #tell} does. */
+  public <Q, A> CompletionStage<A> ask(
+      ActorRef<Q> to, Function<ActorRef<A>, Q> request, Duration timeout) {
+    // Akka only provides the actor that waits for the reply.
+    return AskPattern.<Done, A>ask(
+        system.ignoreRef(),
+        replyTo -> {
+          tell(to, request.apply(replyTo));
+          return Done.getInstance();
+        },
+        timeout,
+        system.scheduler());
+  }
+
   /**
    * Sends a data message over a connection of this transport.
    *
@@ -104,6 +134,10 @@ public final class DataTransport implements Extension {
    *     the message is too long or no data message
    */
   public <T> boolean tellDirectly(ActorRef<T> to, T message) {
+    return send(to, message, false);
+  }
+
+  private <T> boolean send(ActorRef<T> to, T message, boolean isBulk) {
     Address member = to.path().address();
     if (!carriesData
         || connector.isEmpty()
@@ -112,7 +146,8 @@ public final class DataTransport implements Extension {
       return false;
     }
     Connection connection =
-        connections.computeIfAbsent(member, other -> new Connection(self, other));
+        connections.computeIfAbsent(
+            new Route(member, isBulk), route -> new Connection(self, route));
     if (!connection.isOpen()) {
       if (connection.isDue()) {
         connector.get().tell(new Connector.Open(connection));

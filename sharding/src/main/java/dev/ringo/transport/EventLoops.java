@@ -17,6 +17,8 @@ import java.util.Queue;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The executor of a dispatcher whose actors run on the threads that read and write the connections
@@ -119,6 +121,7 @@ public final class EventLoops extends ExecutorServiceConfigurator {
    * leave together, and busy actors do not keep connections from being read.
    */
   private static final class Tasks implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final EventExecutor loop;
@@ -147,12 +150,14 @@ public final class EventLoops extends ExecutorServiceConfigurator {
         } while (!waiting.isEmpty() && System.nanoTime() - began < TURN_NANOS);
       } catch (StackOverflowError e) {
         // A request may be the cause, and must not be able to end one node after the other.
-        throw e;
+        LOG.error("A task failed", e);
       } catch (VirtualMachineError | LinkageError fatal) {
         // Akka ends the actor system. Netty would only log the error, and an actor would go on
         // from a half-done step.
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+      } catch (RuntimeException | Error e) {
+        LOG.error("A task failed", e);
       } finally {
         hasTurn = !waiting.isEmpty();
         if (hasTurn) {

@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -126,7 +127,7 @@ final class Listener {
   }
 
   private void readFrames(Channel channel, Optional<Predicate<byte[]>> greeting) {
-    channel.pipeline().addLast(new FrameReader(frames, settings.longestFrame(), greeting));
+    channel.pipeline().addLast(new IncomingFrames(frames, settings.longestFrame(), greeting));
   }
 
   private boolean admit(Channel channel, byte[] greeting) {
@@ -148,7 +149,7 @@ final class Listener {
   }
 
   /**
-   * Connects to another member's port, and sends the greeting that {@link FrameReader} expects.
+   * Connects to another member's port, and sends the greeting that {@link IncomingFrames} expects.
    *
    * @param opened receives the connection
    * @param failed receives the reason if there is no connection
@@ -160,6 +161,12 @@ final class Listener {
       String greeting,
       Consumer<Channel> opened,
       Consumer<Throwable> failed) {
+    // Netty would look the name up on a thread that serves connections.
+    InetSocketAddress address = new InetSocketAddress(host, otherPort);
+    if (address.isUnresolved()) {
+      failed.accept(new UnknownHostException(host));
+      return;
+    }
     new Bootstrap()
         .group(threads)
         .channel(NioSocketChannel.class)
@@ -167,7 +174,7 @@ final class Listener {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
         .handler(initializer(channel -> sendFrames(channel, host, otherPort)))
-        .connect(host, otherPort)
+        .connect(address)
         .addListener(
             (ChannelFuture made) -> {
               if (made.isSuccess()) {

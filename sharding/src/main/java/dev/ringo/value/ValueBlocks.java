@@ -2,9 +2,9 @@ package dev.ringo.value;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.entry.ExternalValue;
 import dev.ringo.ring.NodeId;
+import dev.ringo.transport.DataTransport;
 import dev.ringo.value.ValueHost.BlockRead;
 import dev.ringo.value.ValueHost.Pull;
 import dev.ringo.value.ValueHost.ReadBlock;
@@ -144,13 +144,13 @@ final class ValueBlocks {
     int length = value.lengthOf(block);
     long began = System.nanoTime();
     CompletableFuture<BlockRead> answer =
-        AskPattern.<ValueHost.Command, BlockRead>ask(
+        DataTransport.get(system)
+            .<ValueHost.Command, BlockRead>ask(
                 host.get(),
                 replyTo ->
                     new ReadBlock(
                         pull.chunk(), pull.alsoIn(), value.name(), from, length, block, replyTo),
-                timeout.multipliedBy(MOST_TIMEOUTS),
-                system.scheduler())
+                timeout.multipliedBy(MOST_TIMEOUTS))
             .toCompletableFuture()
             .copy();
     // An unanswered request must not keep the block of another node in memory.

@@ -13,7 +13,9 @@ import akka.actor.typed.javadsl.Routers;
 import dev.ringo.entry.ExternalValue;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.transport.DataTransport;
 import dev.ringo.wire.DataMessage;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -24,6 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,6 +130,10 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
   /** Largest number of other chunks that a {@link Pull} names. */
   public static final int MOST_CHUNKS = 8;
 
+  /** Runs each pull on its own thread, as it waits for other nodes, which may wait for this one. */
+  private static final Executor PULLING =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("ringo-pull", true));
+
   private static final int READERS = 4;
   private static final int MOST_ASKERS = 100;
   private static final int MOST_CHECKS = 100;
@@ -133,6 +141,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
   /** A value that is being checked, with the actors that asked for the check. */
   private record Checking(Check check, Set<ActorRef<Checked>> askers) {}
 
+  private final DataTransport transport;
   private final NodeId self;
   private final ValueFiles files;
   private final ValueNodes nodes;
@@ -153,6 +162,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
       int pullsAtOnce,
       UnusedValueCleaner leftovers) {
     super(context);
+    this.transport = DataTransport.get(context.getSystem());
     this.self = self;
     this.files = files;
     this.nodes = nodes;
@@ -221,7 +231,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn("{} of {} cannot be read: {}", ask.name(), ask.chunk(), e.toString());
     }
-    ask.replyTo().tell(answer);
+    transport.tellBulk(ask.replyTo(), answer);
     return Behaviors.same();
   }
 
@@ -260,25 +270,18 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
               next.running = new ValuePull(getContext().getSystem(), files, nodes, pull);
               getContext()
                   .pipeToSelf(
-                      CompletableFuture.supplyAsync(next.running::run, ValueHost::startThread),
+                      CompletableFuture.supplyAsync(next.running::run, PULLING),
                       (outcome, failure) ->
                           new PullEnded(pull.chunk(), pull.value().name(), outcome));
               startPulls();
             });
   }
 
-  /** Runs a pull in its own thread, as it waits for other nodes, which may wait for this one. */
-  private static void startThread(Runnable pull) {
-    Thread thread = new Thread(pull, "ringo-pull");
-    thread.setDaemon(true);
-    thread.start();
-  }
-
   private Behavior<Command> onPullEnded(PullEnded ended) {
     Optional<PullQueue.Wanted> done = pulls.ended(ended.chunk(), ended.name());
     if (done.isPresent()) {
       Pulled answer = pulled(done.get().pull, ended.outcome());
-      done.get().askers.forEach(asker -> asker.tell(answer));
+      done.get().askers.forEach(asker -> transport.tell(asker, answer));
       startPulls();
     }
     return this;

@@ -41,9 +41,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 @Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 final class ErasedValuesTest {
 
   private static final DomainName NAME = DomainName.of("letters");

@@ -78,7 +78,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Starts another member with copies and with settings of its own, and returns its number. */
-  int join(Map<String, Object> own) {
+  public int join(Map<String, Object> own) {
     Map<String, Object> all = new HashMap<>(settings);
     all.putAll(own);
     return joinAndStart(system(true, all));

@@ -32,9 +32,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Domains that exist, and that the nodes have not listed since they were started. */
 @Order(4)
+@Execution(ExecutionMode.CONCURRENT)
 final class UnlistedDomainsTest {
 
   private static final Duration BRIEF = Duration.ofSeconds(2);

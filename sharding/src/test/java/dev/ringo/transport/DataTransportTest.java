@@ -16,8 +16,8 @@ import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,10 +27,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import jdk.net.ExtendedSocketOptions;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Order(3)
+@Execution(ExecutionMode.CONCURRENT)
 class DataTransportTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -69,6 +75,61 @@ class DataTransportTest {
         assertThat(received.values().get(0).frames()).hasSize(i);
       }
     }
+  }
+
+  /** So an application behind a firewall gets its answers as quickly as others. */
+  @Test
+  void aMemberAnswersOnTheConnectionThatItAccepted() throws IOException {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      cluster.join(Map.of("ringo.transport.enabled", "off"));
+      ActorSystem<Void> here = cluster.system(0);
+      ActorSystem<Void> other = cluster.system(1);
+      ActorRef<TableValues> there =
+          seenFrom(here, other, TestProbe.<TableValues>create(other).ref());
+      Connector.Port told = portOf(here);
+
+      // The other member has no port, so this socket is the only way.
+      try (Socket socket = greeted(told, told.token() + there.path().address())) {
+        awaitConnection(here, there);
+
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        assertThat(in.readNBytes(in.readInt()))
+            .asString(StandardCharsets.ISO_8859_1)
+            .contains(there.path().name());
+
+        // The socket is not read any more: long messages take another way.
+        TestProbe<TableValues> probe = TestProbe.create(other);
+        for (int i = 1; i <= 3; i++) {
+          DataTransport.get(here).tellBulk(seenFrom(here, other, probe.ref()), values(i, 300_000));
+          assertThat(probe.receiveMessage(LIMIT).request()).isEqualTo(i);
+        }
+
+        // Only so much waits for a member that does not read.
+        assertThat(
+                IntStream.range(0, 100)
+                    .allMatch(i -> DataTransport.get(here).tellDirectly(there, values(i, 1 << 20))))
+            .isFalse();
+      }
+    }
+  }
+
+  private static Connector.Port portOf(ActorSystem<Void> system) {
+    TestProbe<Connector.Port> asker = TestProbe.create(system);
+    DataTransport.get(system);
+    ActorRefResolver.get(system)
+        .<Connector.AskForPort>resolveActorRef("akka://ringo/system/" + Connector.NAME)
+        .tell(new Connector.AskForPort(Cluster.get(system).selfMember().address(), asker.ref()));
+    return asker.receiveMessage(LIMIT);
+  }
+
+  private static Socket greeted(Connector.Port port, String greeting) throws IOException {
+    Socket socket = new Socket(port.member().host().get(), port.port());
+    socket.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
+    byte[] bytes = greeting.getBytes(StandardCharsets.UTF_8);
+    socket
+        .getOutputStream()
+        .write(ByteBuffer.allocate(4 + bytes.length).putInt(bytes.length).put(bytes).array());
+    return socket;
   }
 
   @Test
@@ -132,20 +193,9 @@ class DataTransportTest {
   @Test
   void whoDoesNotKnowTheTokenIsNotListenedTo() throws IOException {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of("ringo.transport.port", 0))) {
-      ActorSystem<Void> system = cluster.system(0);
-      TestProbe<Connector.Port> asker = TestProbe.create(system);
-      DataTransport.get(system);
-      ActorRefResolver.get(system)
-          .<Connector.AskForPort>resolveActorRef("akka://ringo/system/" + Connector.NAME)
-          .tell(new Connector.AskForPort(Cluster.get(system).selfMember().address(), asker.ref()));
-      Connector.Port told = asker.receiveMessage(LIMIT);
-      String host = Cluster.get(system).selfMember().address().host().get();
-      try (Socket socket = new Socket(host, told.port())) {
-        socket.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
-        byte[] guess = "x".repeat(told.token().length()).getBytes(StandardCharsets.UTF_8);
-        OutputStream out = socket.getOutputStream();
-        out.write(ByteBuffer.allocate(4 + guess.length).putInt(guess.length).put(guess).array());
-        out.flush();
+      Connector.Port told = portOf(cluster.system(0));
+
+      try (Socket socket = greeted(told, "x".repeat(told.token().length()))) {
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
       }
     }

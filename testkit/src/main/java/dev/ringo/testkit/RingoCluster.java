@@ -10,6 +10,7 @@ import dev.ringo.node.start.NodeOptions;
 import dev.ringo.ring.NodeId;
 import dev.ringo.store.NodeDirectory;
 import dev.ringo.testkit.harness.ApplicationMember;
+import dev.ringo.testkit.harness.Directories;
 import dev.ringo.testkit.harness.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -227,22 +227,6 @@ public final class RingoCluster implements AutoCloseable {
   public void close() {
     running().forEach(node -> node.system().terminate());
     running().forEach(LocalNode::kill);
-    directory.ifPresent(RingoCluster::delete);
-  }
-
-  private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(RingoCluster::deleteOne);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void deleteOne(Path file) {
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    directory.ifPresent(Directories::delete);
   }
 }

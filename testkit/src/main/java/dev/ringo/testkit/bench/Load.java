@@ -112,6 +112,17 @@ final class Load {
                         .thenCompose(paused -> put(key, tries - 1)));
   }
 
+  /** Puts a number of values under new keys, however long that takes. */
+  Measurement puts(long count, int outstanding) {
+    AtomicLong left = new AtomicLong(count);
+    LongSupplier keys = newKeys();
+    return run(
+        outstanding,
+        new Measurement(Duration.ZERO, Duration.ofDays(1)),
+        () -> left.getAndDecrement() <= 0,
+        () -> peer.put().apply(key(keys.getAsLong()), value));
+  }
+
   /** Sends requests until the time is over, and waits for the last answers. */
   private Measurement run(
       int outstanding,
@@ -139,6 +150,7 @@ final class Load {
       executor.execute(chain);
     }
     running.arriveAndAwaitAdvance();
+    measurement.end();
     return measurement;
   }
 }

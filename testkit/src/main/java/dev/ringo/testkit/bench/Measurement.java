@@ -1,7 +1,11 @@
 package dev.ringo.testkit.bench;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,11 +28,35 @@ final class Measurement {
   private final Histogram nanos = new ConcurrentHistogram(Duration.ofMinutes(10).toNanos(), DIGITS);
   private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
   private final long from;
-  private final long until;
+  private volatile long until;
+  private final double switchesBefore = switchesOfMachine();
+  private volatile double switches;
 
   Measurement(Duration warmUp, Duration measured) {
     this.from = System.nanoTime() + warmUp.toNanos();
     this.until = from + measured.toNanos();
+  }
+
+  /** Ends the measurement, also before its time. */
+  void end() {
+    until = isOver() ? until : System.nanoTime();
+    switches = switchesOfMachine() - switchesBefore;
+  }
+
+  /**
+   * Returns the machine's switches between threads for each request, those of the warm-up included;
+   * NaN except on Linux.
+   */
+  double switches() {
+    return switches / nanos.getTotalCount();
+  }
+
+  private static double switchesOfMachine() {
+    try (Scanner counts = new Scanner(Path.of("/proc/stat"), StandardCharsets.US_ASCII)) {
+      return counts.findWithinHorizon("ctxt", 0) == null ? Double.NaN : (double) counts.nextLong();
+    } catch (IOException e) {
+      return Double.NaN;
+    }
   }
 
   boolean isOver() {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** The stores that can be compared, each on three nodes in memory. */
+/** The stores that can be compared, each on three nodes, in memory unless it says otherwise. */
 @SuppressWarnings("ImmutableEnumChecker") // The methods have no state.
 enum PeerKind {
   /** A domain behind the gateways of all nodes. Gets return the first value of a key. */
@@ -22,6 +22,10 @@ enum PeerKind {
               IntStream.range(0, 4).mapToObj(i -> "peers-" + i).toList())),
   /** A table. A majority of copies confirms each get. */
   RINGO_TABLES(processes -> RingoPeers.table(Processes.endpoints(processes.startNodes(false)))),
+  /** Like {@link #RINGO_HTTP}, on disk. */
+  RINGO_DISK(DiskPeers::ringo),
+  /** Three plain files on disk for each value. */
+  FILES(DiskPeers::files),
   /** A bare Akka HTTP server that stores nothing. */
   AKKA_HTTP(HelloServer::start),
   /** An IMap of Hazelcast with two synchronous backups. */
@@ -48,7 +52,14 @@ enum PeerKind {
 
   /** Whether this is Ringo, and the other is another store with the same kind of client. */
   boolean isComparedWith(PeerKind other) {
-    return isRingo() && !other.isRingo() && isHttp() == other.isHttp();
+    return isRingo()
+        && !other.isRingo()
+        && isHttp() == other.isHttp()
+        && isOnDisk() == other.isOnDisk();
+  }
+
+  boolean isOnDisk() {
+    return this == RINGO_DISK || this == FILES;
   }
 
   private boolean isHttp() {

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,19 +23,22 @@ import picocli.CommandLine.Spec;
     name = "peers",
     description =
         "Measures Ringo, other stores and a bare HTTP server under the same load, each on three"
-            + " nodes in memory. Compare the figures of one run only.")
+            + " nodes. Compare the figures of one run only.")
 final class PeersBench implements Callable<Integer> {
 
   static final int VALUE_SIZE = 100;
+  private static final int LARGE_SIZE = 1_000_000;
+  private static final int LARGE_UNDER_WAY = 8;
 
   @Option(
       names = "--systems",
       split = ",",
-      defaultValue = "RINGO_HTTP,RINGO_DOMAINS,RINGO_TABLES,AKKA_HTTP,HAZELCAST,RATIS",
+      defaultValue = "RINGO_HTTP,RINGO_DOMAINS,RINGO_TABLES,AKKA_HTTP,HAZELCAST,RINGO_DISK,FILES",
       paramLabel = "NAME",
       description =
           "Which: ringo-http, ringo-https, ringo-domains, ringo-tables, akka-http, hazelcast, ratis"
-              + " and ratis-linearizable (by default all but the last).")
+              + " and ratis-linearizable in memory; ringo-disk and files with values of 1 MB. By default"
+              + " all but ringo-https and Ratis.")
   private List<PeerKind> systems;
 
   @Option(
@@ -69,6 +73,14 @@ final class PeersBench implements Callable<Integer> {
       description = "Seconds of load on each store before the first run (${DEFAULT-VALUE}).")
   private int warmUp = 30;
 
+  @Option(
+      names = "--large-values",
+      paramLabel = "N",
+      description =
+          "Values in each run on disk, and five times as many before the first run. Each takes 3 MB"
+              + " until the last run (${DEFAULT-VALUE}).")
+  private int largeValues = 500;
+
   @Mixin private Processes processes;
 
   /** The store to measure in this process. The command starts a process for each store. */
@@ -80,12 +92,18 @@ final class PeersBench implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean isRight = outstanding.stream().allMatch(n -> n >= 1 && n <= 10_000);
-    if (!isRight || keys < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
+    if (!isRight || keys < 1 || largeValues < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
-          "--outstanding takes 1 to 10000, --warm-up 0 or more, --keys, --runs and --seconds 1 or more");
+          "--outstanding takes 1 to 10000, --warm-up 0 or more, the other numbers 1 or more");
     }
     if (here != null) {
-      measure(here);
+      try (Peer peer = here.start(processes)) {
+        if (here.isOnDisk()) {
+          measureLarge(peer);
+        } else {
+          measure(peer);
+        }
+      }
       return 0;
     }
     PeersTable table = new PeersTable();
@@ -99,28 +117,35 @@ final class PeersBench implements Callable<Integer> {
     return 0;
   }
 
-  private void measure(PeerKind system) throws IOException {
-    try (Peer peer = system.start(processes)) {
-      Load load = new Load(peer, VALUE_SIZE);
-      int most = Collections.max(outstanding);
-      load.fill(keys, most);
-      for (int second = 0; second < warmUp; second += 2) {
-        measure(load, most, 1);
-      }
-      Map<String, List<Measurement>> measured = new LinkedHashMap<>();
-      for (int run = 0; run < runs; run++) {
-        for (int underWay : outstanding) {
-          measure(load, underWay, seconds)
-              .forEach(
-                  (what, measurement) -> {
-                    System.err.printf(
-                        Locale.ROOT, "%s: %s: %,.0f/s%n", system, what, measurement.rate());
-                    measured.computeIfAbsent(what, first -> new ArrayList<>()).add(measurement);
-                  });
-        }
-      }
-      measured.forEach((what, all) -> System.out.println(PeersTable.line(what, median(all))));
+  private void measureLarge(Peer peer) {
+    Load load = new Load(peer, LARGE_SIZE);
+    load.puts(5L * largeValues, LARGE_UNDER_WAY);
+    List<Measurement> all =
+        Stream.generate(() -> load.puts(largeValues, LARGE_UNDER_WAY)).limit(runs).toList();
+    all.forEach(run -> check(run, LARGE_SIZE));
+    System.out.println(PeersTable.line("put 1 MB, " + LARGE_UNDER_WAY, median(all)));
+  }
+
+  private void measure(Peer peer) {
+    Load load = new Load(peer, VALUE_SIZE);
+    int most = Collections.max(outstanding);
+    load.fill(keys, most);
+    for (int second = 0; second < warmUp; second += 2) {
+      measure(load, most, 1);
     }
+    Map<String, List<Measurement>> measured = new LinkedHashMap<>();
+    for (int run = 0; run < runs; run++) {
+      for (int underWay : outstanding) {
+        measure(load, underWay, seconds)
+            .forEach(
+                (what, measurement) -> {
+                  System.err.printf(
+                      Locale.ROOT, "%s: %s: %,.0f/s%n", here, what, measurement.rate());
+                  measured.computeIfAbsent(what, first -> new ArrayList<>()).add(measurement);
+                });
+      }
+    }
+    measured.forEach((what, all) -> System.out.println(PeersTable.line(what, median(all))));
   }
 
   private Map<String, Measurement> measure(Load load, int underWay, int time) {
@@ -131,12 +156,14 @@ final class PeersBench implements Callable<Integer> {
         "put, " + underWay, load.puts(some, underWay, new Measurement(Duration.ZERO, duration)));
     measured.put(
         "get, " + underWay, load.gets(some, underWay, new Measurement(Duration.ZERO, duration)));
-    for (Measurement measurement : measured.values()) {
-      if (measurement.failures() > 0) {
-        throw CommandFailure.failed("requests failed: " + measurement.report(VALUE_SIZE));
-      }
-    }
+    measured.values().forEach(measurement -> check(measurement, VALUE_SIZE));
     return measured;
+  }
+
+  private static void check(Measurement measurement, int valueSize) {
+    if (measurement.failures() > 0) {
+      throw CommandFailure.failed("requests failed: " + measurement.report(valueSize));
+    }
   }
 
   private static Measurement median(List<Measurement> measured) {

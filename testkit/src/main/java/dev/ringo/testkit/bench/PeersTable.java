@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 /** A table that compares the rates and latencies of stores. */
 final class PeersTable {
 
-  private record Figures(double rate, double micros) {
+  private record Figures(double rate, double micros, double switches) {
 
     @Override
     public String toString() {
@@ -21,13 +22,20 @@ final class PeersTable {
     }
   }
 
-  private static final Pattern LINE = Pattern.compile("(.+): rate (\\S+), p50 (\\S+)");
+  private static final Pattern LINE =
+      Pattern.compile("(.+): rate (\\S+), p50 (\\S+), switches (\\S+)");
 
   private final Map<PeerKind, Map<String, Figures>> rows = new EnumMap<>(PeerKind.class);
 
   /** Returns the line in which a child process reports a result. */
   static String line(String what, Measurement measured) {
-    return what + ": rate " + measured.rate() + ", p50 " + measured.micros(50);
+    return what
+        + ": rate "
+        + measured.rate()
+        + ", p50 "
+        + measured.micros(50)
+        + ", switches "
+        + measured.switches();
   }
 
   /** Adds a result from a line of a child process. Ignores other lines. */
@@ -37,14 +45,25 @@ final class PeersTable {
       double rate = Double.parseDouble(matcher.group(2));
       double micros = Double.parseDouble(matcher.group(3));
       rows.computeIfAbsent(system, first -> new LinkedHashMap<>())
-          .put(matcher.group(1), new Figures(rate, micros));
+          .put(matcher.group(1), new Figures(rate, micros, Double.parseDouble(matcher.group(4))));
     }
   }
 
   @Override
   public String toString() {
+    Map<Set<String>, Map<PeerKind, Map<String, Figures>>> byColumns = new LinkedHashMap<>();
+    rows.forEach(
+        (system, figures) ->
+            byColumns
+                .computeIfAbsent(figures.keySet(), first -> new EnumMap<>(PeerKind.class))
+                .put(system, figures));
+    StringJoiner tables = new StringJoiner(System.lineSeparator());
+    byColumns.forEach((columns, some) -> tables.add(table(columns, some)));
+    return tables.toString();
+  }
+
+  private static String table(Set<String> columns, Map<PeerKind, Map<String, Figures>> rows) {
     StringBuilder text = new StringBuilder();
-    Set<String> columns = rows.isEmpty() ? Set.of() : rows.values().iterator().next().keySet();
     append(text, "operations/s (p50)", columns, column -> column);
     rows.forEach(
         (system, figures) ->
@@ -61,6 +80,13 @@ final class PeersTable {
                         column -> ratio(figures.get(column), others.get(column)));
                   }
                 }));
+    rows.forEach(
+        (system, figures) ->
+            append(
+                text,
+                "thread switches, " + system,
+                columns,
+                column -> String.format(Locale.ROOT, "%.1f", figures.get(column).switches())));
     return text.toString();
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class PeersBenchIT {
 
   @ParameterizedTest
-  @EnumSource(names = {"RINGO_TABLES", "AKKA_HTTP", "HAZELCAST", "RATIS"})
+  @EnumSource(names = {"RINGO_TABLES", "AKKA_HTTP", "HAZELCAST", "RATIS", "FILES"})
   void eachStoreAnswersAsItShould(PeerKind kind) {
     int exitCode =
         Main.commandLine(new BenchCommand())
@@ -26,6 +26,7 @@ final class PeersBenchIT {
                 "--systems=" + kind,
                 "--outstanding=8",
                 "--keys=50",
+                "--large-values=2",
                 "--runs=1",
                 "--seconds=1",
                 "--warm-up=0",

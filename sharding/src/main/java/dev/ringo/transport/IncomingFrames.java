@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * member's token, and then its own address if it also reads from the channel.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
-final class FrameReader extends ByteToMessageDecoder {
-  private static final Logger LOG = LoggerFactory.getLogger(FrameReader.class);
+final class IncomingFrames extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(IncomingFrames.class);
 
   private final Frames frames;
   private final int longestFrame;
@@ -25,7 +25,7 @@ final class FrameReader extends ByteToMessageDecoder {
   /** The check of the first frame; empty if the other member is trusted. */
   private Optional<Predicate<byte[]>> greeting;
 
-  FrameReader(Frames frames, int longestFrame, Optional<Predicate<byte[]>> greeting) {
+  IncomingFrames(Frames frames, int longestFrame, Optional<Predicate<byte[]>> greeting) {
     this.frames = frames;
     this.longestFrame = longestFrame;
     this.greeting = greeting;

@@ -1,0 +1,56 @@
+package dev.ringo.testkit.bench;
+
+import dev.ringo.testkit.harness.Directories;
+import dev.ringo.testkit.harness.ProcessHarness;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The stores that keep three copies on disk, beside the logs, until they are closed. */
+final class DiskPeers {
+  private DiskPeers() {}
+
+  static Peer ringo(Processes processes) throws IOException {
+    Path data = directory(processes);
+    ProcessHarness cluster = ProcessHarness.onLoopback(processes.logs().resolve("ringo"));
+    cluster.start(Processes.NODES, processes.node().withData(data));
+    Peer http = HttpPeer.create(cluster, "peers");
+    return new Peer(
+        http.put(),
+        http.get(),
+        true,
+        () -> {
+          cluster.close();
+          Directories.delete(data);
+        });
+  }
+
+  /** Returns a store that writes and syncs three files for each put, and finds no values. */
+  static Peer files(Processes processes) throws IOException {
+    Path data = directory(processes);
+    return new Peer(
+        (key, value) -> write(data, value),
+        key -> CompletableFuture.completedFuture(null),
+        true,
+        () -> Directories.delete(data));
+  }
+
+  private static Path directory(Processes processes) throws IOException {
+    return Files.createTempDirectory(Files.createDirectories(processes.logs()), "data");
+  }
+
+  private static CompletionStage<?> write(Path directory, byte[] value) {
+    for (int copy = 0; copy < Processes.NODES; copy++) {
+      try (var file = new FileOutputStream(Files.createTempFile(directory, "value", "").toFile())) {
+        file.write(value);
+        file.getFD().sync();
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+}
