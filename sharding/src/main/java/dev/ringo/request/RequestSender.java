@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.codec.CodecException;
@@ -53,6 +54,7 @@ public final class RequestSender implements Extension {
               + " max-reply-bytes in ringo.client allow: try again a little later");
 
   private final ClusterView view;
+  private final Catalog catalog;
   private final ClusterClock clock;
   private final LoadMeter meter;
   private final RequestSettings settings;
@@ -72,6 +74,7 @@ public final class RequestSender implements Extension {
     settings = RequestSettings.from(system.settings().config());
     // This may throw, so it comes before the first actor starts.
     Owners owners = Owners.get(system);
+    catalog = Catalog.get(system);
     for (int i = 0; i < ACTORS; i++) {
       actors.add(
           system.systemActorOf(
@@ -160,11 +163,20 @@ public final class RequestSender implements Extension {
    * the owner recognises the creation by its number.
    */
   public CompletionStage<Optional<CreateReply>> create(ChunkInfo info, long deadlineNanos) {
-    return ask(
-        deadlineNanos,
-        (number, messenger) ->
-            messenger.toOwner(new CreateChunk(number, info, messenger.replyTo())),
-        reply -> reply.status() != CreateStatus.UNAVAILABLE);
+    CompletionStage<Optional<CreateReply>> answer =
+        ask(
+            deadlineNanos,
+            (number, messenger) ->
+                messenger.toOwner(new CreateChunk(number, info, messenger.replyTo())),
+            reply -> reply.status() != CreateStatus.UNAVAILABLE);
+    return answer.thenApply(
+        reply -> {
+          if (reply.isPresent() && reply.get().status() == CreateStatus.CREATED) {
+            // The owner's news may reach this node only after the caller's next request.
+            catalog.publish(info, info.chunksAtLeast());
+          }
+          return reply;
+        });
   }
 
   private ActorRef<RequestActor.Command> actorFor(Object key) {

@@ -293,19 +293,14 @@ final class DocumentedCommandsIT {
   }
 
   private List<String> whenSettled(String command, List<String> documented) {
-    List<List<String>> seen = new ArrayList<>();
-    Awaitility.await()
+    return Awaitility.await(command)
         .atMost(SETTLED)
         .pollDelay(Duration.ZERO)
         // Polls slowly, as each command starts a JVM.
         .pollInterval(Duration.ofSeconds(1))
         .until(
-            () -> {
-              seen.add(print(command));
-              return Likeness.lasting(seen.get(seen.size() - 1), documented)
-                  .equals(Likeness.lasting(documented));
-            });
-    return seen.get(seen.size() - 1);
+            () -> print(command),
+            printed -> Likeness.lasting(printed, documented).equals(Likeness.lasting(documented)));
   }
 
   private List<String> print(String command) throws IOException, InterruptedException {
