@@ -55,6 +55,7 @@
     <logback.version>1.6.6</logback.version>
     <lz4.version>1.13.0</lz4.version>
     <picocli.version>4.7.7</picocli.version>
+    <parquet.version>1.18.1</parquet.version>
     <parquet-floor.version>2.3</parquet-floor.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -210,6 +211,21 @@
         <groupId>blue.strategic.parquet</groupId>
         <artifactId>parquet-floor</artifactId>
         <version>${parquet-floor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.parquet</groupId>
+        <artifactId>parquet-column</artifactId>
+        <version>${parquet.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.parquet</groupId>
+        <artifactId>parquet-common</artifactId>
+        <version>${parquet.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.parquet</groupId>
+        <artifactId>parquet-hadoop</artifactId>
+        <version>${parquet.version}</version>
       </dependency>
       <dependency>
         <groupId>org.duckdb</groupId>
@@ -387,6 +403,31 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>${maven-dependency-plugin.version}</version>
+          <executions>
+            <execution>
+              <!-- Each module declares the libraries that it uses: scripts/check-code. -->
+              <id>declared</id>
+              <configuration>
+                <failOnWarning>true</failOnWarning>
+                <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
+                <ignoredUsedUndeclaredDependencies>
+                  <!-- Netty 4.1, which applications may have, lacks this artifact. -->
+                  <ignored>io.netty:netty-codec-base</ignored>
+                  <!-- Parts of declared frameworks. -->
+                  <ignored>org.apache.ratis</ignored>
+                  <ignored>org.apache.spark</ignored>
+                  <ignored>com.typesafe.akka:akka-testkit_*</ignored>
+                  <ignored>junit</ignored>
+                  <ignored>org.junit.*</ignored>
+                  <ignored>org.opentest4j</ignored>
+                  <ignored>org.scalatest</ignored>
+                  <ignored>net.jqwik</ignored>
+                  <ignored>com.tngtech.archunit</ignored>
+                </ignoredUsedUndeclaredDependencies>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

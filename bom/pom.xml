@@ -79,6 +79,11 @@
         <artifactId>ringo-reader</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.ringo</groupId>
+        <artifactId>ringo-spark</artifactId>
+        <version>${project.version}</version>
+      </dependency>
 
       <!-- Akka refuses to start with mixed versions: the BOM names every akka-* artifact of this release. -->
       <dependency>
