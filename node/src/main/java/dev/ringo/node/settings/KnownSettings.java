@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The known settings with their defaults, against which all settings are checked. */
@@ -29,12 +30,12 @@ public record KnownSettings(Config defaults) {
           "akka.cluster.roles", "--id");
 
   private static final String RINGO = "ringo";
-  private static final int MOST_WRONG_LETTERS = 2;
+  private static final String AKKA = "akka";
   private static final String SYSTEM_PROPERTIES = "system properties";
 
   /** Whether a top-level name is {@code akka} or {@code ringo}, which may be misspelt. */
   public static boolean isGroup(String name) {
-    return name.equals("akka") || SimilarKeys.distance(name, RINGO) <= MOST_WRONG_LETTERS;
+    return SimilarKeys.isSpellingOf(name, AKKA) || SimilarKeys.isSpellingOf(name, RINGO);
   }
 
   /** Parses assignments such as {@code key=value}. */
@@ -70,7 +71,10 @@ public record KnownSettings(Config defaults) {
         .toList();
   }
 
-  /** Checks the settings of Ringo, and those of Akka that an option overrides. */
+  /**
+   * Checks the settings of Ringo, and those of Akka that an option overrides. Other unknown keys
+   * may belong to plugins, so they are wrong only if they look like a known key.
+   */
   public void check(Config all) {
     for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(all.root()).entrySet()) {
       check(List.of(entry.getKey()), entry.getValue());
@@ -89,8 +93,11 @@ public record KnownSettings(Config defaults) {
     }
     if (names.get(0).equals(RINGO) || BY_OPTION.containsKey(key)) {
       require(place(key, value), key, value);
-    } else if (!defaults.root().containsKey(names.get(0)) && isMeantForRingo(names, value)) {
-      throw unknown(place(key, value), key);
+    } else if (byDefault == null) {
+      Optional<String> meant = meantBy(names, value);
+      if (meant.isPresent()) {
+        throw unknown(place(key, value), meant);
+      }
     }
   }
 
@@ -100,15 +107,13 @@ public record KnownSettings(Config defaults) {
     return all;
   }
 
-  /** Whether a key lacks the group {@code ringo}, or misspells it. */
-  private boolean isMeantForRingo(List<String> names, ConfigValue value) {
-    List<String> inRingo = new ArrayList<>(names);
-    if (isGroup(names.get(0))) {
-      inRingo.set(0, RINGO);
-    } else if (!isSystemProperty(value)) {
-      inRingo.add(0, RINGO);
-    }
-    return find(inRingo) != null;
+  /** Returns the known key that a key misspells, or gives without the group {@code ringo}. */
+  private Optional<String> meantBy(List<String> names, ConfigValue value) {
+    Optional<String> whole =
+        isGroup(names.get(0)) ? SimilarKeys.corrected(names, defaults) : Optional.empty();
+    return whole.isPresent() || isSystemProperty(value)
+        ? whole
+        : SimilarKeys.corrected(names, defaults.getConfig(RINGO)).map(key -> RINGO + "." + key);
   }
 
   private static boolean isSystemProperty(ConfigValue value) {
@@ -126,7 +131,7 @@ public record KnownSettings(Config defaults) {
     }
     ConfigValue byDefault = find(namesIn(place, key));
     if (byDefault == null) {
-      throw unknown(place, key);
+      throw unknown(place, SimilarKeys.closest(key, defaults));
     }
     if (byDefault.valueType() == ConfigValueType.OBJECT) {
       throw CommandFailure.usage(
@@ -152,9 +157,9 @@ public record KnownSettings(Config defaults) {
     return value;
   }
 
-  private CommandFailure unknown(String place, String key) {
+  private static CommandFailure unknown(String place, Optional<String> meant) {
     String hint =
-        SimilarKeys.closest(key, defaults)
+        meant
             .map(similar -> "did you mean " + similar + "?")
             .orElse("docs/configuration.md lists those there are");
     return CommandFailure.usage(place + ": there is no such setting; " + hint);

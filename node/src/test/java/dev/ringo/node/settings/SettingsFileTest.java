@@ -52,6 +52,12 @@ final class SettingsFileTest {
             + " ringo.domain.replicas?",
         "rigno.domain.replicas = 1 | did you mean ringo.domain.replicas?",
         "domain.replicas = 1 | did you mean ringo.domain.replicas?",
+        "rigno.domain.replicsa = 1 | did you mean ringo.domain.replicas?",
+        "domain.replicsa = 1 | did you mean ringo.domain.replicas?",
+        "ring.protocol = 1 | did you mean ringo.ring.protocol?",
+        "akka.loglevle = DEBUG | did you mean akka.loglevel?",
+        "akak.loglevel = DEBUG | did you mean akka.loglevel?",
+        "akka.clustr.gossip-interval = 1 s | did you mean akka.cluster.gossip-interval?",
         "ringo.replicas = 1 | did you mean ringo.domain.replicas?",
         "ringo.domain.replicas = many | ringo.domain.replicas=many: it takes a number (default: 2)",
         "ringo.domain.replicas = null | it takes a number",
@@ -80,6 +86,8 @@ final class SettingsFileTest {
         mine = 1
         ringo { domain.replicas = ${mine}, client.retry-after = 1 s, value.max = 1 MiB }
         akka.actor.my-dispatcher.type = Dispatcher
+        akka.cluster.role.store.min-nr-of-members = 1
+        akka.kafka.consumer.poll-interval = 1 s
         """);
     check();
   }

@@ -1,7 +1,6 @@
 package dev.ringo.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.GatewayClient;
@@ -13,10 +12,13 @@ import dev.ringo.testkit.history.DomainChecker;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,9 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes store the package records of this machine, through all gateways, while one node is
- * killed. Afterwards every record is there once and unchanged, and also after the node has
- * restarted.
+ * Three nodes store records through all gateways while one node is killed. Afterwards every record
+ * is there once and unchanged, and also after the node has restarted.
  */
 final class MainJobIT {
 
@@ -57,8 +58,7 @@ final class MainJobIT {
   }
 
   private void writeKillAndRestart(Victim victim, NodeSpec spec) throws Exception {
-    assumeTrue(PackageRecords.exist(), "no dpkg on this machine");
-    List<Map.Entry<String, String>> records = List.copyOf(PackageRecords.read().entrySet());
+    List<Map.Entry<String, String>> records = records();
     Path logs = Path.of("target", "main-job", victim.name());
     try (ProcessHarness cluster = ProcessHarness.onLoopback(logs)) {
       List<ProcessNode> nodes = cluster.start(3, spec);
@@ -81,6 +81,18 @@ final class MainJobIT {
       checkAll(again, records);
       assertThat(DomainChecker.check(history).violations()).isEmpty();
     }
+  }
+
+  /** Returns keys with values of 200 to 3,000 arbitrary bytes, as Latin-1. */
+  private static List<Map.Entry<String, String>> records() {
+    Random random = new Random(1);
+    List<Map.Entry<String, String>> records = new ArrayList<>();
+    for (int i = 0; i < 800; i++) {
+      byte[] value = new byte[random.nextInt(200, 3_000)];
+      random.nextBytes(value);
+      records.add(Map.entry("package-c++." + i, new String(value, StandardCharsets.ISO_8859_1)));
+    }
+    return records;
   }
 
   private GatewayClient client(List<ProcessNode> nodes) {

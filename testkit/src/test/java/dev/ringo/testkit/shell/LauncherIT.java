@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.ringo.store.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -59,6 +60,31 @@ final class LauncherIT {
           .content()
           .contains("stored: ")
           .doesNotContain("the rehearsal failed");
+    }
+  }
+
+  @Test
+  void aNodeRemembersItsHostAndNamesTheWayOutIfTheOthersHaveMoved() throws Exception {
+    try (Launcher creation = Launcher.start(directory, "create-node", "data")) {
+      assertThat(creation.awaitEnd()).as(creation.err()).isZero();
+    }
+    serveAndStop("cluster=localhost:", "--data=data", "--host=localhost");
+    serveAndStop("cluster=localhost:", "--data=data");
+
+    Path own = NodeDirectory.find(directory.resolve("data")).orElseThrow();
+    Files.writeString(own.resolve("members"), "[\"127.0.0.1:1\", \"127.0.0.1:2\"]");
+    try (Launcher node = start("--data=data", "--set=ringo.node.rejoin-timeout=1s")) {
+      assertThat(node.awaitEnd()).isEqualTo(1);
+      assertThat(node.err()).contains("127.0.0.1:2", "name a node that runs with --join");
+    }
+  }
+
+  private void serveAndStop(String expected, String... options) throws InterruptedException {
+    try (Launcher node = start(options)) {
+      node.awaitOut("ready ");
+      node.terminate();
+      assertThat(node.awaitEnd()).isZero();
+      assertThat(node.out()).contains(expected);
     }
   }
 
