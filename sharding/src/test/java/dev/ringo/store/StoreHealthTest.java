@@ -9,6 +9,7 @@ import dev.ringo.request.NodesWithMore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -26,12 +27,13 @@ final class StoreHealthTest extends ReplicaOnDisk {
     Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
     Path away = directory.resolve("away");
     Files.move(data, away);
-    Files.createDirectory(data);
+    // A link can be replaced in one step. A copy whose file is absent for a moment counts as lost.
+    Files.createSymbolicLink(data, Files.createDirectory(directory.resolve("no-file")));
     start();
     StoreHealth health = StoreHealth.get(testKit.system());
-    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).size() == 1);
-    Files.delete(data);
-    Files.move(away, data);
+    assertUnreadable();
+
+    Files.move(away, data, StandardCopyOption.ATOMIC_MOVE);
     Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).isEmpty());
     assertThat(valuesOf("k")).containsExactly("v");
   }
