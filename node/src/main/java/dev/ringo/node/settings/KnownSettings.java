@@ -29,6 +29,14 @@ public record KnownSettings(Config defaults) {
           "akka.cluster.seed-nodes", "--join",
           "akka.cluster.roles", "--id");
 
+  /** Groups in which users choose the names. */
+  private static final List<String> OPEN_GROUPS =
+      List.of(
+          "akka.actor.serializers.",
+          "akka.actor.serialization-bindings.",
+          "akka.actor.serialization-identifiers.",
+          "akka.serialization.jackson.");
+
   private static final String RINGO = "ringo";
   private static final String AKKA = "akka";
   private static final String SYSTEM_PROPERTIES = "system properties";
@@ -93,7 +101,7 @@ public record KnownSettings(Config defaults) {
     }
     if (names.get(0).equals(RINGO) || BY_OPTION.containsKey(key)) {
       require(place(key, value), key, value);
-    } else if (byDefault == null) {
+    } else if (byDefault == null && OPEN_GROUPS.stream().noneMatch(key::startsWith)) {
       Optional<String> meant = meantBy(names, value);
       if (meant.isPresent()) {
         throw unknown(place(key, value), meant);
@@ -111,9 +119,12 @@ public record KnownSettings(Config defaults) {
   private Optional<String> meantBy(List<String> names, ConfigValue value) {
     Optional<String> whole =
         isGroup(names.get(0)) ? SimilarKeys.corrected(names, defaults) : Optional.empty();
-    return whole.isPresent() || isSystemProperty(value)
-        ? whole
-        : SimilarKeys.corrected(names, defaults.getConfig(RINGO)).map(key -> RINGO + "." + key);
+    Config ringo = defaults.getConfig(RINGO);
+    // Other groups may hold the variables of the file.
+    boolean lacksRingo = !isSystemProperty(value) && ringo.root().containsKey(names.get(0));
+    return whole.isEmpty() && lacksRingo
+        ? SimilarKeys.corrected(names, ringo).map(key -> RINGO + "." + key)
+        : whole;
   }
 
   private static boolean isSystemProperty(ConfigValue value) {

@@ -84,6 +84,9 @@ final class SettingsFileTest {
         file,
         """
         mine = 1
+        pod.host = a
+        https.port = 443
+        akka.actor.serializers.proto3 = my.Serializer
         ringo { domain.replicas = ${mine}, client.retry-after = 1 s, value.max = 1 MiB }
         akka.actor.my-dispatcher.type = Dispatcher
         akka.cluster.role.store.min-nr-of-members = 1
