@@ -9,6 +9,7 @@ import dev.ringo.read.PublishedCopy;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.store.LocalCopies;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 record ChunkContext(
     ActorContext<OwnerMessage> actor,
     ChunkInfo info,
+    ChunkId id,
     Ownership ownership,
     KnownEntriesLoader known,
     OwnerSettings settings,
@@ -41,6 +43,7 @@ record ChunkContext(
     this(
         actor,
         info,
+        info.id(),
         ownership,
         new KnownEntriesLoader(actor, info.id(), settings.knownOf(info)),
         settings,
@@ -69,7 +72,7 @@ record ChunkContext(
   /** Returns this node's copy of a table, with its values in memory, if it reaches an index. */
   Optional<PublishedCopy> tableHere(long index) {
     return local
-        .ofTable(info.id())
+        .ofTable(id)
         .filter(copy -> copy.table().last() >= index && copy.table().isComplete())
         .filter(copy -> holders(index).contains(copy.replica()));
   }
@@ -81,8 +84,8 @@ record ChunkContext(
   }
 
   /** Sends a request to a copy; returns false if the copy's node is unknown now. */
-  boolean ask(ReplicaId copy, CopyReader.Command question) {
-    return view.tell(copy.node(), CopyReader.NAME, question);
+  boolean ask(ReplicaId copy, CopyReader.Command request) {
+    return view.tell(copy.node(), CopyReader.NAME, request);
   }
 
   void readKnown() {

@@ -26,7 +26,6 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.store.ReplicaHost;
 import dev.ringo.wire.ControlMessage;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /**
  * The owner of one chunk, a sharded entity: it orders the chunk's appends, sends them to each copy
@@ -76,12 +75,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    */
   record Answered(Runnable step) implements OwnerMessage {}
 
-  /** News from a {@link ReplicaLink}; ignored if the link's ownership is over. */
-  record LinkReport(Epoch epoch, Consumer<CopyLinks> news)
-      implements OwnerMessage, NotInfluenceReceiveTimeout {}
-
-  /** A link failed, so that its copy would get no more entries. */
-  record LinkEnded(Epoch epoch) implements OwnerMessage {}
+  /** An answer or a timer for the feeds of the copies; does nothing if its link is closed. */
+  record FeedStep(Runnable step) implements OwnerMessage, NotInfluenceReceiveTimeout {}
 
   /** A create after its lookup; {@code sure} if a majority of the catalog has answered. */
   private record LookedUp(CreateChunk create, boolean sure) implements OwnerMessage {}
@@ -153,11 +148,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   @Override
   public Receive<OwnerMessage> createReceive() {
     return newReceiveBuilder()
+        .onMessage(FeedStep.class, this::onFeedStep)
         .onMessage(Request.class, this::onRequest)
         .onMessage(LookAfter.class, this::onLookAfter)
         .onMessage(LookedUp.class, this::onLookedUp)
-        .onMessage(LinkReport.class, this::onLinkReport)
-        .onMessage(LinkEnded.class, this::onLinkEnded)
         .onMessage(SurveyAnswered.class, this::onSurveyAnswered)
         .onMessage(Answered.class, this::onAnswered)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
@@ -259,17 +253,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     }
   }
 
-  private Behavior<OwnerMessage> onLinkReport(LinkReport message) {
-    if (owned != null && owned.ownership().epoch().equals(message.epoch())) {
-      owned.received(message.news());
+  private Behavior<OwnerMessage> onFeedStep(FeedStep message) {
+    if (owned != null) {
+      owned.step(message.step());
       advance();
-    }
-    return this;
-  }
-
-  private Behavior<OwnerMessage> onLinkEnded(LinkEnded message) {
-    if (owned != null && owned.ownership().epoch().equals(message.epoch())) {
-      giveUp();
     }
     return this;
   }

@@ -8,11 +8,10 @@ import dev.ringo.owner.CreateChunk.CreateStatus;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.OwnerMessage;
 import dev.ringo.read.OwnerMessage.Request;
-import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.CopiesAt;
+import dev.ringo.replication.CopyFeeds;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol.Claim;
@@ -25,13 +24,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 
 /**
  * The effects of an {@link Ownership}, which has the rules: the links to the copies, and the {@link
  * ChunkService} that serves the chunk's clients.
  */
-final class OwnedChunk implements Ownership.Effects {
+final class OwnedChunk extends CopyFeeds {
 
   /** The idle time after which the owner of a closed chunk stops. */
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -49,7 +47,6 @@ final class OwnedChunk implements Ownership.Effects {
   private final ChunkId id;
   private final Ownership ownership;
   private final ChunkContext chunk;
-  private final CopyLinks links;
   private final CopyPlacement placement;
   private final ChunkService service;
 
@@ -63,6 +60,9 @@ final class OwnedChunk implements Ownership.Effects {
   private long progressNanos = System.nanoTime();
 
   private Epoch lostTo = Epoch.NONE;
+
+  /** Whether the timer of the feeds runs. Most feeds are idle. */
+  private boolean isResendScheduled;
 
   /**
    * Claims a chunk, with all copies that were found.
@@ -79,7 +79,6 @@ final class OwnedChunk implements Ownership.Effects {
     this.id = info.id();
     this.ownership = new Ownership(found.epoch(), info, found.copies(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
-    this.links = new CopyLinks(chunk);
     this.placement = new CopyPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
     // Two entities that compete for a chunk need different timeouts.
@@ -88,10 +87,11 @@ final class OwnedChunk implements Ownership.Effects {
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
     ownership.start(found.others(), found.mayForce());
-    placement.tick();
+    step(placement::tick);
   }
 
-  Ownership ownership() {
+  @Override
+  protected Ownership ownership() {
     return ownership;
   }
 
@@ -162,18 +162,25 @@ final class OwnedChunk implements Ownership.Effects {
         || !placement.isSettled();
   }
 
-  /** Takes the report of a link. */
-  void received(Consumer<CopyLinks> report) {
-    report.accept(links);
-  }
-
-  /** Takes a step that may append something. */
+  /** Takes a step of the ownership or its feeds, and all steps that follow from it. */
   void step(Runnable step) {
     if (ownership.uncommittedBytes() == 0) {
       progressNanos = System.nanoTime();
     }
     step.run();
+    deliverReports();
     countUncommitted(ownership.uncommittedBytes());
+    if (!isResendScheduled && isAnyFeedWaiting()) {
+      isResendScheduled = true;
+      ActorContext<OwnerMessage> actor = chunk.actor();
+      actor.scheduleOnce(
+          chunk.settings().resendAfter(), actor.getSelf(), new ChunkOwner.FeedStep(this::resend));
+    }
+  }
+
+  private void resend() {
+    isResendScheduled = false;
+    tickFeeds();
   }
 
   private void countUncommitted(long now) {
@@ -191,7 +198,7 @@ final class OwnedChunk implements Ownership.Effects {
     if (ownership.phase() == Ownership.Phase.SERVING) {
       chunk.known().resume(chunk.holders(chunk.known().last()));
     }
-    placement.tick();
+    step(placement::tick);
   }
 
   /** Handles a node's report that its copy is out of date or superfluous. */
@@ -203,7 +210,7 @@ final class OwnedChunk implements Ownership.Effects {
     if (ask.mustClose() && serves()) {
       step(service::end);
     }
-    placement.tick();
+    step(placement::tick);
   }
 
   /** Starts to serve a request. Puts are allowed only if {@link #isReadyForPuts}. */
@@ -249,19 +256,14 @@ final class OwnedChunk implements Ownership.Effects {
     }
     chunk.local().owned().hide(id);
     placement.movesEnd();
-    links.closeAll();
+    closeFeeds();
     service.close();
     countUncommitted(0);
   }
 
   @Override
-  public void open(ReplicaId copy, Claim claim) {
-    links.open(claim);
-  }
-
-  @Override
-  public void close(ReplicaId copy) {
-    links.close(copy);
+  protected Link connect(Claim claim) {
+    return new ReplicaLink(this, chunk, claim);
   }
 
   @Override
@@ -269,21 +271,6 @@ final class OwnedChunk implements Ownership.Effects {
     chunk
         .view()
         .tell(copy.node(), ReplicaHost.NAME, new ReplicaHost.DropCopy(copy, id, ownership.epoch()));
-  }
-
-  @Override
-  public void begin(ReplicaId copy, EpochRuns log) {
-    links.tell(copy, feed -> feed.begin(log));
-  }
-
-  @Override
-  public void offer(Batch batch) {
-    links.tellAll(feed -> feed.offer(batch));
-  }
-
-  @Override
-  public void confirm(long round) {
-    links.tellAll(feed -> feed.confirm(round));
   }
 
   @Override
@@ -320,13 +307,7 @@ final class OwnedChunk implements Ownership.Effects {
   public void committed(long committed, long byAll) {
     progressNanos = System.nanoTime();
     service.committed();
-    countUncommitted(ownership.uncommittedBytes());
-    long heldByFed = ownership.heldByFed();
-    links.tellAll(
-        feed -> {
-          feed.heldByAll(heldByFed);
-          feed.committed(committed);
-        });
+    super.committed(committed, byAll);
   }
 
   @Override

@@ -1,139 +1,156 @@
 package dev.ringo.owner;
 
+import akka.actor.ActorCell;
+import akka.actor.Cancellable;
+import akka.actor.FunctionRef;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
-import dev.ringo.cluster.ClusterView;
+import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.copy.Replica;
-import dev.ringo.owner.ChunkOwner.LinkReport;
+import dev.ringo.load.RateLimit;
+import dev.ringo.owner.ChunkOwner.FeedStep;
 import dev.ringo.read.CopyReader;
-import dev.ringo.replication.CopyFeed;
-import dev.ringo.replication.Epoch;
+import dev.ringo.read.OwnerMessage;
+import dev.ringo.replication.CopyFeeds;
+import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol;
-import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Quorum;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.store.ReplicaHost;
-import dev.ringo.transport.DataTransport;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import scala.runtime.BoxedUnit;
 
 /**
- * The actor that connects a {@link ChunkOwner}, its parent, with one copy. Its {@link CopyFeed}
- * decides what to send.
+ * The link of a {@link ChunkOwner} to one copy: sends the requests of the copy's feed, and gives it
+ * the answers. Runs in the owner's actor.
+ *
+ * <p>Entries for a copy that lags are fetched from other copies, within the node's budget. A copy
+ * that puts wait for is fed outside the budget.
  */
-final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements CopyFeed.Effects {
-
-  /** A call of the feed. */
-  record Step(Consumer<CopyFeed> call) {}
-
-  private static final String TICK = "tick";
-  private static final String WATCH = "watch";
+final class ReplicaLink extends CopyFeeds.Link {
+  private static final Duration THROTTLE = Duration.ofMillis(20);
+  private static final Duration AWAIT_TURN = Duration.ofMillis(200);
 
   /** A node may be joining for long, and thousands of links may watch its copies. */
   private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
 
-  private final ReplicaId copy;
-  private final Protocol.Claim claim;
-  private final CopyFeed feed;
-  private final TimerScheduler<Step> timers;
-  private final Duration resendAfter;
-  private final ClusterView view;
-  private final DataTransport transport;
-  private final ActorRef<LinkReport> owner;
+  /** The part of a node's memory for copies that the fills from one other node may take: 1/8. */
+  private static final int FILLING_NODES = 8;
+
+  private final ChunkContext chunk;
+  private final ChunkId id;
+  private final Ownership ownership;
+  private final ActorContext<OwnerMessage> actor;
+
+  /**
+   * Cleared at the close: Akka caches the addresses, which must not keep the ownership in memory.
+   */
+  private final AtomicReference<ReplicaLink> open = new AtomicReference<>(this);
+
   private final ActorRef<Replica.ClaimReply> onClaimReply;
   private final ActorRef<Replica.AppendReply> onAppendReply;
   private final ActorRef<CopyReader.EpochConfirmed> onConfirmed;
   private final ActorRef<CopyReader.Fetched> onFetched;
-  private boolean ticking;
 
-  /** The actor that takes the appends; known once the claim is granted. */
+  /** The actor that takes the appends; null until the claim is granted. */
   private ActorRef<Replica.Append> replica;
 
-  private ReplicaLink(
-      ActorContext<Step> context,
-      TimerScheduler<Step> timers,
-      Protocol.Claim claim,
-      OwnerSettings settings,
-      ActorRef<LinkReport> owner) {
-    super(context);
-    this.copy = claim.copy();
-    this.claim = claim;
-    this.timers = timers;
-    this.resendAfter = settings.resendAfter();
-    this.view = ClusterView.get(context.getSystem());
-    this.transport = DataTransport.get(context.getSystem());
-    this.owner = owner;
-    onClaimReply =
-        context.messageAdapter(
-            Replica.ClaimReply.class, reply -> new Step(called -> claimAnswered(reply)));
-    onAppendReply =
-        context.messageAdapter(
-            Replica.AppendReply.class, reply -> new Step(called -> called.received(reply.reply())));
-    onConfirmed =
-        context.messageAdapter(
-            CopyReader.EpochConfirmed.class,
-            reply -> new Step(called -> called.received(reply.confirmed())));
-    onFetched =
-        context.messageAdapter(
-            CopyReader.Fetched.class, reply -> new Step(called -> fetched(reply)));
-    feed = new CopyFeed(claim, settings.feed(), this);
-    onStep(new Step(CopyFeed::start));
+  private Cancellable watchRenewal = Cancellable.alreadyCancelled();
+
+  /** Whether the next fetch waits for the budget or for its turn. */
+  private boolean isThrottled;
+
+  /** Whether the last fetch was outside the budget. */
+  private boolean isFree;
+
+  /** The first entry of the last fetch, while the copy is filled in its turn; otherwise 0. */
+  private long fillsFrom;
+
+  ReplicaLink(CopyFeeds feeds, ChunkContext chunk, Protocol.Claim claim) {
+    super(feeds, claim, chunk.settings().feed());
+    this.chunk = chunk;
+    this.id = chunk.id();
+    this.ownership = chunk.ownership();
+    this.actor = chunk.actor();
+    onClaimReply = replyTo(ReplicaLink::claimAnswered);
+    onAppendReply = replyTo((link, answer) -> link.feed().received(answer.reply()));
+    onConfirmed = replyTo((link, answer) -> link.feed().received(answer.confirmed()));
+    onFetched = replyTo(ReplicaLink::fetched);
   }
 
   /**
-   * Creates the link of an owner to the copy that it claims.
-   *
-   * @param owner receives what the copy grants, holds, confirms and refuses
+   * Returns an address of this link alone, as answers do not name their copy. Akka's public
+   * adapters are one for each class of messages, and their messages would keep an idle owner from
+   * ending.
    */
-  static Behavior<Step> create(
-      Protocol.Claim claim, OwnerSettings settings, ActorRef<LinkReport> owner) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new ReplicaLink(context, timers, claim, settings, owner)));
+  @SuppressWarnings("unchecked")
+  private <T> ActorRef<T> replyTo(BiConsumer<ReplicaLink, T> handler) {
+    AtomicReference<ReplicaLink> link = open;
+    ActorRef<OwnerMessage> owner = actor.getSelf();
+    FunctionRef address =
+        ((ActorCell) Adapter.toClassic(actor))
+            .addFunctionRef(
+                (sender, answer) -> {
+                  owner.tell(
+                      new FeedStep(
+                          () ->
+                              Optional.ofNullable(link.get())
+                                  .ifPresent(to -> handler.accept(to, (T) answer))));
+                  return BoxedUnit.UNIT;
+                },
+                "");
+    return Adapter.toTyped(address);
+  }
+
+  private OwnerMessage step(Runnable step) {
+    return new FeedStep(whileOpen(step));
+  }
+
+  private Cancellable later(Duration pause, Runnable step) {
+    return actor.scheduleOnce(pause, actor.getSelf(), step(step));
   }
 
   @Override
-  public Receive<Step> createReceive() {
-    return newReceiveBuilder().onMessage(Step.class, this::onStep).build();
+  protected void close() {
+    super.close();
+    open.set(null);
+    endTurn();
+    watchRenewal.cancel();
+    List.of(onClaimReply, onAppendReply, onConfirmed, onFetched).forEach(actor::stop);
+    if (replica != null) {
+      actor.unwatch(replica);
+    }
   }
 
-  private Behavior<Step> onStep(Step step) {
-    step.call().accept(feed);
-    if (!ticking && feed.isWaiting()) {
-      ticking = true;
-      timers.startTimerWithFixedDelay(TICK, new Step(called -> tick()), resendAfter);
-    }
-    return this;
-  }
-
-  /** Ticks the feed, and stops the timer if the feed is idle, as most are. */
-  private void tick() {
-    feed.tick();
-    if (!feed.isWaiting()) {
-      ticking = false;
-      timers.cancel(TICK);
-    }
+  @Override
+  public void claim(Protocol.Claim claim) {
+    chunk
+        .view()
+        .tell(copy().node(), ReplicaHost.NAME, new ReplicaHost.ClaimCopy(claim, onClaimReply));
   }
 
   private void claimAnswered(Replica.ClaimReply answer) {
     if (answer.reply() instanceof Protocol.Granted) {
       if (!answer.replica().equals(replica)) {
+        if (replica != null) {
+          actor.unwatch(replica);
+        }
         replica = answer.replica();
         watch();
       }
-      watchAgainUntilUp(resendAfter);
+      watchAgainUntilUp(chunk.settings().resendAfter());
     }
-    feed.received(answer.reply());
+    feed().received(answer.reply());
   }
 
+  /** Claims the copy again if its actor ends: its node may restart with the same store. */
   private void watch() {
-    ActorRef<Replica.Append> watched = replica;
-    getContext().unwatch(watched);
-    getContext().watchWith(watched, new Step(called -> ended(watched)));
+    actor.unwatch(replica);
+    actor.watchWith(replica, step(feed()::restarted));
   }
 
   /**
@@ -141,80 +158,110 @@ final class ReplicaLink extends AbstractBehavior<ReplicaLink.Step> implements Co
    * watch or, if the node was a member before, answers it with a false end.
    */
   private void watchAgainUntilUp(Duration pause) {
-    boolean isJoining = view.membership().joining().contains(copy.node());
-    Step renewal =
-        new Step(
-            called -> {
+    boolean isJoining = chunk.view().membership().joining().contains(copy().node());
+    watchRenewal.cancel();
+    watchRenewal =
+        later(
+            pause,
+            () -> {
               watch();
               if (isJoining) {
                 watchAgainUntilUp(pause.compareTo(LONG_PAUSE) < 0 ? pause.multipliedBy(2) : pause);
               }
             });
-    timers.startSingleTimer(WATCH, renewal, pause);
-  }
-
-  /** Claims the copy again: its node may have restarted with the same store, unnoticed. */
-  private void ended(ActorRef<Replica.Append> former) {
-    if (former.equals(replica)) {
-      feed.restarted();
-    }
-  }
-
-  private void fetched(CopyReader.Fetched answer) {
-    long bytes = answer.batches().stream().mapToLong(batch -> batch.bytes().length).sum();
-    report(links -> links.fetched(copy, bytes));
-    feed.fetched(answer.batches());
-  }
-
-  @Override
-  public void claim(Protocol.Claim asked) {
-    view.tell(copy.node(), ReplicaHost.NAME, new ReplicaHost.ClaimCopy(asked, onClaimReply));
   }
 
   @Override
   public void append(Protocol.Append append) {
-    transport.tell(replica, new Replica.Append(append, onAppendReply));
+    chunk.transport().tell(replica, new Replica.Append(append, onAppendReply));
   }
 
   @Override
   public void confirm(Protocol.Confirm confirm) {
-    CopyReader.Command question =
-        new CopyReader.ConfirmEpoch(copy, claim.info().id(), confirm, onConfirmed);
-    view.<CopyReader.Command>actorOn(copy.node(), CopyReader.NAME)
-        .ifPresent(reader -> transport.tell(reader, question));
-  }
-
-  @Override
-  public void fetch(long from) {
-    report(links -> links.fetch(copy, from, onFetched));
-  }
-
-  @Override
-  public void granted(Protocol.Granted granted) {
-    report(links -> links.ownership().granted(copy, granted));
-  }
-
-  @Override
-  public void gone() {
-    report(links -> links.ownership().gone(copy));
-  }
-
-  @Override
-  public void refused(Epoch promised) {
-    report(links -> links.ownership().refused(promised));
+    CopyReader.Command request = new CopyReader.ConfirmEpoch(copy(), id, confirm, onConfirmed);
+    chunk
+        .view()
+        .<CopyReader.Command>actorOn(copy().node(), CopyReader.NAME)
+        .ifPresent(reader -> chunk.transport().tell(reader, request));
   }
 
   @Override
   public void matched(long index, boolean full) {
-    report(links -> links.matched(copy, index, full));
+    if (index >= ownership.log().last()) {
+      endTurn();
+    } else if (fillsFrom > 0 && full) {
+      // The turn lasts while the copy waits for room, as further chunks would only wait too.
+      turns().advance(id, ownership.log().last(), System.nanoTime());
+    }
+    super.matched(index, full);
   }
 
   @Override
-  public void confirmed(long round) {
-    report(links -> links.ownership().confirmed(copy, round));
+  protected void fetchElsewhere(long from) {
+    Optional<Quorum.Source> source =
+        isThrottled ? Optional.empty() : ownership.source(copy(), from);
+    if (source.isEmpty()) {
+      return;
+    }
+    RateLimit catchUp = chunk.limits().catchUp();
+    long now = System.nanoTime();
+    boolean isNeeded = ownership.isNeeded(copy());
+    boolean hasTurn = takeTurn(from, now);
+    if (!hasTurn || (!isNeeded && catchUp.pause(now) > 0)) {
+      isThrottled = true;
+      later(
+          hasTurn ? THROTTLE : AWAIT_TURN,
+          () -> {
+            isThrottled = false;
+            fetchElsewhere(from);
+          });
+      return;
+    }
+    isFree = isNeeded;
+    if (!isFree) {
+      catchUp.use(chunk.settings().feed().batchBytes(), now);
+    }
+    Quorum.Source at = source.get();
+    long liveUpTo = ownership.liveUpTo(copy());
+    chunk.ask(
+        at.copy(), new CopyReader.Fetch(at.copy(), id, from, at.upTo(), liveUpTo, from, onFetched));
   }
 
-  private void report(Consumer<CopyLinks> news) {
-    owner.tell(new LinkReport(claim.epoch(), news));
+  /** Feeds the entries, and returns the unused part of the fetch's bytes to the budget. */
+  private void fetched(CopyReader.Fetched answer) {
+    if (!isFree) {
+      long bytes = answer.batches().stream().mapToLong(batch -> batch.bytes().length).sum();
+      chunk.limits().catchUp().use(bytes - chunk.settings().feed().batchBytes(), System.nanoTime());
+    }
+    feed().fetched(answer.batches());
+  }
+
+  /**
+   * Only new copies of closed chunks take turns: no client waits for them, and they come to an end.
+   */
+  private boolean takeTurn(long from, long now) {
+    boolean isResent = from == fillsFrom;
+    if (isResent || !ownership.isClosed() || !ownership.learners().containsKey(copy())) {
+      return true;
+    }
+    long entries = ownership.log().last();
+    if (from > 1) {
+      turns().advance(id, entries, now);
+    } else if (!turns().begin(id, entries, chunk.local().mostEntries() / FILLING_NODES, now)) {
+      return false;
+    }
+    fillsFrom = from;
+    return true;
+  }
+
+  private void endTurn() {
+    if (fillsFrom > 0) {
+      fillsFrom = 0;
+      turns().end(id);
+    }
+  }
+
+  private FillTurns turns() {
+    return chunk.limits().fills().computeIfAbsent(copy().node(), node -> new FillTurns());
   }
 }

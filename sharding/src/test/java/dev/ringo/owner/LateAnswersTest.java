@@ -4,6 +4,7 @@ import static dev.ringo.client.LocalCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import dev.ringo.copy.Replica;
 import dev.ringo.entry.Frame;
 import dev.ringo.log.StoredLog.Identity;
@@ -20,7 +21,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
-import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import java.util.List;
@@ -67,10 +68,12 @@ final class LateAnswersTest extends OwnerWithPlayedCopies {
     ask.replyTo().tell(new Fetched(ask.request(), List.of(batch)));
   }
 
+  /** Lets the copy refuse its owner, in the name of a claimant that comes to nothing. */
   private void loseOwnership() {
-    Epoch lost = claims.stream().map(Claim::epoch).max(Epoch::compareTo).orElseThrow();
+    Epoch lost = lastClaim.claim().epoch();
+    Epoch higher = new Epoch(lost.number() + 1, lost.claimant());
     claims.clear();
-    owner.tell(new ChunkOwner.LinkEnded(lost));
+    lastClaim.replyTo().tell(new Replica.ClaimReply(new ClaimRefused(lost, higher), replica));
   }
 
   @ParameterizedTest
@@ -189,6 +192,20 @@ final class LateAnswersTest extends OwnerWithPlayedCopies {
               held.forEach(Runnable::run);
               return claims.poll(1, TimeUnit.SECONDS) != null;
             });
+  }
+
+  /** The owner asks a full copy again and again whether it has room. */
+  @Test
+  void answersOfAFullCopyDoNotKeepAnIdleOwnerAlive() {
+    kit.shutdownTestKit();
+    idleAfter = "2 s";
+    isFull = true;
+    startOwner(INFO, "60 s", "2 s");
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
+
+    assertThat(replies.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.FULL);
+    shard.expectMessageClass(ClusterSharding.Passivate.class, PATIENCE);
   }
 
   /** On a slow disk, each promise takes longer than an owner has for its first claim. */

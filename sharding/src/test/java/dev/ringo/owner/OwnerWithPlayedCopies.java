@@ -98,6 +98,16 @@ abstract class OwnerWithPlayedCopies {
   /** The actor that takes the appends of the copy in force. */
   volatile ActorRef<Replica.Append> replica;
 
+  /** The last claim of the copy in force. */
+  volatile ReplicaHost.ClaimCopy lastClaim;
+
+  /** Whether the copy in force says that its store is full. */
+  volatile boolean isFull;
+
+  TestProbe<ClusterSharding.ShardCommand> shard;
+
+  String idleAfter = "10 minutes";
+
   static Epoch epoch(int number) {
     return new Epoch(number, 7);
   }
@@ -123,6 +133,8 @@ abstract class OwnerWithPlayedCopies {
                         answerWithin,
                         "ringo.replication.takeover-timeout",
                         takeoverTimeout,
+                        "ringo.domain.idle-after",
+                        idleAfter,
                         "ringo.replication.resend-after",
                         "20 ms"))));
     Cluster cluster = Cluster.get(kit.system());
@@ -135,7 +147,7 @@ abstract class OwnerWithPlayedCopies {
     kit.system().systemActorOf(reader(), CopyReader.NAME, Props.empty());
     OwnerSettings settings =
         OwnerSettings.from(kit.system().settings().config().getConfig("ringo"));
-    TestProbe<ClusterSharding.ShardCommand> shard = kit.createTestProbe();
+    shard = kit.createTestProbe();
     owner =
         kit.spawn(ChunkOwner.create(chunk.id(), shard.ref(), settings, NodeLimits.of(settings)));
   }
@@ -155,7 +167,7 @@ abstract class OwnerWithPlayedCopies {
                         append(log, message.append());
                         message
                             .replyTo()
-                            .tell(new Replica.AppendReply(log.reply(message.append(), false)));
+                            .tell(new Replica.AppendReply(log.reply(message.append(), isFull)));
                         return Behaviors.same();
                       }),
                   "replica");
@@ -168,6 +180,7 @@ abstract class OwnerWithPlayedCopies {
                       () -> ask.replyTo().tell(new ReplicaHost.Answered(ask.survey(), answer, 0)));
                 } else if (message instanceof ReplicaHost.ClaimCopy ask) {
                   log.claimed(ask.claim()).ifPresent(log::apply);
+                  lastClaim = ask;
                   claims.add(ask.claim());
                   Replica.ClaimReply reply =
                       new Replica.ClaimReply(log.reply(ask.claim()), replica);

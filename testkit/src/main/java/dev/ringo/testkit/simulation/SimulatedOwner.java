@@ -2,6 +2,8 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Copies;
+import dev.ringo.replication.CopyFeed;
+import dev.ringo.replication.CopyFeeds;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -15,9 +17,7 @@ import dev.ringo.replication.Takeover.Claimable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * The owner of a chunk, like the sharded entity in production. It surveys the nodes, claims the
  * chunk and serves it, until a copy refuses it or it stops.
  */
-final class SimulatedOwner implements Ownership.Effects {
+final class SimulatedOwner extends CopyFeeds {
 
   private static final int TICK_MILLIS = 40;
   private static final int TICKS_UNTIL_SERVING = 40;
@@ -42,7 +42,7 @@ final class SimulatedOwner implements Ownership.Effects {
 
   private final SimulatedSurvey claimant;
   private final Deque<Runnable> inputs = new ArrayDeque<>();
-  private final NavigableMap<ReplicaId, SimulatedLink> links = new TreeMap<>();
+
   private boolean atWork;
   private boolean stopped;
   private int ticks;
@@ -89,6 +89,7 @@ final class SimulatedOwner implements Ownership.Effects {
     atWork = true;
     while (!inputs.isEmpty() && !stopped) {
       inputs.removeFirst().run();
+      deliverReports();
     }
     atWork = false;
   }
@@ -111,10 +112,10 @@ final class SimulatedOwner implements Ownership.Effects {
       stop("not serving in time");
     } else if (ownership == null) {
       claimant.tick();
-    } else if (claimant.claimsAnew(ownership)) {
+    } else if (claimant.claimsAgain(ownership)) {
       giveUp();
     } else {
-      links.values().forEach(link -> link.feed.tick());
+      tickFeeds();
       if (!isAtRest()) {
         keeper.tick();
       }
@@ -136,8 +137,7 @@ final class SimulatedOwner implements Ownership.Effects {
   /** Gives up the claim, as most copies are gone. Another survey may go on without them. */
   private void giveUp() {
     world.trace.note(() -> name + " finds most copies gone");
-    links.values().forEach(SimulatedLink::close);
-    links.clear();
+    closeFeeds();
     ownership = null;
     ticks = 0;
   }
@@ -156,15 +156,8 @@ final class SimulatedOwner implements Ownership.Effects {
   }
 
   @Override
-  public void open(ReplicaId copy, Claim claim) {
-    SimulatedLink link = new SimulatedLink(world, chunk, this, copy, claim);
-    links.put(copy, link);
-    input(link.feed::start);
-  }
-
-  @Override
-  public void close(ReplicaId copy) {
-    Optional.ofNullable(links.remove(copy)).ifPresent(SimulatedLink::close);
+  protected Link connect(Claim claim) {
+    return new SimulatedLink(world, chunk, this, claim);
   }
 
   @Override
@@ -235,22 +228,9 @@ final class SimulatedOwner implements Ownership.Effects {
   }
 
   @Override
-  public void begin(ReplicaId copy, EpochRuns log) {
-    SimulatedLink link = links.get(copy);
-    input(() -> link.feed.begin(log));
-  }
-
-  @Override
   public void offer(Batch batch) {
     chunk.ledger.written(batch, ownership.copies());
-    List<SimulatedLink> all = List.copyOf(links.values());
-    input(() -> all.forEach(link -> link.feed.offer(batch)));
-  }
-
-  @Override
-  public void confirm(long round) {
-    List<SimulatedLink> all = List.copyOf(links.values());
-    input(() -> all.forEach(link -> link.feed.confirm(round)));
+    super.offer(batch);
   }
 
   @Override
@@ -274,8 +254,7 @@ final class SimulatedOwner implements Ownership.Effects {
   public void committed(long committed, long byAll) {
     ticksWithoutCommit = 0;
     chunk.ledger.committed(ownership.log(), committed);
-    List<SimulatedLink> all = List.copyOf(links.values());
-    input(() -> all.forEach(link -> link.feed.committed(committed)));
+    super.committed(committed, byAll);
     if (service != null) {
       input(() -> service.committed(committed));
     }
@@ -298,22 +277,17 @@ final class SimulatedOwner implements Ownership.Effects {
 
   /** Notifies the feeds of a node's copies that the node has restarted. */
   void restarted(Node back) {
-    links.forEach(
-        (copy, link) -> {
-          if (back.has(chunk, copy)) {
-            input(link.feed::restarted);
-          }
-        });
+    if (ownership != null) {
+      List.copyOf(ownership.fed()).stream()
+          .filter(copy -> back.has(chunk, copy))
+          .forEach(copy -> input(() -> feedOf(copy).ifPresent(CopyFeed::restarted)));
+    }
   }
 
   /** Returns null until the survey is complete. */
-  Ownership ownership() {
+  @Override
+  protected Ownership ownership() {
     return ownership;
-  }
-
-  /** Returns null until the owner serves. */
-  SimulatedService service() {
-    return service;
   }
 
   /** Returns the part of the log that readers may see. */

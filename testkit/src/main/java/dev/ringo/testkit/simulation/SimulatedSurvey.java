@@ -42,7 +42,7 @@ final class SimulatedSurvey implements Takeover.Nodes {
   }
 
   /** Whether the owner gives up its claim for one that may succeed without a majority. */
-  boolean claimsAnew(Ownership claim) {
+  boolean claimsAgain(Ownership claim) {
     boolean isForced = takeover.forceIf(claim.needsForce());
     if (isForced) {
       takeover.survey(creation);
