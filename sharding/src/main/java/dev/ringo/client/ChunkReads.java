@@ -32,11 +32,13 @@ final class ChunkReads {
   private final ErasedKeys erased;
   private final Executor readers;
   private final KnownChunks chunks;
+  private final boolean storesCopies;
 
   ChunkReads(ActorSystem<?> system, KnownChunks chunks) {
     this.chunks = chunks;
     this.view = ClusterView.get(system);
     this.local = LocalCopies.get(system);
+    this.storesCopies = view.self().isPresent();
     this.requests = RequestSender.get(system);
     this.erased = ErasedKeys.get(system);
     this.readers =
@@ -47,7 +49,7 @@ final class ChunkReads {
 
   /** Reads this node's closed copies. Most chunks lack the key, so messages would be wasted. */
   CompletionStage<Map<Long, ChunkRead>> readHere(List<ReadRequest> sealed, ReplyBudget budget) {
-    if (sealed.isEmpty()) {
+    if (sealed.isEmpty() || !storesCopies) {
       return CompletableFuture.completedFuture(Map.of());
     }
     return CompletableFuture.supplyAsync(
@@ -111,7 +113,9 @@ final class ChunkReads {
 
   private CompletionStage<ChunkRead> ask(
       ReadRequest request, boolean isSealed, boolean ofAnyCopy, ReplyBudget budget) {
-    if (isSealed || ofAnyCopy) {
+    if (isSealed && request.isOfFirstValues() && !request.takesLarge()) {
+      return firstOfSealed(request, budget);
+    } else if (isSealed || ofAnyCopy) {
       return ask(PendingChunkRead.ofCopies(view.membership(), request, isSealed, chunks, budget));
     }
     return request.isOfFirstValues() ? first(request, budget) : askOwner(request, budget);
@@ -127,8 +131,7 @@ final class ChunkReads {
             new KeyRead<ReadReply>(request.wanted().key(), budget.deadlineNanos()))
         .thenCompose(
             reply -> {
-              Optional<ChunkRead> answer =
-                  reply.status() == ReadStatus.OK ? ChunkRead.of(request, reply) : Optional.empty();
+              Optional<ChunkRead> answer = decode(request, reply);
               if (answer.isEmpty()) {
                 return askOwner(request, budget);
               }
@@ -138,6 +141,39 @@ final class ChunkReads {
                   : askOwner(request.from(found.next(), found.upTo()), budget)
                       .thenApply(found::with);
             });
+  }
+
+  /** Reads the first values in a batch with other gets, or else alone from any closed copy. */
+  private CompletionStage<ChunkRead> firstOfSealed(ReadRequest request, ReplyBudget budget) {
+    SealedGetLane.Key lane =
+        new SealedGetLane.Key(
+            request.domain(), request.number(), request.maxEntries(), request.maxBytes());
+    return requests
+        .add(
+            lane,
+            messenger -> new SealedGetLane(lane, messenger),
+            new KeyRead<ReadReply>(request.wanted().key(), budget.deadlineNanos()))
+        .thenCompose(
+            reply ->
+                decode(request, reply)
+                    .<CompletionStage<ChunkRead>>map(CompletableFuture::completedFuture)
+                    .orElseGet(
+                        () ->
+                            askClosedCopies(request, reply.equals(SealedGetLane.SILENT), budget)));
+  }
+
+  private static Optional<ChunkRead> decode(ReadRequest request, ReadReply reply) {
+    return reply.status() == ReadStatus.OK ? ChunkRead.of(request, reply) : Optional.empty();
+  }
+
+  private CompletionStage<ChunkRead> askClosedCopies(
+      ReadRequest request, boolean isFirstNodeSilent, ReplyBudget budget) {
+    PendingChunkRead read =
+        PendingChunkRead.ofCopies(view.membership(), request, true, chunks, budget);
+    if (isFirstNodeSilent) {
+      read.askFirstNodeLast();
+    }
+    return ask(read);
   }
 
   private CompletionStage<ChunkRead> askOwner(ReadRequest request, ReplyBudget budget) {

@@ -93,6 +93,11 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     return new PendingChunkRead(read, nodes, wantsClosed, chunks, budget);
   }
 
+  /** Begins with the second node. Must be called before the read is sent. */
+  void askFirstNodeLast() {
+    next = 1;
+  }
+
   @Override
   protected void send(long number, Messenger sender) {
     messenger = sender;

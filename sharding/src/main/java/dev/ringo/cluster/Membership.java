@@ -58,6 +58,11 @@ public record Membership(
     return ring.placement(chunk, ring.nodes().size()).stream().filter(reachable::contains).toList();
   }
 
+  /** Whether the first node for a chunk's copies, which is also its owner's node, is reachable. */
+  public boolean isFirstNodeReachable(ChunkId chunk) {
+    return !ring.isEmpty() && reachable.contains(ring.ownerOf(chunk.shard()));
+  }
+
   /** Returns the stores, without those that had another process in an earlier membership. */
   List<Long> storesNotRestartedSince(Membership before) {
     return stores.keySet().stream()

@@ -9,6 +9,7 @@ import dev.ringo.read.CopyReader.Read;
 import dev.ringo.read.CopyReader.ReadReply;
 import dev.ringo.replication.ConfirmedRead.Standing;
 import dev.ringo.replication.OwnedLog;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.wire.DataMessage;
 import java.time.Duration;
@@ -19,16 +20,19 @@ import java.util.OptionalInt;
 
 /**
  * A request to the node of a chunk's owner for the committed values of keys, in a table's partition
- * or in the newest chunk of a domain.
+ * or in a chunk of a domain.
  *
  * @param most how many values of each key of a domain are wanted; empty for a table
+ * @param closedBytes how many bytes of each key are wanted from a closed copy, which answers
+ *     without its owner; empty if the chunk is open
  */
 public record OwnedReadRequest(
     ChunkId chunk,
     List<byte[]> keys,
     long request,
     ActorRef<OwnedReadReply> replyTo,
-    OptionalInt most)
+    OptionalInt most,
+    OptionalInt closedBytes)
     implements DataMessage {
 
   /**
@@ -40,11 +44,33 @@ public record OwnedReadRequest(
   /** Most bytes that the values of a domain's key take in an answer. */
   private static final int BYTES_OF_A_KEY = 16 * 1024;
 
-  /** Most values of a key in an answer. */
+  /** Most values of a key in an answer from an open chunk. */
   private static final int VALUES_OF_A_KEY = 32;
 
   public OwnedReadRequest {
     keys = List.copyOf(keys);
+  }
+
+  /** Creates a request to a table's partition or to an open chunk. */
+  public OwnedReadRequest(
+      ChunkId chunk,
+      List<byte[]> keys,
+      long request,
+      ActorRef<OwnedReadReply> replyTo,
+      OptionalInt most) {
+    this(chunk, keys, request, replyTo, most, OptionalInt.empty());
+  }
+
+  /** Creates a request for at most so many values and bytes of each key. */
+  public static OwnedReadRequest ofClosedCopy(
+      ChunkId chunk,
+      List<byte[]> keys,
+      int most,
+      int bytes,
+      long request,
+      ActorRef<OwnedReadReply> replyTo) {
+    return new OwnedReadRequest(
+        chunk, keys, request, replyTo, OptionalInt.of(most), OptionalInt.of(bytes));
   }
 
   /** The values of a table's first keys, as many as an answer takes. */
@@ -68,10 +94,15 @@ public record OwnedReadRequest(
   /**
    * Returns the answer.
    *
-   * @param owned the state of the chunk's log; empty if its owner is not on this node
+   * @param owned the state of the chunk's log; empty if its owner is not on this node, or if a
+   *     closed copy is wanted
    * @param copy the copy of the chunk on this node; null if there is none
    */
   OwnedReadReply answer(Optional<OwnedLog> owned, PublishedCopy copy, ErasedKeys erased) {
+    if (closedBytes.isPresent() && copy != null && copy.isClosed() && !copy.info().noindex()) {
+      return new OwnedEntries(
+          request, Optional.empty(), entries(copy, Optional.empty(), 0, erased));
+    }
     Optional<Standing> standing =
         copy == null
             ? Optional.empty()
@@ -83,7 +114,8 @@ public record OwnedReadRequest(
     return copy.info().isTable()
         ? new OwnedValues(
             request, standing, TableValue.of(copy.table(), keys, committed, CopyLog.MAX_READ_BYTES))
-        : new OwnedEntries(request, standing, entries(copy, committed, erased));
+        : new OwnedEntries(
+            request, standing, entries(copy, Optional.of(copy.replica()), committed, erased));
   }
 
   /** Whether the copy can find keys quickly, and no later chunk may have more of their values. */
@@ -93,21 +125,23 @@ public record OwnedReadRequest(
         : !copy.info().noindex() && (!copy.isSealed() || copy.seal() > owned.committed());
   }
 
-  private List<ReadReply> entries(PublishedCopy copy, long committed, ErasedKeys erased) {
+  private List<ReadReply> entries(
+      PublishedCopy copy, Optional<ReplicaId> asked, long committed, ErasedKeys erased) {
     List<ReadReply> replies = new ArrayList<>(keys.size());
-    int mostOfEach = Math.min(most.orElse(VALUES_OF_A_KEY), VALUES_OF_A_KEY);
+    int wanted = most.orElse(VALUES_OF_A_KEY);
+    int mostOfEach = closedBytes.isPresent() ? wanted : Math.min(wanted, VALUES_OF_A_KEY);
     long bytes = 0;
     long began = System.nanoTime();
     for (byte[] key : keys) {
       Read read =
           new Read(
-              Optional.of(copy.replica()),
+              asked,
               chunk,
               Selection.ofKey(key, TimeSpan.ALWAYS),
               1,
               committed,
               mostOfEach,
-              BYTES_OF_A_KEY,
+              Math.min(closedBytes.orElse(BYTES_OF_A_KEY), BYTES_OF_A_KEY),
               copy.info().number() + 1,
               request,
               null);

@@ -53,7 +53,11 @@ public final class OwnedReader {
               reader.execute(
                   () -> {
                     // The log has to be looked up first, or the copy may lack the newest entries.
-                    Optional<OwnedLog> log = owned.read(read.chunk());
+                    // Reads of a closed copy must not keep the chunk's owner alive.
+                    Optional<OwnedLog> log =
+                        read.closedBytes().isPresent()
+                            ? Optional.empty()
+                            : owned.read(read.chunk());
                     PublishedCopy newest = published.apply(read.chunk());
                     OwnedReadReply answer = read.answer(log, newest, ErasedKeys.get(system));
                     DataTransport.get(system).tell(read.replyTo(), answer);

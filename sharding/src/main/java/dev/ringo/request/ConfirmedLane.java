@@ -31,9 +31,9 @@ import java.util.Set;
 public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
 
   /** Initial time after which another copy is asked in place of a silent one. */
-  private static final Duration PATIENCE = Duration.ofMillis(100);
+  private static final Duration FIRST_TIMEOUT = Duration.ofMillis(100);
 
-  private static final Duration MOST_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(10);
 
   /** Time for which all reads go to the owner after a failed confirmation. */
   private static final Duration BY_OWNER = Duration.ofSeconds(1);
@@ -55,7 +55,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
 
   private final Set<ReplicaId> asked = new LinkedHashSet<>();
 
-  private Duration patience = PATIENCE;
+  private Duration replyTimeout = FIRST_TIMEOUT;
   private long byOwnerUntilNanos = System.nanoTime();
 
   protected ConfirmedLane(ChunkId chunk, boolean isOfTable, Messenger messenger) {
@@ -84,8 +84,8 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
   protected void answered(Reply reply) {}
 
   @Override
-  protected final Duration patience(Duration usual) {
-    return confirming == 0 || usual.compareTo(patience) < 0 ? usual : patience;
+  protected final Duration replyTimeout(Duration usual) {
+    return confirming == 0 || usual.compareTo(replyTimeout) < 0 ? usual : replyTimeout;
   }
 
   @Override
@@ -98,7 +98,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
   /** Requests the values of keys; a repeated call means that no answer came in time. */
   protected void ask(long request, List<byte[]> wanted) {
     if (confirming == request) {
-      waitedInVain();
+      onTimeout();
     } else if (System.nanoTime() - byOwnerUntilNanos < 0) {
       askOwner(request, wanted);
     } else {
@@ -129,10 +129,10 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
     }
   }
 
-  private void waitedInVain() {
+  private void onTimeout() {
     // A late answer still counts, so waiting longer is better than more requests.
-    if (patience.compareTo(MOST_PATIENCE) < 0) {
-      patience = patience.multipliedBy(2);
+    if (replyTimeout.compareTo(LONGEST_TIMEOUT) < 0) {
+      replyTimeout = replyTimeout.multipliedBy(2);
     }
     List<ReplicaId> silent = asked.stream().filter(copy -> !read.isFollowing(copy)).toList();
     if (read.standing().isEmpty() || !confirmByOthersThan(silent)) {
@@ -214,7 +214,7 @@ public abstract class ConfirmedLane<T> extends Lane<T, KeyRead<T>> {
     switch (read.state()) {
       case CONFIRMED -> {
         OwnedReadReply found = answer;
-        patience = PATIENCE;
+        replyTimeout = FIRST_TIMEOUT;
         end();
         confirmed(found);
       }

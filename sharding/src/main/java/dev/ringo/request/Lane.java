@@ -128,7 +128,7 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
   }
 
   /** Returns the time to wait for a reply before the batch is resent. */
-  protected Duration patience(Duration usual) {
+  protected Duration replyTimeout(Duration usual) {
     return usual;
   }
 
@@ -182,7 +182,7 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
         });
     if (!batch.isEmpty() && batch.stream().allMatch(PendingRequest::isDone)) {
       batch = List.of();
-    } else if (!batch.isEmpty() && now - sentNanos > patience(attempt).toNanos()) {
+    } else if (!batch.isEmpty() && now - sentNanos > replyTimeout(attempt).toNanos()) {
       sentWithoutAnswer(batch);
       sentNanos = now;
       send(request, batch);

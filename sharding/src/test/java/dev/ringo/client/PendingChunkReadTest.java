@@ -13,6 +13,7 @@ import dev.ringo.request.RecordingMessenger;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,26 @@ final class PendingChunkReadTest {
     pending.send(2, messenger);
     assertThat(pending.outcomeOf(ReadReply.failed(2, ReadStatus.NO_COPY)))
         .contains(new ChunkRead.Failed(Failure.NO_SUCH_DOMAIN));
+  }
+
+  @Test
+  void aSilentFirstNodeIsAskedLast() {
+    GetOptions options = GetOptions.within(Duration.ofSeconds(1));
+    ReadRequest read =
+        new ReadRequest(DomainName.of("D"), 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
+    KnownChunks chunks = new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
+    RecordingMessenger messenger =
+        new RecordingMessenger(Duration.ZERO, NodeId.random(), NodeId.random());
+    PendingChunkRead pending =
+        PendingChunkRead.ofCopies(messenger.membership(), read, true, chunks, budget);
+
+    pending.askFirstNodeLast();
+    pending.send(1, messenger);
+    pending.send(1, messenger);
+
+    List<NodeId> nodes = messenger.membership().nearest(read.chunk());
+    assertThat(messenger.nodes).containsExactly(nodes.get(1), nodes.get(0));
   }
 
   @Test

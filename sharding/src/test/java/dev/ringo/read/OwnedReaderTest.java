@@ -55,6 +55,11 @@ final class OwnedReaderTest {
   private final TestProbe<OwnedReadReply> answers = testKit.createTestProbe();
 
   private void commit(long last) {
+    publish(last, false);
+    owned.show(INFO.id(), new OwnedLog(EPOCH, last, COPIES));
+  }
+
+  private void publish(long last, boolean isClosed) {
     published.put(
         INFO.id(),
         new PublishedCopy(
@@ -65,21 +70,22 @@ final class OwnedReaderTest {
             EpochRuns.EMPTY.plus(EPOCH, last),
             last,
             last,
-            0,
-            false,
+            isClosed ? last : 0,
+            isClosed,
             0,
             log));
-    owned.show(INFO.id(), new OwnedLog(EPOCH, last, COPIES));
   }
 
   /** Asks for values of key 1. Returns the task that reads them from the disk. */
   private Runnable ask(int most) throws InterruptedException {
+    return ask(
+        new OwnedReadRequest(
+            INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(most)));
+  }
+
+  private Runnable ask(OwnedReadRequest request) throws InterruptedException {
     String path = testKit.system().address() + "/system/" + OwnedReader.nameFor(INFO.id());
-    ActorRefResolver.get(testKit.system())
-        .<OwnedReadRequest>resolveActorRef(path)
-        .tell(
-            new OwnedReadRequest(
-                INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(most)));
+    ActorRefResolver.get(testKit.system()).<OwnedReadRequest>resolveActorRef(path).tell(request);
     return disk.poll(60, TimeUnit.SECONDS);
   }
 
@@ -107,6 +113,41 @@ final class OwnedReaderTest {
       assertThat(found.frames()).hasSize(Math.min(most, 32));
       assertThat(found.next()).isEqualTo(found.frames().size() + 1);
     }
+  }
+
+  private OwnedReadReply askClosedCopy(int bytes) throws InterruptedException {
+    List<byte[]> keys = List.of(new byte[] {1});
+    ask(OwnedReadRequest.ofClosedCopy(INFO.id(), keys, 100, bytes, 5, answers.getRef())).run();
+    return answers.receiveMessage();
+  }
+
+  @Test
+  void aClosedCopyAnswersWithoutAnOwnerAndWithinTheBytesOfEachKey() throws Exception {
+    byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[10]);
+    for (int index = 1; index <= 40; index++) {
+      log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
+    }
+    publish(40, true);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+
+    ReadReply all = ((OwnedEntries) askClosedCopy(40 * frame.length)).found().get(0);
+    assertThat(all.frames()).hasSize(40);
+    assertThat(all.next()).isZero();
+    assertThat(all.chunks()).isEqualTo(2);
+
+    ReadReply some = ((OwnedEntries) askClosedCopy(3 * frame.length)).found().get(0);
+    assertThat(some.frames()).hasSize(3);
+    assertThat(some.next()).isEqualTo(4);
+  }
+
+  /** The copy may lack the last entries of a chunk that was sealed without it. */
+  @Test
+  void anOpenCopyDoesNotAnswerForAClosedOne() throws Exception {
+    commit(1);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+
+    assertThat(askClosedCopy(1024)).isInstanceOf(OwnedReadRequest.OwnedValues.class);
+    assertThat(owned.wasRead(INFO.id())).as("the owner is kept alive").isFalse();
   }
 
   /** Erased entries are in a copy until it is written anew. */

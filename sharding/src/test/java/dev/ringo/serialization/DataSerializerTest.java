@@ -194,6 +194,7 @@ final class DataSerializerTest {
         new OwnedReadRequest(
             chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), OptionalInt.empty()),
         new OwnedReadRequest(chunk, List.of(new byte[] {1}), 7, ref(), OptionalInt.of(1)),
+        OwnedReadRequest.ofClosedCopy(chunk, List.of(new byte[] {1}), 2, 1024, 7, ref()),
         new OwnedReadRequest.OwnedValues(
             7,
             Optional.of(new ConfirmedRead.Standing(epoch, replica, copies.copies())),
