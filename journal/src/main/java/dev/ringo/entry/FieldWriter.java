@@ -26,7 +26,15 @@ public class FieldWriter {
   /** Returns the bytes that {@code form} writes; {@code bytes} is their estimated number. */
   public static <W extends FieldWriter> byte[] written(
       Function<ByteBuffer, W> writer, Consumer<W> form, int bytes) {
-    W out = writer.apply(ByteBuffer.allocate(Math.max(FIRST_BYTES, bytes)));
+    return written(writer, form, ByteBuffer.allocate(Math.max(FIRST_BYTES, bytes)));
+  }
+
+  /**
+   * Returns a copy of the bytes that {@code form} writes. Uses {@code room} as long as they fit.
+   */
+  public static <W extends FieldWriter> byte[] written(
+      Function<ByteBuffer, W> writer, Consumer<W> form, ByteBuffer room) {
+    W out = writer.apply(room.clear());
     FieldWriter fields = out;
     fields.grows = true;
     form.accept(out);

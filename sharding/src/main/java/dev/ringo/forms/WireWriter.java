@@ -23,11 +23,7 @@ public final class WireWriter extends FieldWriter {
 
   /** Returns the bytes of a value without references to actors; {@code bytes} is their estimate. */
   public static byte[] encoded(Consumer<WireWriter> form, int bytes) {
-    return encoded(form, bytes, null);
-  }
-
-  public static byte[] encoded(Consumer<WireWriter> form, int bytes, References references) {
-    return written(buffer -> new WireWriter(buffer, references), form, bytes);
+    return written(buffer -> new WireWriter(buffer, null), form, bytes);
   }
 
   void flag(boolean value) {
@@ -47,7 +43,7 @@ public final class WireWriter extends FieldWriter {
     }
   }
 
-  /** Writes nothing for an empty number, so it can only be the last field of a message. */
+  /** Writes nothing for an empty number, so it can only be at the end of a message. */
   void last(OptionalInt value) {
     value.ifPresent(this::int32);
   }

@@ -1,5 +1,6 @@
 package dev.ringo.request;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A caller's request that has no outcome yet. Not thread-safe. */
@@ -9,6 +10,9 @@ public class PendingRequest<T> {
   private final long bytes;
   private final CompletableFuture<T> result = new CompletableFuture<>();
   private boolean isDone;
+
+  /** The set of unanswered requests that holds this request; null before it is sent. */
+  private Set<PendingRequest<?>> open;
 
   /**
    * Creates a request that was not sent yet.
@@ -22,6 +26,11 @@ public class PendingRequest<T> {
 
   public final CompletableFuture<T> result() {
     return result;
+  }
+
+  final void keepIn(Set<PendingRequest<?>> unanswered) {
+    open = unanswered;
+    open.add(this);
   }
 
   final long bytes() {
@@ -48,6 +57,11 @@ public class PendingRequest<T> {
   /** Marks the request as done, and returns the action that gives the caller its outcome. */
   final Runnable completion(T outcome) {
     isDone = true;
-    return () -> result.complete(outcome);
+    return () -> {
+      result.complete(outcome);
+      if (open != null) {
+        open.remove(this);
+      }
+    };
   }
 }

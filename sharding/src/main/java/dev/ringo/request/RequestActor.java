@@ -31,8 +31,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -43,9 +46,29 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   sealed interface Command {}
 
+  /** A request for a lane, which {@code opener} creates if it does not exist. */
   record Add(
-      Object lane, Function<Messenger, ? extends Lane<?, ?>> opener, PendingRequest<?> pending)
-      implements Command {}
+      Object lane, Function<Messenger, ? extends Lane<?, ?>> opener, PendingRequest<?> pending) {}
+
+  /**
+   * The requests for an actor's lanes. One message wakes the actor for all that have gathered.
+   * {@link RequestSender#admit} limits their number. Thread-safe.
+   */
+  static final class Inbox {
+    private final Queue<Add> requests = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isSendDue = new AtomicBoolean();
+
+    void add(Add request, ActorRef<Command> actor) {
+      requests.add(request);
+      wake(actor);
+    }
+
+    private void wake(ActorRef<Command> actor) {
+      if (!isSendDue.get() && isSendDue.compareAndSet(false, true)) {
+        actor.tell(Send.INSTANCE);
+      }
+    }
+  }
 
   record Ask(SingleRequest<?> request) implements Command {}
 
@@ -58,7 +81,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     INSTANCE
   }
 
-  /** Sent by the actor to itself, so that requests already in its mailbox join the batch. */
+  /** The signal that the inbox has requests, or that a lane has more to send. */
   private enum Send implements Command {
     INSTANCE
   }
@@ -70,6 +93,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   private final TimerScheduler<Command> timers;
   private final RequestSettings settings;
+  private final Inbox inbox;
   private final Owners owners;
   private final ClusterView view;
   private final Catalog catalog;
@@ -92,9 +116,11 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private RequestActor(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
+      Inbox inbox,
       Owners owners,
       RequestSettings settings) {
     super(context);
+    this.inbox = inbox;
     this.timers = timers;
     this.settings = settings;
     this.owners = owners;
@@ -110,12 +136,12 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
                 context.messageAdapter(MemberRemoved.class, Lost::new), MemberRemoved.class));
   }
 
-  static Behavior<Command> create(Owners owners, RequestSettings settings) {
+  static Behavior<Command> create(Inbox inbox, Owners owners, RequestSettings settings) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RequestActor(context, timers, owners, settings)));
+                    timers -> new RequestActor(context, timers, inbox, owners, settings)));
     // A request that throws must not end the others.
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
@@ -123,7 +149,6 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Add.class, this::onAdd)
         .onMessageEquals(Send.INSTANCE, this::onSend)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Ask.class, this::onAsk)
@@ -183,20 +208,10 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     completions.add(completion);
   }
 
-  private Behavior<Command> onAdd(Add message) {
-    Lane<?, ?> lane = lanes.computeIfAbsent(message.lane(), key -> message.opener().apply(this));
-    lane.take(message.pending());
-    sendSoon(lane);
-    return this;
-  }
-
-  /** Sends the lane's next batch after the requests already in the mailbox have joined it. */
+  /** Sends the lane's next batch after the messages in the mailbox. */
   private void sendSoon(Lane<?, ?> lane) {
-    if (touched.isEmpty()) {
-      getContext().getSelf().tell(Send.INSTANCE);
-    }
     touched.add(lane);
-    tick();
+    inbox.wake(getContext().getSelf());
   }
 
   /** Starts the timer, which runs while there are requests. */
@@ -207,11 +222,27 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   private Behavior<Command> onSend() {
+    inbox.isSendDue.set(false);
+    send();
+    return this;
+  }
+
+  /** Takes the requests from the inbox, and sends the batches that are ready. */
+  private void send() {
+    tick();
+    for (Add add = inbox.requests.poll(); add != null; add = inbox.requests.poll()) {
+      Lane<?, ?> lane = lanes.get(add.lane());
+      if (lane == null) {
+        lane = add.opener().apply(this);
+        lanes.put(add.lane(), lane);
+      }
+      lane.take(add.pending());
+      touched.add(lane);
+    }
     List<Lane<?, ?>> ready = List.copyOf(touched);
     touched.clear();
     ready.forEach(this::pump);
     runCompletions();
-    return this;
   }
 
   private void pump(Lane<?, ?> lane) {
@@ -235,8 +266,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
       lane.received(reply);
       if (!lane.isWaiting()) {
         lanesByRequest.remove(reply.request());
-        sendSoon(lane);
-        runCompletions();
+        touched.add(lane);
+        send();
       }
     }
     return this;
@@ -277,6 +308,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   private Behavior<Command> onTick() {
+    // An exception may have left requests in the inbox.
+    send();
     long now = System.nanoTime();
     Duration attempt =
         lossUntilNanos - now > 0 ? settings.attemptTimeoutAfterLoss() : settings.attemptTimeout();

@@ -59,6 +59,7 @@ public final class RequestSender implements Extension {
   private final LoadMeter meter;
   private final RequestSettings settings;
   private final List<ActorRef<RequestActor.Command>> actors = new ArrayList<>();
+  private final List<RequestActor.Inbox> inboxes = new ArrayList<>();
   private final AtomicInteger outstanding = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
 
@@ -76,28 +77,32 @@ public final class RequestSender implements Extension {
     Owners owners = Owners.get(system);
     catalog = Catalog.get(system);
     for (int i = 0; i < ACTORS; i++) {
+      inboxes.add(new RequestActor.Inbox());
       actors.add(
           system.systemActorOf(
-              RequestActor.create(owners, settings), "ringo-requests-" + i, Props.empty()));
+              RequestActor.create(inboxes.get(i), owners, settings),
+              "ringo-requests-" + i,
+              Props.empty()));
     }
     system
         .getWhenTerminated()
         .thenRun(
             () -> {
               hasEnded = true;
-              open.forEach(RequestSender::end);
+              open.forEach(this::end);
             });
   }
 
   private <T> CompletionStage<T> resultOf(PendingRequest<T> request) {
-    open.add(request);
+    request.keepIn(open);
     if (hasEnded) {
       end(request);
     }
-    return request.result().whenComplete((outcome, failure) -> open.remove(request));
+    return request.result();
   }
 
-  private static void end(PendingRequest<?> request) {
+  private void end(PendingRequest<?> request) {
+    open.remove(request);
     request.end(
         "this program's actor system has ended, perhaps because the cluster has removed it, as its"
             + " log says: start the program again");
@@ -105,10 +110,6 @@ public final class RequestSender implements Extension {
 
   public static RequestSender get(ActorSystem<?> system) {
     return ID.apply(system);
-  }
-
-  public RequestSettings settings() {
-    return settings;
   }
 
   /**
@@ -119,13 +120,16 @@ public final class RequestSender implements Extension {
    */
   public <T, P extends PendingRequest<T>> CompletionStage<T> add(
       Object lane, Function<Messenger, Lane<T, P>> opener, P pending) {
-    actorFor(lane).tell(new RequestActor.Add(lane, opener, pending));
-    return resultOf(pending);
+    CompletionStage<T> result = resultOf(pending);
+    int actor = actorFor(lane);
+    inboxes.get(actor).add(new RequestActor.Add(lane, opener, pending), actors.get(actor));
+    return result;
   }
 
   public <T> CompletionStage<T> ask(SingleRequest<T> request) {
-    actorFor(request).tell(new RequestActor.Ask(request));
-    return resultOf(request);
+    CompletionStage<T> result = resultOf(request);
+    actors.get(actorFor(request)).tell(new RequestActor.Ask(request));
+    return result;
   }
 
   /** Resends a message until a reply is final; empty if none is before the deadline. */
@@ -179,8 +183,8 @@ public final class RequestSender implements Extension {
         });
   }
 
-  private ActorRef<RequestActor.Command> actorFor(Object key) {
-    return actors.get(Math.floorMod(key.hashCode(), ACTORS));
+  private static int actorFor(Object key) {
+    return Math.floorMod(key.hashCode(), ACTORS);
   }
 
   /** Returns an id for a new entry. */
@@ -243,7 +247,8 @@ public final class RequestSender implements Extension {
       return CompletableFuture.completedFuture(outcome);
     }
     long began = System.nanoTime();
-    // An exception from the supplier becomes the outcome of the request, too.
+    // An exception from the supplier becomes the outcome of the request, too. With a minimal
+    // stage, a caller who cancels its future does not skip the last step.
     return CompletableFuture.completedStage(request)
         .thenCompose(Supplier::get)
         .whenComplete(

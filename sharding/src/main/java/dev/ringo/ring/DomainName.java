@@ -56,7 +56,7 @@ public record DomainName(String latin1) {
   }
 
   private static int endOfGiven(String latin1) {
-    int end = latin1.lastIndexOf(SEPARATOR);
+    int end = latin1.indexOf(0) < 0 ? -1 : latin1.lastIndexOf(SEPARATOR);
     return end > 0 && latin1.substring(end + SEPARATOR.length()).matches("[1-9]\\d{0,8}")
         ? end
         : latin1.length();

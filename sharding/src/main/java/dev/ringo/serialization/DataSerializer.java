@@ -73,6 +73,10 @@ public final class DataSerializer extends SerializerWithStringManifest
   private static final Map<Class<?>, String> MANIFESTS =
       TYPES.entrySet().stream().collect(toUnmodifiableMap(Map.Entry::getValue, Map.Entry::getKey));
 
+  /** A buffer for each thread that most messages fit into, so that they are copied only once. */
+  private static final ThreadLocal<ByteBuffer> ROOM =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(16 * 1024));
+
   private final References references;
 
   public DataSerializer(ExtendedActorSystem system) {
@@ -98,7 +102,8 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public byte[] toBinary(Object message) {
-    return WireWriter.encoded(out -> write(message, out), 0, references);
+    return WireWriter.written(
+        buffer -> new WireWriter(buffer, references), out -> write(message, out), ROOM.get());
   }
 
   @Override

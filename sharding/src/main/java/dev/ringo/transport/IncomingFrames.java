@@ -1,10 +1,10 @@
 package dev.ringo.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.NotSerializableException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -38,11 +38,10 @@ final class IncomingFrames extends ByteToMessageDecoder {
       if (length < 0 || length > longestFrame) {
         refuse(context, in);
       } else if (in.isReadable(Integer.BYTES + length)) {
-        byte[] frame = new byte[length];
-        in.skipBytes(Integer.BYTES).readBytes(frame);
+        ByteBuf frame = in.skipBytes(Integer.BYTES).readSlice(length);
         if (greeting.isEmpty()) {
           deliver(frame);
-        } else if (greeting.get().test(frame)) {
+        } else if (greeting.get().test(ByteBufUtil.getBytes(frame))) {
           greeting = Optional.empty();
         } else {
           refuse(context, in);
@@ -59,9 +58,9 @@ final class IncomingFrames extends ByteToMessageDecoder {
   }
 
   /** Delivers a message. One that cannot be read must not end the connection. */
-  private void deliver(byte[] frame) {
+  private void deliver(ByteBuf frame) {
     try {
-      frames.deliver(ByteBuffer.wrap(frame));
+      frames.deliver(frame.nioBuffer());
     } catch (RuntimeException | NotSerializableException e) {
       LOG.error("A message that came in could not be read", e);
     }

@@ -11,8 +11,10 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.codec.Codec;
 import dev.ringo.request.FailedResult;
+import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
 import dev.ringo.request.ReadException;
+import dev.ringo.request.RequestSender;
 import dev.ringo.request.ValueResult;
 import dev.ringo.ring.DomainName;
 import dev.ringo.store.LocalCopies;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -70,6 +73,20 @@ final class TableFlowsTest {
         IntStream.range(0, 100).mapToObj(i -> Map.entry("k" + i, large + i)).toList();
     assertThat(await(table.putAll(entries))).hasSize(100).allMatch(Written.class::isInstance);
     assertThat(await(table.get("k99"))).isEqualTo(new ValueResult.Found<>(large + 99));
+  }
+
+  @Test
+  void aCancelledRequestGivesBackItsRoom() {
+    RequestSender requests = RequestSender.get(system());
+    for (int i = 0; i < 30; i++) {
+      CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
+      CompletableFuture<Optional<Failure>> ofCaller =
+          requests.admit(Optional.empty(), Optional::of, () -> outcome).toCompletableFuture();
+
+      assertThat(ofCaller).as("request %d is admitted", i).isNotDone();
+      ofCaller.cancel(false);
+      outcome.complete(Optional.empty());
+    }
   }
 
   @Test
