@@ -30,7 +30,7 @@ import java.util.function.Function;
  */
 final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
 
-  private static final Duration PATIENCE_WITH_REFUSED = Duration.ofSeconds(5);
+  private static final Duration REFUSED_TIMEOUT = Duration.ofSeconds(5);
 
   private final int limit;
   private final Connections connections;
@@ -64,7 +64,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     public void preStart() {
       refused = connections.add(this) > limit;
       if (refused) {
-        scheduleOnce("refused", PATIENCE_WITH_REFUSED);
+        scheduleOnce("refused", REFUSED_TIMEOUT);
       }
     }
 

@@ -159,12 +159,12 @@ final class HttpPort {
   }
 
   /** Waits for the last bytes to leave, and then resets the connections that are still open. */
-  CompletionStage<Done> end(Duration patience) {
+  CompletionStage<Done> end(Duration timeout) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     threads.schedule(
         () ->
             open.forEach(channel -> channel.eventLoop().execute(() -> ChannelStage.reset(channel))),
-        patience.toNanos(),
+        timeout.toNanos(),
         TimeUnit.NANOSECONDS);
     open.newCloseFuture().addListener(closed -> ended.complete(Done.getInstance()));
     return ended;

@@ -281,7 +281,7 @@ final class DataFile {
     Erasure.run(path(), id, places);
   }
 
-  /** Closes the file, and runs a step that moves or deletes it. The next event creates it anew. */
+  /** Closes the file, and runs a step that moves or deletes it. The next event creates it again. */
   void leave(Committer.Step step) throws IOException {
     close();
     synchronized (this) {

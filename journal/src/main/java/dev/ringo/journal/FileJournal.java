@@ -171,7 +171,7 @@ public final class FileJournal extends AsyncWriteJournal {
 
   /**
    * Deletes the directory of a persistent actor that has ended, if all of its events are deleted.
-   * An actor with the same id then begins anew.
+   * An actor with the same id then starts without events.
    */
   public static CompletionStage<Void> deleteEmpty(
       ClassicActorSystemProvider system, String persistenceId) {

@@ -258,7 +258,7 @@ public final class Catalog extends CatalogView implements Extension {
    * {@link #rules} know it. Never fails.
    */
   public CompletionStage<DomainName> askForName(DomainName given) {
-    return askForName(given, DECIDE_TIMEOUT).thenApply(told -> current(given));
+    return askForName(given, DECIDE_TIMEOUT).thenApply(reply -> current(given));
   }
 
   /** Does the same; empty if most nodes do not answer in time. */
@@ -339,12 +339,13 @@ public final class Catalog extends CatalogView implements Extension {
                           ATTEMPT)
                       // A node that has not answered may still do it.
                       .thenApply(
-                          told -> told.filter(it -> it != Decision.UNAVAILABLE || sent.get() == 1))
+                          reply ->
+                              reply.filter(it -> it != Decision.UNAVAILABLE || sent.get() == 1))
                       .thenCompose(
-                          told ->
-                              told.isEmpty()
+                          reply ->
+                              reply.isEmpty()
                                   ? completedFuture(Decision.UNKNOWN)
-                                  : askForName(given).thenApply(name -> told.get()));
+                                  : askForName(given).thenApply(name -> reply.get()));
             });
   }
 
@@ -385,11 +386,11 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Asks a node, and another one if it does not answer; empty if none does in time. */
   private <T> CompletionStage<Optional<T>> askAny(
-      Function<ActorRef<CatalogHost.Answer<T>>, CatalogHost.Command> question,
+      Function<ActorRef<CatalogHost.Answer<T>>, CatalogHost.Command> request,
       Duration timeout,
       Duration attempt) {
     return nodes
-        .askInTurn(NAME, question, timeout, attempt)
+        .askInTurn(NAME, request, timeout, attempt)
         .thenApply(answer -> answer.map(CatalogHost.Answer::value));
   }
 }

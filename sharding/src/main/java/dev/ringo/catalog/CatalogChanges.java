@@ -70,7 +70,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
             isWritten -> {
               catalog.delete(kept);
               return isWritten
-                  ? CatalogHost.tellAll(nodes, kept).thenApply(told -> Decision.DONE)
+                  ? CatalogHost.tellAll(nodes, kept).thenApply(announced -> Decision.DONE)
                   : completedFuture(Decision.UNKNOWN);
             });
   }

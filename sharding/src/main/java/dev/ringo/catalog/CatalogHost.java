@@ -58,7 +58,7 @@ final class CatalogHost {
     public void run(Catalog catalog) {
       catalog
           .askForName(given, Catalog.DECIDE_TIMEOUT)
-          .thenApply(told -> told.map(name -> new Named(new KeptName(name, catalog.rules(name)))))
+          .thenApply(kept -> kept.map(name -> new Named(new KeptName(name, catalog.rules(name)))))
           .thenAccept(answer -> answer.ifPresent(replyTo::tell));
     }
   }

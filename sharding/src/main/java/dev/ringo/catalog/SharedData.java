@@ -113,11 +113,11 @@ final class SharedData {
 
   /** Asks the replicator, which has its own time limit. */
   private <R> CompletionStage<Boolean> ask(
-      Function<ActorRef<R>, Replicator.Command> question,
+      Function<ActorRef<R>, Replicator.Command> request,
       Duration timeout,
       Function<R, Boolean> outcome) {
     Duration limit = timeout.multipliedBy(2);
-    return AskPattern.ask(replicator, question::apply, limit, system.scheduler())
+    return AskPattern.ask(replicator, request::apply, limit, system.scheduler())
         .toCompletableFuture()
         // The actor system may end, and its timers with it.
         .orTimeout(2 * limit.toMillis(), TimeUnit.MILLISECONDS)

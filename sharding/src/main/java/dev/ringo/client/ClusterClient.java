@@ -135,7 +135,7 @@ final class ClusterClient extends StatusClient implements Extension {
         () ->
             catalog
                 .askForName(given, options.timeout())
-                .thenCompose(told -> createAs(catalog.current(given), options, deadline)));
+                .thenCompose(kept -> createAs(catalog.current(given), options, deadline)));
   }
 
   private CompletionStage<CreateResult> createAs(
@@ -168,7 +168,7 @@ final class ClusterClient extends StatusClient implements Extension {
   protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
     return catalog
         .askForName(domain, timeout)
-        .thenApply(ReadException::unlessTold)
+        .thenApply(ReadException::nameOrThrow)
         .thenCompose(kept -> tables.infoOf(ChunkId.of(chunks.of(kept) - 1, kept), timeout));
   }
 

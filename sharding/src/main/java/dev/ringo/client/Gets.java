@@ -147,7 +147,7 @@ record Gets(
             && any.options().read() != GetOptions.Read.ANY
             && chunks.areKeysCached(any.domain());
     // Failures and answers from the cache tell of no chunks. The cache must not renew itself.
-    if (!isWorthIt || reads.stream().anyMatch(read -> chunksToldBy(read) == 0)) {
+    if (!isWorthIt || reads.stream().anyMatch(read -> chunksReportedBy(read) == 0)) {
       return;
     }
     List<Read> sealed = reads.subList(0, reads.size() - 1);
@@ -193,7 +193,7 @@ record Gets(
         reads -> {
           long number = 0;
           for (Read read : reads) {
-            number = Math.max(number, chunksToldBy(read));
+            number = Math.max(number, chunksReportedBy(read));
           }
           chunks.learn(any.domain(), number);
           return number <= to
@@ -237,7 +237,7 @@ record Gets(
             });
   }
 
-  private static long chunksToldBy(Read read) {
+  private static long chunksReportedBy(Read read) {
     return read.outcome().orElseThrow() instanceof ChunkRead.Answer some ? some.chunks() : 0;
   }
 

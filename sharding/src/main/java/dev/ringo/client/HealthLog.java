@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class HealthLog {
 
   private static final Duration PERIOD = Duration.ofSeconds(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(HealthLog.class);
 
   private final ActorSystem<?> system;
@@ -46,7 +46,7 @@ final class HealthLog {
             .filter(membership.reachable()::contains)
             .min(Comparator.naturalOrder());
     if (logged != State.OK || first.equals(view.self().map(self -> self.id()))) {
-      RingoClient.get(system).health(PATIENCE).thenAccept(this::log);
+      RingoClient.get(system).health(HEALTH_TIMEOUT).thenAccept(this::log);
     }
   }
 

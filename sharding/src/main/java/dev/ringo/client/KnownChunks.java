@@ -25,7 +25,7 @@ final class KnownChunks {
 
   private final Function<DomainName, Optional<CatalogEntry>> list;
   private final Function<DomainName, DomainRules> rules;
-  private final Map<DomainName, Long> told = new ConcurrentHashMap<>();
+  private final Map<DomainName, Long> reported = new ConcurrentHashMap<>();
 
   /**
    * @param list finds a domain in this node's list of domains
@@ -40,7 +40,7 @@ final class KnownChunks {
   /** Returns the known number of chunks, at least 1. */
   long of(DomainName domain) {
     long listed = list.apply(domain).map(CatalogEntry::chunks).orElse(1L);
-    long last = Math.max(listed, told.getOrDefault(domain, 1L));
+    long last = Math.max(listed, reported.getOrDefault(domain, 1L));
     return Math.max(last, first(domain) + 1);
   }
 
@@ -78,10 +78,10 @@ final class KnownChunks {
   /** Notes that a domain has at least so many chunks, as an owner or a copy answered. */
   void learn(DomainName domain, long chunks) {
     if (chunks > of(domain)) {
-      if (told.size() >= MOST) {
-        told.clear();
+      if (reported.size() >= MOST) {
+        reported.clear();
       }
-      told.merge(domain, chunks, Math::max);
+      reported.merge(domain, chunks, Math::max);
     }
   }
 }

@@ -38,7 +38,7 @@ record RequestsByName(Catalog catalog, KnownChunks chunks) {
                   .thenCompose(
                       now -> {
                         if (now.isEmpty()) {
-                          return completedFuture(failed.apply(Failure.NAME_NOT_TOLD));
+                          return completedFuture(failed.apply(Failure.NAME_LOOKUP_TIMEOUT));
                         }
                         boolean isSame = now.get().equals(kept) && chunks.first(kept) == first;
                         return isSame ? completedFuture(result) : request.apply(now.get());

@@ -32,7 +32,7 @@ public final class RingoStore {
   /** Bytes of a message besides a value: a key, frames, addresses. */
   private static final int AROUND_A_VALUE = 64 * 1024;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
 
   private RingoStore() {}
 
@@ -69,7 +69,7 @@ public final class RingoStore {
         .thenCompose(
             isRegistered ->
                 (Boolean) isRegistered
-                    ? Contact.get(system).reachMajority(PATIENCE)
+                    ? Contact.get(system).reachMajority(READY_TIMEOUT)
                     : CompletableFuture.completedFuture(false));
   }
 

@@ -64,13 +64,13 @@ abstract class StatusClient extends RingoClient {
 
   /** Asks the actor of this name on every node, or on every reachable one. */
   private <Q, R> CompletionStage<List<NodeReport<R>>> askAll(
-      boolean onlyReachable, String name, Function<ActorRef<R>, Q> question, Duration timeout) {
+      boolean onlyReachable, String name, Function<ActorRef<R>, Q> request, Duration timeout) {
     Set<NodeId> reachable = view.membership().reachable();
     return ofEachNode(
         node ->
             (onlyReachable && !reachable.contains(node)
                     ? CompletableFuture.completedFuture(Optional.<R>empty())
-                    : view.ask(node, name, question, timeout))
+                    : view.ask(node, name, request, timeout))
                 .thenApply(report -> new NodeReport<>(view.nameOf(node), report)));
   }
 
@@ -281,10 +281,13 @@ abstract class StatusClient extends RingoClient {
                     : view.after(LOOK_AGAIN_AFTER, () -> healthNow(true, timeout)));
   }
 
-  private CompletionStage<ClusterHealth> healthNow(boolean anew, Duration timeout) {
+  private CompletionStage<ClusterHealth> healthNow(boolean isFresh, Duration timeout) {
     Membership membership = view.membership();
     return this.<HealthHost.AskForHealth, NodeHealth>askAll(
-            true, HealthHost.NAME, replyTo -> new HealthHost.AskForHealth(anew, replyTo), timeout)
+            true,
+            HealthHost.NAME,
+            replyTo -> new HealthHost.AskForHealth(isFresh, replyTo),
+            timeout)
         .thenApply(
             reports ->
                 ClusterHealth.of(

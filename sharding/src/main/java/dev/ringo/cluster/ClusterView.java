@@ -179,8 +179,8 @@ public final class ClusterView implements Extension {
   private void askForUnseen() {
     List<String> missing = unseen.missing();
     if (!missing.isEmpty()) {
-      AskForSeen question = new AskForSeen(missing, listener.narrow());
-      membership.addresses().keySet().forEach(node -> tell(node, NAME, question));
+      AskForSeen request = new AskForSeen(missing, listener.narrow());
+      membership.addresses().keySet().forEach(node -> tell(node, NAME, request));
     }
   }
 
@@ -331,11 +331,11 @@ public final class ClusterView implements Extension {
 
   /** Asks a well-known actor on a node; empty if it is not there or does not answer in time. */
   public <Q, A> CompletionStage<Optional<A>> ask(
-      NodeId node, String name, Function<ActorRef<A>, Q> question, Duration timeout) {
+      NodeId node, String name, Function<ActorRef<A>, Q> request, Duration timeout) {
     Optional<ActorRef<Q>> actor = actorOn(node, name);
     return actor.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : AskPattern.ask(actor.get(), question::apply, timeout, system.scheduler())
+        : AskPattern.ask(actor.get(), request::apply, timeout, system.scheduler())
             .toCompletableFuture()
             // The actor system may end, and its timers with it.
             .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -350,20 +350,20 @@ public final class ClusterView implements Extension {
    *     late answer counts too
    */
   public <Q, A> CompletionStage<Optional<A>> askInTurn(
-      String name, Function<ActorRef<A>, Q> question, Duration timeout, Duration attempt) {
+      String name, Function<ActorRef<A>, Q> request, Duration timeout, Duration attempt) {
     Duration half = timeout.dividedBy(2).plusMillis(1);
     Duration each = half.compareTo(attempt) < 0 ? half : attempt;
-    return askInTurn(ThreadLocalRandom.current().nextInt(), name, question, timeout, each);
+    return askInTurn(ThreadLocalRandom.current().nextInt(), name, request, timeout, each);
   }
 
   private <Q, A> CompletionStage<Optional<A>> askInTurn(
-      int turn, String name, Function<ActorRef<A>, Q> question, Duration left, Duration attempt) {
+      int turn, String name, Function<ActorRef<A>, Q> request, Duration left, Duration attempt) {
     List<NodeId> nodes = membership.reachable().stream().sorted().toList();
     if (nodes.isEmpty() || left.isNegative() || left.isZero()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     CompletableFuture<Optional<A>> answer =
-        ask(nodes.get(Math.floorMod(turn, nodes.size())), name, question, left)
+        ask(nodes.get(Math.floorMod(turn, nodes.size())), name, request, left)
             .toCompletableFuture();
     return answer
         .copy()
@@ -373,7 +373,7 @@ public final class ClusterView implements Extension {
                 early.isPresent()
                     ? answer
                     : either(
-                        answer, askInTurn(turn + 1, name, question, left.minus(attempt), attempt)));
+                        answer, askInTurn(turn + 1, name, request, left.minus(attempt), attempt)));
   }
 
   /** Returns the first of two answers that is not empty. */
@@ -386,8 +386,8 @@ public final class ClusterView implements Extension {
 
   /** Does the same as {@link #ask}, but blocks the thread until the answer. */
   public <Q, A> Optional<A> await(
-      NodeId node, String name, Function<ActorRef<A>, Q> question, Duration timeout) {
-    return this.<Q, A>ask(node, name, question, timeout).toCompletableFuture().join();
+      NodeId node, String name, Function<ActorRef<A>, Q> request, Duration timeout) {
+    return this.<Q, A>ask(node, name, request, timeout).toCompletableFuture().join();
   }
 
   /** Makes a request after a pause, also if the actor system has ended by then. */

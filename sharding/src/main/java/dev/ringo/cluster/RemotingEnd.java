@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class RemotingEnd {
 
   /** The time for the connections to end by themselves. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(3);
 
   /** The parents of all streams of an actor system. */
   private static final String STREAMS = "/system/Materializers/*";
@@ -43,7 +43,7 @@ final class RemotingEnd {
             () -> {
               system
                   .scheduler()
-                  .scheduleOnce(PATIENCE, () -> endStreams(system), system.executionContext());
+                  .scheduleOnce(END_TIMEOUT, () -> endStreams(system), system.executionContext());
               return CompletableFuture.completedFuture(Done.getInstance());
             });
   }

@@ -1,8 +1,10 @@
 package dev.ringo.copy;
 
+import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
@@ -15,14 +17,14 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandlerBuilder;
 import dev.ringo.copy.Replica.Append;
 import dev.ringo.copy.Replica.AppendReply;
+import dev.ringo.copy.Replica.AwaitRecovery;
 import dev.ringo.copy.Replica.Claim;
 import dev.ringo.copy.Replica.ClaimReply;
 import dev.ringo.copy.Replica.Command;
 import dev.ringo.copy.Replica.Drop;
 import dev.ringo.copy.Replica.Dropping;
-import dev.ringo.copy.Replica.ReadAnew;
-import dev.ringo.copy.Replica.Reread;
-import dev.ringo.copy.Replica.SayWho;
+import dev.ringo.copy.Replica.Recovered;
+import dev.ringo.copy.Replica.Reload;
 import dev.ringo.journal.LostEventsException;
 import dev.ringo.log.PersistedEvent;
 import dev.ringo.replication.Batch;
@@ -72,6 +74,13 @@ abstract class CopyActor<S extends CopyState>
     this.onUnreadable = onUnreadable;
   }
 
+  /** Keeps Akka from publishing each event on the event stream, where nothing needs it. */
+  @Override
+  @SuppressWarnings("unchecked")
+  public final Behavior<Command> apply(TypedActorContext<Command> start) {
+    return (Behavior<Command>) createEventSourcedBehavior().withEventPublishing(false);
+  }
+
   @Override
   public final String journalPluginId() {
     return node.store().journal();
@@ -101,8 +110,8 @@ abstract class CopyActor<S extends CopyState>
         .onCommand(Claim.class, this::onClaim)
         .onCommand(Append.class, this::onAppend)
         .onCommand(Drop.class, this::onDrop)
-        .onCommand(SayWho.class, this::onSayWho)
-        .onCommand(ReadAnew.class, command -> Effect().stop());
+        .onCommand(AwaitRecovery.class, this::onAwaitRecovery)
+        .onCommand(Reload.class, command -> Effect().stop());
   }
 
   final SignalHandlerBuilder<S> signals() {
@@ -220,8 +229,8 @@ abstract class CopyActor<S extends CopyState>
     return Effect().stop();
   }
 
-  private Effect<PersistedEvent, S> onSayWho(S state, SayWho command) {
-    command.replyTo().tell(new Reread(chunk, state.log().exists()));
+  private Effect<PersistedEvent, S> onAwaitRecovery(S state, AwaitRecovery command) {
+    command.replyTo().tell(new Recovered(chunk, state.log().exists()));
     return state.log().exists() ? Effect().none() : Effect().stop();
   }
 

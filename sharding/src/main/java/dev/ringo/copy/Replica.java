@@ -46,9 +46,9 @@ public final class Replica extends CopyActor<ReplicaState> {
       permits Claim,
           Append,
           Drop,
-          SayWho,
-          ReadAnew,
-          WriteAnew,
+          AwaitRecovery,
+          Reload,
+          RewriteSnapshot,
           Shrunk,
           Close,
           IndexMade,
@@ -90,7 +90,7 @@ public final class Replica extends CopyActor<ReplicaState> {
   public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised, boolean keepsFiles) {}
 
   /** Asks a replica whether it has events. Without any, it ends. */
-  public record SayWho(ActorRef<Reread> replyTo) implements Command {}
+  public record AwaitRecovery(ActorRef<Recovered> replyTo) implements Command {}
 
   /** The pull of a large value has ended, whether the value was found or not. */
   private record ValuePulled(ValueHost.Pulled pulled) implements Command {}
@@ -109,12 +109,12 @@ public final class Replica extends CopyActor<ReplicaState> {
   }
 
   /** Ends the replica, which then starts again and reads its changed events. */
-  public enum ReadAnew implements Command {
+  public enum Reload implements Command {
     INSTANCE
   }
 
   /** Makes the copy of a table's partition write a snapshot, as one of its files is damaged. */
-  public enum WriteAnew implements Command {
+  public enum RewriteSnapshot implements Command {
     INSTANCE
   }
 
@@ -124,7 +124,7 @@ public final class Replica extends CopyActor<ReplicaState> {
   }
 
   /** A replica has read its events; {@code exists} if there are any. If not, it ends. */
-  public record Reread(ChunkId chunk, boolean exists) {}
+  public record Recovered(ChunkId chunk, boolean exists) {}
 
   private final EntryStore entries;
   private final MissingValues missingValues;

@@ -36,7 +36,7 @@ public final class TableReplica extends CopyActor<TableState> {
   private final TableSettings settings;
 
   /** Whether the next event needs a snapshot after it. */
-  private boolean writesAnew;
+  private boolean rewritesSnapshot;
 
   private TableReplica(
       ActorContext<Command> context,
@@ -75,8 +75,8 @@ public final class TableReplica extends CopyActor<TableState> {
 
   @Override
   public boolean shouldSnapshot(TableState state, PersistedEvent event, long sequenceNr) {
-    boolean isNeeded = writesAnew;
-    writesAnew = false;
+    boolean isNeeded = rewritesSnapshot;
+    rewritesSnapshot = false;
     return isNeeded || state.takesSnapshot();
   }
 
@@ -93,10 +93,10 @@ public final class TableReplica extends CopyActor<TableState> {
   @Override
   public CommandHandler<Command, PersistedEvent, TableState> commandHandler() {
     return commands()
-        .onCommand(Replica.WriteAnew.class, (state, damaged) -> writeAnew(state))
+        .onCommand(Replica.RewriteSnapshot.class, (state, damaged) -> rewriteSnapshot(state))
         .onCommand(
             Replica.Shrunk.class,
-            (state, shrunk) -> state.hasShrunk() ? writeAnew(state) : Effect().none())
+            (state, shrunk) -> state.hasShrunk() ? rewriteSnapshot(state) : Effect().none())
         .build();
   }
 
@@ -109,10 +109,10 @@ public final class TableReplica extends CopyActor<TableState> {
   }
 
   /** Persists an event without effect, as Akka takes snapshots only after events. */
-  private Effect<PersistedEvent, TableState> writeAnew(TableState state) {
-    writesAnew = state.log().exists();
+  private Effect<PersistedEvent, TableState> rewriteSnapshot(TableState state) {
+    rewritesSnapshot = state.log().exists();
     Optional<Event> nothing =
-        writesAnew
+        rewritesSnapshot
             ? Optional.of(new Appended(state.log().log().last(), List.of()))
             : Optional.empty();
     return persist(nothing, this::publish);

@@ -115,8 +115,8 @@ public class MembershipVote {
     }
   }
 
-  /** The limit of {@link #patience}. */
-  private static final int MOST_PATIENCE = 32;
+  /** The limit of {@link #repeatLimit}. */
+  private static final int MOST_REPEATS = 32;
 
   private final Voter self;
   private State state;
@@ -124,9 +124,9 @@ public class MembershipVote {
   private Optional<Attempt> attempt = Optional.empty();
 
   /** The number of calls of {@link #propose} for which an attempt lasts. */
-  private int patience = 1;
+  private int repeatLimit = 1;
 
-  /** The voters that answered any ballot of this store since {@link #patience} was set. */
+  /** The voters that answered any ballot of this store since {@link #repeatLimit} was set. */
   private final Set<Voter> answering = new HashSet<>();
 
   /**
@@ -180,11 +180,11 @@ public class MembershipVote {
    */
   public List<Sent> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
     if (attempt.filter(one -> one.isFor(wanted, needed, lost)).isEmpty()) {
-      setPatience(1);
-    } else if (++attempt.get().repeats < patience) {
+      setRepeatLimit(1);
+    } else if (++attempt.get().repeats < repeatLimit) {
       return List.of();
     } else if (answering.containsAll(needed) && roster().isDecidedBy(answering, lost)) {
-      setPatience(Math.min(2 * patience, MOST_PATIENCE));
+      setRepeatLimit(Math.min(2 * repeatLimit, MOST_REPEATS));
     }
     Ballot ballot = new Ballot(++highestRound, self);
     attempt = Optional.of(new Attempt(ballot, wanted, needed, lost));
@@ -197,11 +197,11 @@ public class MembershipVote {
    */
   public void withdraw() {
     attempt = attempt.filter(one -> one.proposed.isPresent());
-    setPatience(1);
+    setRepeatLimit(1);
   }
 
-  private void setPatience(int calls) {
-    patience = calls;
+  private void setRepeatLimit(int calls) {
+    repeatLimit = calls;
     answering.clear();
   }
 

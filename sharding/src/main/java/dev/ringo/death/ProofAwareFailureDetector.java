@@ -9,19 +9,21 @@ import com.typesafe.config.Config;
  * without waiting for its heartbeats. Created by Akka for each process of a member: a proof only
  * counts for older detectors, as the next process may have the same address.
  *
- * <p>It has more patience with a new member, and with one whose heartbeats came late before it was
+ * <p>It gives a grace period to a new member, and to one whose heartbeats came late before it was
  * suspected. Nodes that start on a busy machine answer late, and would remove each other. However
  * late the heartbeats came, a member is suspected at most 20 s after the acceptable pause.
  */
 public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
 
   /** Additional silence that a new or slow member may keep, in milliseconds. */
-  private static final double MOST_PATIENCE = 10_000;
+  private static final double MOST_GRACE_MILLIS = 10_000;
 
-  /** Limit for this patience and Akka's own, which grows with late heartbeats, in milliseconds. */
+  /**
+   * Limit for this grace period and Akka's own, which grows with late heartbeats, in milliseconds.
+   */
   private static final long BEYOND_THE_PAUSE = 20_000;
 
-  /** Share of the patience that is left after each heartbeat. */
+  /** Share of the grace period that is left after each heartbeat. */
   private static final double LEFT = 0.8;
 
   /** Silence between two heartbeats above which the second one is late, in milliseconds. */
@@ -33,7 +35,7 @@ public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
   private final DeathProofs proofs;
   private final long createdNanos = System.nanoTime();
 
-  private double patience = MOST_PATIENCE;
+  private double graceMillis = MOST_GRACE_MILLIS;
   private long lastSilence;
   private boolean isSuspected;
 
@@ -57,13 +59,13 @@ public final class ProofAwareFailureDetector extends PhiAccrualFailureDetector {
   public synchronized double phi(long silence, double mean, double deviation) {
     if (silence < lastSilence) {
       long late = isSuspected ? 0 : lastSilence - IN_TIME;
-      patience = Math.min(MOST_PATIENCE, Math.max(patience * LEFT, FOR_LATE * late));
+      graceMillis = Math.min(MOST_GRACE_MILLIS, Math.max(graceMillis * LEFT, FOR_LATE * late));
     }
     lastSilence = silence;
     double phi =
         silence > acceptableHeartbeatPause().toMillis() + BEYOND_THE_PAUSE
             ? Double.POSITIVE_INFINITY
-            : super.phi(Math.max(0, silence - (long) patience), mean, deviation);
+            : super.phi(Math.max(0, silence - (long) graceMillis), mean, deviation);
     isSuspected = phi >= threshold();
     return phi;
   }

@@ -26,7 +26,7 @@ public final class ProvenDead implements Extension {
     DeathSettings settings = DeathSettings.from(system.settings().config());
     if (settings.isOn()) {
       LastingActor.start(
-          system, ProcessWatch.create(proofs, settings), "ringo-death-watch", Props.empty());
+          system, DeathDetector.create(proofs, settings), "ringo-death-watch", Props.empty());
     }
   }
 

@@ -87,7 +87,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   /** The time when a member without copies last reached a store. */
   private OptionalLong withStoreAt = OptionalLong.empty();
 
-  private boolean isTold;
+  private boolean hasWarned;
 
   private MembershipVoter(ActorContext<Object> context, TimerScheduler<Object> timers) {
     super(context);
@@ -258,7 +258,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
       wanted = change;
       wantedSince = now;
       vote.withdraw();
-      isTold = false;
+      hasWarned = false;
     }
     wanted.filter(one -> vote.roster().number() > 0).ifPresent(one -> propose(one, lost, now));
     return lookAfter(wanted.isPresent() || vote.roster().number() == 0 ? BUSY : REST);
@@ -373,9 +373,9 @@ final class MembershipVoter extends AbstractBehavior<Object> {
       Set<Voter> needed = isSure ? Set.of() : members.staying(change, vote.roster());
       send(vote.propose(change, needed, lost));
     }
-    if (!isTold
+    if (!hasWarned
         && now - wantedSince > 2 * stableAfter.toNanos() + StoreMembers.LOST.toNanos() / 6) {
-      isTold = true;
+      hasWarned = true;
       getContext()
           .getLog()
           .warn(

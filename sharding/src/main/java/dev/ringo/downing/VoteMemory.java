@@ -46,7 +46,7 @@ public final class VoteMemory extends Setup {
   private final Set<Address> addresses = ConcurrentHashMap.newKeySet();
 
   /** Addresses that this store was told to join, and that therefore belong to its cluster. */
-  private final Set<Address> told = ConcurrentHashMap.newKeySet();
+  private final Set<Address> reported = ConcurrentHashMap.newKeySet();
 
   /** Present and former members. */
   private final Set<NodeId> nodes = ConcurrentHashMap.newKeySet();
@@ -81,7 +81,7 @@ public final class VoteMemory extends Setup {
 
   /** Adds addresses that this store was told to join. */
   public void join(Collection<Address> others) {
-    told.addAll(others);
+    reported.addAll(others);
     know(others);
   }
 
@@ -94,7 +94,7 @@ public final class VoteMemory extends Setup {
 
   /** Whether another store belongs or belonged to this store's cluster. */
   boolean knows(Voter store, Address at) {
-    return told.contains(at)
+    return reported.contains(at)
         || nodes.contains(store.node())
         || formerVoters.contains(store.toString())
         || state.roster().voters().stream().anyMatch(voter -> voter.node().equals(store.node()));

@@ -60,7 +60,7 @@ public final class Eraser {
   /** The number of erasures that are repeated at the same time. */
   private static final int AT_ONCE = 16;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The time after which the table is read from its start again, and what each erasure adds to it.
@@ -154,7 +154,7 @@ public final class Eraser {
 
   private Source<Done, ?> watch(Table<String, ErasedKey> table) {
     Set<Erasure> listed = new HashSet<>();
-    return Source.completionStage(table.create(options(PATIENCE)))
+    return Source.completionStage(table.create(options(CREATE_TIMEOUT)))
         .flatMapConcat(created -> table.watch(TableCursor.START))
         .takeWithin(WATCH.plus(WATCH_EACH.multipliedBy(erased.all().count())))
         .mapAsync(1, change -> learn(change, table, listed));

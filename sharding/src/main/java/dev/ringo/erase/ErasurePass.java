@@ -58,7 +58,7 @@ final class ErasurePass {
   private static final Logger LOG = LoggerFactory.getLogger(ErasurePass.class);
 
   /** Time after which a replica is asked again, as it may have ended without an answer. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
   private static final long DISK_MINUTES = 5;
 
@@ -131,7 +131,7 @@ final class ErasurePass {
           AskPattern.<ReplicaHost.Command, Done>ask(
                   host,
                   replyTo -> new ReplicaHost.ForReplica(chunk, new Replica.AwaitAppends(replyTo)),
-                  PATIENCE,
+                  REPLY_TIMEOUT,
                   system.scheduler())
               .handle((answer, failure) -> failure == null)
               .toCompletableFuture()
@@ -146,7 +146,7 @@ final class ErasurePass {
             .replaceBatches(
                 Replica.persistenceIdOf(chunk).id(), batches -> erased.without(info, batches));
     if (isChanged) {
-      tellReplica(chunk, Replica.ReadAnew.INSTANCE);
+      tellReplica(chunk, Replica.Reload.INSTANCE);
     }
   }
 

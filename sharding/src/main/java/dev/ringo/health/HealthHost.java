@@ -125,8 +125,8 @@ public final class HealthHost {
         context -> {
           HealthHost host = new HealthHost(context.getSystem());
           return Behaviors.receiveMessage(
-              question -> {
-                question.answer(host);
+              request -> {
+                request.answer(host);
                 return Behaviors.same();
               });
         });

@@ -18,13 +18,13 @@ import java.util.Optional;
  *         ──> from the start, if a tombstone that the watcher needs may be gone: all live entries
  * </pre>
  *
- * @param isAnew whether the watcher must forget the state that it has, and start again
+ * @param isReset whether the watcher must forget the state that it has, and start again
  * @param changes whole entries, including tombstones, each with its version
  * @param place the watcher's place after these changes
  * @param isWhole whether there are no more changes yet
  */
 public record TableChanges(
-    boolean isAnew, List<TableEntry> changes, TablePlace place, boolean isWhole) {
+    boolean isReset, List<TableEntry> changes, TablePlace place, boolean isWhole) {
 
   public TableChanges {
     changes = List.copyOf(changes);
@@ -41,12 +41,12 @@ public record TableChanges(
     if (!from.isBefore(upTo) || from.equals(TablePlace.NOW)) {
       return new TableChanges(false, List.of(), TablePlace.behind(upTo), true);
     }
-    boolean isAnew = isAnew(log, from);
+    boolean isReset = isReset(log, from);
     // Until the next compaction, all watchers that start again share one state, sorted once.
     TablePlace place =
-        isAnew ? new TablePlace(1, Math.max(log.compactedTo(), log.horizon())) : from;
+        isReset ? new TablePlace(1, Math.max(log.compactedTo(), log.horizon())) : from;
     boolean isListing = place.next() <= place.known();
-    if (isAnew && isListing) {
+    if (isReset && isListing) {
       // The watcher learns the listing's end first, which the place after each entry has to name.
       return new TableChanges(true, List.of(), place, false);
     }
@@ -60,17 +60,17 @@ public record TableChanges(
     }
     long last = batches.get(batches.size() - 1).last();
     return new TableChanges(
-        isAnew, changes, new TablePlace(last + 1, Math.max(place.known(), last)), last == upTo);
+        isReset, changes, new TablePlace(last + 1, Math.max(place.known(), last)), last == upTo);
   }
 
-  private static boolean isAnew(TableLog log, TablePlace from) {
+  private static boolean isReset(TableLog log, TablePlace from) {
     return from.equals(TablePlace.START) || log.horizon() > from.known();
   }
 
   /** Whether the next changes come from the map, and not from the last batches. */
   public static boolean isOutOfMap(TableLog log, TablePlace from) {
     return !from.equals(TablePlace.NOW)
-        && (isAnew(log, from) || from.next() <= Math.max(log.compactedTo(), from.known()));
+        && (isReset(log, from) || from.next() <= Math.max(log.compactedTo(), from.known()));
   }
 
   /** Returns the next changes of one key. A missing value counts as a change too. */

@@ -54,9 +54,9 @@ final class Mender {
   private static final Logger LOG = LoggerFactory.getLogger(Mender.class);
 
   /** The pause after which a failed repair is logged: a node that starts is back by then. */
-  private static final Duration WORTH_TELLING = Duration.ofSeconds(8);
+  private static final Duration WARN_AT_PAUSE = Duration.ofSeconds(8);
 
-  private static final int MOST_TOLD = 10;
+  private static final int MOST_WARNINGS = 10;
 
   /** The timeout of a write: the disk may be slow, or the journal may end with its actor system. */
   private static final int WRITE_SECONDS = 60;
@@ -137,7 +137,7 @@ final class Mender {
     }
     Optional<Damage.Gap> gap = round.nextGap(damage, last);
     if (gap.isEmpty() && round.end(System.nanoTime())) {
-      host.tell(new ReplicaHost.ReadAnew(copy.info().id()));
+      host.tell(new ReplicaHost.Reload(copy.info().id()));
     }
     return gap.map(found -> Repair.gap(copy, found));
   }
@@ -159,7 +159,7 @@ final class Mender {
       return;
     }
     round.failed(System.nanoTime());
-    if (round.pause().equals(WORTH_TELLING) && round.failures() <= MOST_TOLD) {
+    if (round.pause().equals(WARN_AT_PAUSE) && round.failures() <= MOST_WARNINGS) {
       LOG.warn("{} cannot be mended now: {}", repair, obstacle.get());
     }
   }

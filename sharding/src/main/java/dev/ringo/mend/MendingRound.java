@@ -78,7 +78,7 @@ final class MendingRound {
 
   /** Ends a round in which all places were tried; returns whether the copy must be reloaded. */
   boolean end(long nanos) {
-    boolean isReadAnew = isGapMended;
+    boolean needsReload = isGapMended;
     if (failures > 0) {
       Duration longer = pause.isZero() ? SOON : pause.multipliedBy(2);
       pause = longer.compareTo(LATER) < 0 ? longer : LATER;
@@ -92,7 +92,7 @@ final class MendingRound {
     failures = 0;
     inARow = 0;
     isGapMended = false;
-    return isReadAnew;
+    return needsReload;
   }
 
   private void rest(Duration time, long nanos) {

@@ -258,7 +258,7 @@ public final class Scrubber {
     isReading = false;
   }
 
-  /** Checks the files whose whole contents are in memory, too. Damaged ones are written anew. */
+  /** Checks the files whose whole contents are in memory, too. Damaged ones are written again. */
   private void checkFilesOfMemory() {
     if (now() - memoryChecked < CHECK_MEMORY.toSeconds()) {
       return;
@@ -271,13 +271,13 @@ public final class Scrubber {
       if (copy.info().isTable()) {
         check(
             TableReplica.persistenceIdOf(chunk).id(),
-            new ReplicaHost.ForReplica(chunk, Replica.WriteAnew.INSTANCE),
+            new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE),
             () -> copies.copyOf(chunk).isPresent());
       }
     }
   }
 
-  private void check(String id, ReplicaHost.Command writeAnew, BooleanSupplier isUsed) {
+  private void check(String id, ReplicaHost.Command rewrite, BooleanSupplier isUsed) {
     String damage = "";
     try {
       FileCheck.Part events = FileCheck.part(system, id, 0, Integer.MAX_VALUE);
@@ -293,7 +293,7 @@ public final class Scrubber {
     }
     if (!damage.isEmpty() && isUsed.getAsBoolean()) {
       LOG.warn("{} is written anew from memory: {}", id, damage);
-      host.tell(writeAnew);
+      host.tell(rewrite);
     }
   }
 

@@ -261,7 +261,7 @@ public final class Proofs implements Extension {
   private CompletionStage<Newest> newest(DomainName domain, long deadline) {
     return catalog
         .askForName(domain, left(deadline))
-        .thenApply(ReadException::unlessTold)
+        .thenApply(ReadException::nameOrThrow)
         .thenCompose(
             kept -> {
               Optional<CatalogEntry> listed = catalog.find(kept);
@@ -315,15 +315,15 @@ public final class Proofs implements Extension {
   }
 
   private CompletionStage<Proven> prove(
-      List<NodeId> nodes, int attempt, Function<ActorRef<Proven>, Prove> question, long deadline) {
+      List<NodeId> nodes, int attempt, Function<ActorRef<Proven>, Prove> request, long deadline) {
     Duration left = left(deadline);
     if (left.isZero() || nodes.isEmpty()) {
       return CompletableFuture.failedFuture(new ReadException(NOT_IN_TIME));
     }
     NodeId node = nodes.get(attempt % nodes.size());
     // A silent node must not use up the time of the others.
-    Duration patience = Duration.ofNanos(Math.min(ATTEMPT.toNanos(), left.toNanos() / 2));
-    return view.ask(node, ChunkProver.NAME, question, patience)
+    Duration attemptTimeout = Duration.ofNanos(Math.min(ATTEMPT.toNanos(), left.toNanos() / 2));
+    return view.ask(node, ChunkProver.NAME, request, attemptTimeout)
         .thenCompose(
             proven ->
                 proven
@@ -331,8 +331,7 @@ public final class Proofs implements Extension {
                     .<CompletionStage<Proven>>map(CompletableFuture::completedFuture)
                     .orElseGet(
                         () ->
-                            view.after(
-                                PAUSE, () -> prove(nodes, attempt + 1, question, deadline))));
+                            view.after(PAUSE, () -> prove(nodes, attempt + 1, request, deadline))));
   }
 
   private static Duration left(long deadline) {

@@ -39,7 +39,7 @@ public final class HandOver implements Extension {
   private static final ExtensionId<HandOver> ID = new OnePerSystem<>(HandOver::new);
 
   /** Time to see that no copy is left: a closed gateway may also have given up or died. */
-  private static final Duration LAST_QUESTION = Duration.ofSeconds(4);
+  private static final Duration LAST_REQUEST = Duration.ofSeconds(4);
 
   private static final int MAX_NAMED = 5;
   private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
@@ -121,7 +121,7 @@ public final class HandOver implements Extension {
       LockSupport.parkNanos(POLL.toNanos());
     }
     if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
-      LockSupport.parkNanos(LAST_QUESTION.toNanos());
+      LockSupport.parkNanos(LAST_REQUEST.toNanos());
     }
     return Done.done();
   }

@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.entry.Frame;
 import dev.ringo.log.ErasedKeys;
+import dev.ringo.owner.Acknowledgements.Goal;
 import dev.ringo.owner.AskForNodes.CopiesOn;
-import dev.ringo.owner.WaitingAnswers.Goal;
 import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.Read;
 import dev.ringo.read.CopyReader.ReadStatus;
@@ -33,8 +33,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final ChunkContext chunk;
   private final ChunkInfo info;
   private final Ownership ownership;
-  private final WaitingAnswers puts;
-  private final WaitingAnswers reads;
+  private final Acknowledgements puts;
+  private final Acknowledgements reads;
   private final Sealing sealing;
   private final Appender appender;
   private final ReturnedCopies returned;
@@ -48,8 +48,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     this.chunk = chunk;
     this.info = chunk.info();
     this.ownership = chunk.ownership();
-    this.puts = new WaitingAnswers(chunk);
-    this.reads = new WaitingAnswers(chunk);
+    this.puts = new Acknowledgements(chunk);
+    this.reads = new Acknowledgements(chunk);
     this.sealing = new Sealing(chunk);
     this.appender =
         new Appender(ownership, info.number() == 0, chunk.settings().known().keySeconds(), this);

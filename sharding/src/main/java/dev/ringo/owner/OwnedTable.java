@@ -1,6 +1,6 @@
 package dev.ringo.owner;
 
-import dev.ringo.owner.WaitingAnswers.Goal;
+import dev.ringo.owner.Acknowledgements.Goal;
 import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.Read;
 import dev.ringo.read.CopyReader.ReadStatus;
@@ -25,15 +25,15 @@ final class OwnedTable implements ChunkService {
   private final ChunkContext chunk;
   private final Ownership ownership;
   private final TableAppender appender;
-  private final WaitingAnswers reads;
-  private final WaitingAnswers watchers;
+  private final Acknowledgements reads;
+  private final Acknowledgements watchers;
 
   OwnedTable(ChunkContext chunk) {
     this.chunk = chunk;
     this.ownership = chunk.ownership();
     this.appender = new TableAppender(chunk);
-    this.reads = new WaitingAnswers(chunk);
-    this.watchers = new WaitingAnswers(chunk);
+    this.reads = new Acknowledgements(chunk);
+    this.watchers = new Acknowledgements(chunk);
   }
 
   @Override

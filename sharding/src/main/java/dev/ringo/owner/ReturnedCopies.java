@@ -40,7 +40,7 @@ final class ReturnedCopies implements HandIn.Effects {
   private static final int MOST_NAMED = 5;
 
   /** The timeout for one value. A pull without progress ends much earlier. */
-  private static final Duration VALUE_PATIENCE = Duration.ofMinutes(5);
+  private static final Duration VALUE_TIMEOUT = Duration.ofMinutes(5);
 
   /**
    * The timeout of a request, in units of {@code ringo.replication.resend-after}. It is long
@@ -61,7 +61,7 @@ final class ReturnedCopies implements HandIn.Effects {
    * @param left names of the values that most copies cannot get
    */
   private record Values(
-      long question, long number, ReplicaId from, Deque<ExternalValue> waiting, Set<String> left) {}
+      long request, long number, ReplicaId from, Deque<ExternalValue> waiting, Set<String> left) {}
 
   private Optional<ActorRef<ValueTransfer.Command>> transfer = Optional.empty();
 
@@ -71,10 +71,10 @@ final class ReturnedCopies implements HandIn.Effects {
     this.owners = Owners.get(chunk.actor().getSystem());
     this.onPage = chunk.onAnswer(CopyReader.Fetched.class, this::handedIn);
     this.onMoved = chunk.onAnswer(PutReply.class, this::moved);
-    long patience = chunk.settings().resendAfter().multipliedBy(RESENDS_WAITED).toNanos();
-    long firstQuestion = ThreadLocalRandom.current().nextLong();
+    long timeout = chunk.settings().resendAfter().multipliedBy(RESENDS_WAITED).toNanos();
+    long firstRequest = ThreadLocalRandom.current().nextLong();
     this.handIn =
-        new HandIn(chunk.info(), chunk.ownership(), appender, firstQuestion, patience, this);
+        new HandIn(chunk.info(), chunk.ownership(), appender, firstRequest, timeout, this);
   }
 
   /** Whether the copy that a node reports may be dropped. */
@@ -117,7 +117,7 @@ final class ReturnedCopies implements HandIn.Effects {
               id,
               left.stream().limit(MOST_NAMED).toList());
     }
-    unlessDamaged(() -> handIn.brought(values.question(), left));
+    unlessDamaged(() -> handIn.brought(values.request(), left));
   }
 
   /** Takes the answer of another chunk. */
@@ -165,8 +165,8 @@ final class ReturnedCopies implements HandIn.Effects {
   }
 
   @Override
-  public boolean fetch(long question, ReplicaId copy, long from, long to) {
-    return chunk.ask(copy, new CopyReader.Fetch(copy, id, from, to, 0, question, onPage));
+  public boolean fetch(long request, ReplicaId copy, long from, long to) {
+    return chunk.ask(copy, new CopyReader.Fetch(copy, id, from, to, 0, request, onPage));
   }
 
   @Override
@@ -176,14 +176,14 @@ final class ReturnedCopies implements HandIn.Effects {
   }
 
   @Override
-  public void put(long question, long number, byte[] entries) {
+  public void put(long request, long number, byte[] entries) {
     ChunkId to = ChunkId.of(number, chunk.info().domain());
-    owners.tell(new PutBatch(question, to, false, Origin.COPY, entries, onMoved));
+    owners.tell(new PutBatch(request, to, false, Origin.COPY, entries, onMoved));
   }
 
   @Override
-  public void bring(long question, long number, ReplicaId from, List<ExternalValue> values) {
-    bring(new Values(question, number, from, new ArrayDeque<>(values), new HashSet<>()));
+  public void bring(long request, long number, ReplicaId from, List<ExternalValue> values) {
+    bring(new Values(request, number, from, new ArrayDeque<>(values), new HashSet<>()));
   }
 
   /** Brings the values one by one. */
@@ -201,7 +201,7 @@ final class ReturnedCopies implements HandIn.Effects {
             values.from().node(),
             Optional.of(id).filter(here -> values.number() != chunk.info().number()),
             false,
-            System.nanoTime() + VALUE_PATIENCE.toNanos());
+            System.nanoTime() + VALUE_TIMEOUT.toNanos());
     ActorRef<OwnerMessage> self = chunk.actor().getSelf();
     transfer =
         Optional.of(

@@ -68,7 +68,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
 
   private Map<Address, ActorRef> byAddress(Set<ActorRef> regions) {
     return regions.stream()
-        .collect(Collectors.toMap(this::addressOf, Function.identity(), (old, anew) -> anew));
+        .collect(Collectors.toMap(this::addressOf, Function.identity(), (old, newer) -> newer));
   }
 
   private Address addressOf(ActorRef region) {

@@ -28,7 +28,7 @@ import java.util.Set;
  */
 final class StartCheck {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   /** The number of calls of {@link #look} after which nodes with longer copies are asked again. */
   private static final int AGAIN_AFTER = 5;
@@ -80,7 +80,7 @@ final class StartCheck {
 
   private boolean areAllRead(NodeId self) {
     return view.<ReplicaHost.Command, Boolean>await(
-            self, ReplicaHost.NAME, ReplicaHost.AreAllRead::new, PATIENCE)
+            self, ReplicaHost.NAME, ReplicaHost.AreAllRead::new, REPLY_TIMEOUT)
         .orElse(false);
   }
 
@@ -95,7 +95,7 @@ final class StartCheck {
             node,
             ReplicaHost.NAME,
             replyTo -> new ReplicaHost.ListCopies(Optional.empty(), after, replyTo),
-            PATIENCE);
+            REPLY_TIMEOUT);
     if (page.isEmpty()) {
       return false;
     }

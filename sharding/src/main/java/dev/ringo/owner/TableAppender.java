@@ -5,7 +5,8 @@ import dev.ringo.entry.DamagedEntryException;
 import dev.ringo.entry.EntryScan;
 import dev.ringo.entry.Frame;
 import dev.ringo.log.TableKey;
-import dev.ringo.owner.WaitingAnswers.Goal;
+import dev.ringo.owner.Acknowledgements.Goal;
+import dev.ringo.owner.TableConditionCheck.Newest;
 import dev.ringo.read.CopyReader.ReadStatus;
 import dev.ringo.read.PublishedCopy;
 import dev.ringo.read.TableReadRequest;
@@ -25,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
- * The handling of writes to a table's partition: recognises resent entries, checks each condition
- * against the newest entry of its key, and appends the entries that pass.
+ * The handling of writes to a table's partition: recognises resent entries, has their conditions
+ * checked, and appends the entries that pass.
  *
  * <pre>
  *   write ──this node's copy is up to date──> checked ──> appended ──committed──> answered
@@ -62,26 +63,12 @@ final class TableAppender {
     }
   }
 
-  /** The newest entry of a key: its index, and whether it deletes the key. */
-  private record Newest(long index, boolean isDelete) {
-    private static final Newest NONE = new Newest(0, true);
-
-    long version() {
-      return isDelete ? 0 : index;
-    }
-  }
-
   private final ChunkContext chunk;
   private final Ownership ownership;
-  private final WaitingAnswers pending;
+  private final Acknowledgements pending;
   private final ActorRef<TableValues> onVersions;
 
-  /**
-   * The newest entry of each key that this ownership appended, unless every copy that may be asked
-   * has it. The oldest entry comes first.
-   */
-  private final Map<TableKey, Newest> own = new LinkedHashMap<>();
-
+  private final TableConditionCheck conditions = new TableConditionCheck();
   private final Map<Long, Parked> parked = new LinkedHashMap<>();
 
   /** Starts at random, so that answers to an earlier ownership of this entity are ignored. */
@@ -90,7 +77,7 @@ final class TableAppender {
   TableAppender(ChunkContext chunk) {
     this.chunk = chunk;
     this.ownership = chunk.ownership();
-    this.pending = new WaitingAnswers(chunk);
+    this.pending = new Acknowledgements(chunk);
     this.onVersions = chunk.onAnswer(TableValues.class, this::versionsRead);
   }
 
@@ -186,8 +173,7 @@ final class TableAppender {
         item.index = next++;
         item.version = item.index;
         chunk.known().get().add(item.id, item.contentHash, item.index);
-        own.remove(item.key);
-        own.put(item.key, new Newest(item.index, item.isDelete));
+        conditions.appended(item.key, new Newest(item.index, item.isDelete));
       }
       hasConflict |= item.status == TableStatus.CONFLICT;
       reached = Math.max(reached, item.index);
@@ -208,22 +194,14 @@ final class TableAppender {
     } else if (room != TableStatus.STORED && !(room == TableStatus.FULL && item.isDelete)) {
       item.status = room;
     } else {
-      judgeCondition(item, committed);
-    }
-  }
-
-  private void judgeCondition(Item item, Function<TableKey, Newest> committed) {
-    if (item.condition != TableWrite.ALWAYS) {
-      Newest newest = own.get(item.key);
-      newest = newest == null ? committed.apply(item.key) : newest;
-      if (newest.version() != item.condition) {
+      Optional<Newest> conflict = conditions.conflict(item.key, item.condition, committed);
+      item.isNew = conflict.isEmpty();
+      if (conflict.isPresent()) {
         item.status = TableStatus.CONFLICT;
-        item.index = newest.index();
-        item.version = newest.version();
-        return;
+        item.index = conflict.get().index();
+        item.version = conflict.get().version();
       }
     }
-    item.isNew = true;
   }
 
   private TableStatus room(int bytes) {
@@ -271,12 +249,7 @@ final class TableAppender {
   private void forgetSettled() {
     long settled =
         parked.values().stream().mapToLong(Parked::upTo).reduce(ownership.committed(), Math::min);
-    for (var oldest = own.values().iterator(); oldest.hasNext(); ) {
-      if (oldest.next().index() > settled) {
-        return;
-      }
-      oldest.remove();
-    }
+    conditions.forgetUpTo(settled);
   }
 
   void confirmed(long round) {

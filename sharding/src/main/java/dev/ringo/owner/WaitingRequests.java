@@ -149,7 +149,7 @@ final class WaitingRequests {
 
   /**
    * Refuses requests that have waited too long. The chunk stays needed until they are repeated: a
-   * slow survey would never end if it began anew for each attempt.
+   * slow survey would never end if it began again for each attempt.
    */
   void refuseOld() {
     long limit = settings.answerWithin().toNanos();

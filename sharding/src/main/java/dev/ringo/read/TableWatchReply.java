@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The next changes for a watcher of a table's partition.
  *
- * @param isAnew whether the watcher must forget the state that it has. All live entries follow
+ * @param isReset whether the watcher must forget the state that it has. All live entries follow
  * @param changes entries in the order of the log, including tombstones
  * @param place the watcher's place after these changes
  * @param isWhole whether there were no more changes
@@ -17,7 +17,7 @@ import java.util.List;
 public record TableWatchReply(
     long request,
     ReadStatus status,
-    boolean isAnew,
+    boolean isReset,
     List<TableValue> changes,
     TablePlace place,
     boolean isWhole)
@@ -30,7 +30,7 @@ public record TableWatchReply(
   /** Returns the place after one of the changes, for a watcher that has asked {@code from}. */
   public TablePlace placeAfter(TablePlace from, TableValue change) {
     boolean isListing = place.known() >= place.next();
-    long known = isListing ? place.known() : isAnew ? 0 : from.known();
+    long known = isListing ? place.known() : isReset ? 0 : from.known();
     return new TablePlace(change.version() + 1, Math.max(known, change.version()));
   }
 

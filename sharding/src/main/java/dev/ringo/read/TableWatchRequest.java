@@ -74,7 +74,7 @@ public record TableWatchRequest(
     return new TableWatchReply(
         request,
         ReadStatus.OK,
-        changes.isAnew(),
+        changes.isReset(),
         changes.changes().stream()
             .map(entry -> new TableValue(entry.version(), entry.frames()))
             .toList(),

@@ -111,7 +111,7 @@ public final class CopyFeed {
   private long heldByAll;
 
   /** The committed index that the copy last reported. */
-  private long committedTold;
+  private long reportedCommitted;
 
   private long round;
   private long confirmedRound;
@@ -186,7 +186,7 @@ public final class CopyFeed {
       }
       match = had;
       granted = grant;
-      committedTold = grant.committed();
+      reportedCommitted = grant.committed();
       effects.granted(grant);
       if (confirmedRound < round) {
         effects.confirm(new Confirm(claim.epoch(), round));
@@ -236,7 +236,7 @@ public final class CopyFeed {
       beginWait();
     }
     full = accepted.full();
-    committedTold = accepted.committed();
+    reportedCommitted = accepted.committed();
     effects.matched(match, full);
     pump();
   }
@@ -348,7 +348,7 @@ public final class CopyFeed {
         || fetching
         || full
         || confirmedRound < round
-        || committedTold < Math.min(committed, match);
+        || reportedCommitted < Math.min(committed, match);
   }
 
   /**
@@ -364,7 +364,7 @@ public final class CopyFeed {
       effects.confirm(new Confirm(claim.epoch(), round));
     }
     if (inFlight == null && !fetching) {
-      if (log != null && (full || committedTold < Math.min(committed, match))) {
+      if (log != null && (full || reportedCommitted < Math.min(committed, match))) {
         next = match + 1;
         send(List.of());
       }

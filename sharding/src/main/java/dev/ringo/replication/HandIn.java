@@ -31,7 +31,7 @@ public final class HandIn {
      * Requests a copy's entries between two indexes; {@link #fetched} takes the answer. Returns
      * false if the copy's node is unknown now.
      */
-    boolean fetch(long question, ReplicaId copy, long from, long to);
+    boolean fetch(long request, ReplicaId copy, long from, long to);
 
     /** Returns the number of the domain's next chunk that has not expired. */
     default long chunkAfter(long chunk) {
@@ -39,13 +39,13 @@ public final class HandIn {
     }
 
     /** Puts entries into another chunk of the domain; {@link #answered} takes the answer. */
-    void put(long question, long chunk, byte[] entries);
+    void put(long request, long chunk, byte[] entries);
 
     /**
      * Copies values from the node of a returned copy to most copies of a chunk. {@link #brought}
      * takes the answer, which always comes.
      */
-    void bring(long question, long chunk, ReplicaId from, List<ExternalValue> values);
+    void bring(long request, long chunk, ReplicaId from, List<ExternalValue> values);
   }
 
   /**
@@ -96,7 +96,7 @@ public final class HandIn {
   private Move move;
 
   /** The number of the last request. */
-  private long question;
+  private long request;
 
   private boolean isAwaited;
 
@@ -112,7 +112,7 @@ public final class HandIn {
   /**
    * Creates the hand-in of a new ownership.
    *
-   * @param firstQuestion a random number, so that answers to other ownerships are not accepted
+   * @param firstRequest a random number, so that answers to other ownerships are not accepted
    * @param answerWithin the timeout of a request, and the first pause of a copy that does not
    *     answer
    */
@@ -120,13 +120,13 @@ public final class HandIn {
       ChunkInfo info,
       Ownership ownership,
       Appender appender,
-      long firstQuestion,
+      long firstRequest,
       long answerWithin,
       Effects effects) {
     this.info = info;
     this.ownership = ownership;
     this.appender = appender;
-    this.question = firstQuestion;
+    this.request = firstRequest;
     this.answerWithin = answerWithin;
     this.effects = effects;
     this.busyUntil = effects.now();
@@ -208,18 +208,18 @@ public final class HandIn {
     busyUntil = effects.now() + time;
   }
 
-  private long ask(long patience) {
+  private long ask(long timeout) {
     isAwaited = true;
-    busyUntil = effects.now() + patience;
-    return ++question;
+    busyUntil = effects.now() + timeout;
+    return ++request;
   }
 
   /** Whether this is the first answer to the last request, and can be used. */
   private boolean accepts(long number) {
-    if (number != question) {
+    if (number != request) {
       return false;
     }
-    question++;
+    request++;
     rest(0);
     return copy != null && effects.canTell(copy);
   }

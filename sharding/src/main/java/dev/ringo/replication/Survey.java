@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * <p>Two parts of a split cluster may each create a table. The two logs of a partition cannot be
  * merged, so the survey chooses a list, and the copies of the other log are not claimed: otherwise
- * the order of the grants would decide, at each takeover anew.
+ * the order of the grants would decide each takeover.
  *
  * <p>Pure; one thread at a time.
  */

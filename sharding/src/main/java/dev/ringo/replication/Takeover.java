@@ -72,7 +72,7 @@ public final class Takeover {
 
   private static final int MOST_TICKS = 5;
 
-  /** A wait for answers begins anew after a pause of more than this part of its limit. */
+  /** A wait for answers begins again after a pause of more than this part of its limit. */
   private static final int PART_OF_WAIT = 5;
 
   /** The number of claims in quick succession after which each further one waits for the pause. */

@@ -15,7 +15,7 @@ public record Failure(Reason reason, String message) {
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
 
-  public static final Failure NAME_NOT_TOLD =
+  public static final Failure NAME_LOOKUP_TIMEOUT =
       new Failure(
           Reason.UNAVAILABLE, "no node said in time whether the domain or table exists: try again");
 

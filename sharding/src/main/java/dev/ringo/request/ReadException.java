@@ -24,8 +24,8 @@ public final class ReadException extends RuntimeException {
   }
 
   /** Returns the name under which a domain or table is kept, or throws if no node told it. */
-  public static DomainName unlessTold(Optional<DomainName> kept) {
-    return kept.orElseThrow(() -> new ReadException(Failure.NAME_NOT_TOLD));
+  public static DomainName nameOrThrow(Optional<DomainName> kept) {
+    return kept.orElseThrow(() -> new ReadException(Failure.NAME_LOOKUP_TIMEOUT));
   }
 
   public static Failure failureOf(Throwable thrown) {

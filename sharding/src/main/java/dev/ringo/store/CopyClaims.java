@@ -39,7 +39,7 @@ record CopyClaims(
     Predicate<ChunkInfo> hasEnded) {
 
   /** The time after which an answer no longer waits until its promise is on the disk. */
-  private static final Duration DISK_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
 
   void ask(AskForCopy ask) {
     ChunkId chunk = ask.chunk();
@@ -69,7 +69,7 @@ record CopyClaims(
     long note = keeper.promise(reserved, () -> answer(ask));
     if (node.store().onDisk()) {
       context.scheduleOnce(
-          DISK_PATIENCE, context.getSelf(), new ReplicaHost.Step(() -> keeper.goOn(note)));
+          DISK_TIMEOUT, context.getSelf(), new ReplicaHost.Step(() -> keeper.goOn(note)));
     }
   }
 

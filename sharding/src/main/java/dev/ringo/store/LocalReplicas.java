@@ -58,7 +58,7 @@ final class LocalReplicas {
   private final PromiseKeeper keeper;
   private final Set<ChunkId> doubted;
   private final Predicate<ChunkInfo> hasEnded;
-  private final ActorRef<Replica.Reread> onReread;
+  private final ActorRef<Replica.Recovered> onRecovered;
   private final ActorRef<Replica.Dropping> onDropping;
   private final TableSettings settings;
   private final StoreHealth health;
@@ -109,7 +109,7 @@ final class LocalReplicas {
     this.keeper = keeper;
     this.doubted = doubted;
     this.hasEnded = hasEnded;
-    onReread = Step.onMessage(context, Replica.Reread.class, this::reread);
+    onRecovered = Step.onMessage(context, Replica.Recovered.class, this::recovered);
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::dropped);
     health = StoreHealth.get(context.getSystem());
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
@@ -177,13 +177,13 @@ final class LocalReplicas {
 
   /** Ends a replica that has no events once it has handled all earlier messages. */
   void endIfEmpty(ChunkId chunk) {
-    tell(chunk, new Replica.SayWho(onReread));
+    tell(chunk, new Replica.AwaitRecovery(onRecovered));
   }
 
   /** Makes a replica read its file again, if it has published a copy. */
-  void readAnew(ChunkId chunk) {
+  void reload(ChunkId chunk) {
     if (hasPublished(chunk)) {
-      tell(chunk, Replica.ReadAnew.INSTANCE);
+      tell(chunk, Replica.Reload.INSTANCE);
     }
   }
 
@@ -208,7 +208,7 @@ final class LocalReplicas {
     replicas.put(chunk, replica);
   }
 
-  private void reread(Replica.Reread replica) {
+  private void recovered(Replica.Recovered replica) {
     reading.remove(replica.chunk());
     if (replica.exists()) {
       dropIfGone(replica.chunk());

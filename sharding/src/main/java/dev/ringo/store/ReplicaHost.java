@@ -40,7 +40,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           ListCopies,
           AskForFigures,
           AreAllRead,
-          ReadAnew,
+          Reload,
           ForReplica,
           PutAside,
           PromisesDamaged,
@@ -112,7 +112,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   /** Makes a replica read its file again, after the file was mended. */
-  public record ReadAnew(ChunkId chunk) implements Command {}
+  public record Reload(ChunkId chunk) implements Command {}
 
   /** Passes a command to the present replica of a chunk, if there is one. */
   public record ForReplica(ChunkId chunk, Replica.Command command) implements Command {}
@@ -222,7 +222,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(ListCopies.class, does(list -> list.replyTo().tell(report.list(list))))
         .onMessage(AskForFigures.class, does(ask -> ask.replyTo().tell(report.figures())))
         .onMessage(AreAllRead.class, does(ask -> ask.replyTo().tell(replicas.areRead())))
-        .onMessage(ReadAnew.class, does(message -> replicas.readAnew(message.chunk())))
+        .onMessage(Reload.class, does(message -> replicas.reload(message.chunk())))
         .onMessage(
             ForReplica.class, does(message -> replicas.tell(message.chunk(), message.command())))
         .onMessage(PutAside.class, does(this::putAside))

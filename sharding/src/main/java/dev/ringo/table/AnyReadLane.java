@@ -37,7 +37,7 @@ final class AnyReadLane extends ReadLane {
   }
 
   @Override
-  void askedInVain() {
+  void onUnanswered() {
     turn++;
     if (wasOwner) {
       pause();

@@ -66,7 +66,7 @@ final class KnownTables {
                 // The table may have been deleted, and have another internal name now.
                 ? catalog
                     .askForName(given, timeout)
-                    .thenApply(ReadException::unlessTold)
+                    .thenApply(ReadException::nameOrThrow)
                     .thenCompose(
                         now ->
                             now.equals(table)

@@ -37,7 +37,7 @@ class ReadLane extends ConfirmedLane<FetchResult<byte[]>> {
   }
 
   /** Reacts to a copy or owner that could not answer. */
-  void askedInVain() {
+  void onUnanswered() {
     pause();
   }
 
@@ -77,7 +77,7 @@ class ReadLane extends ConfirmedLane<FetchResult<byte[]>> {
     }
     again(again);
     if (!isBusy && reply.status() != ReadStatus.OK) {
-      askedInVain();
+      onUnanswered();
     }
   }
 

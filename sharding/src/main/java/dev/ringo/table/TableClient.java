@@ -119,7 +119,7 @@ public final class TableClient implements Extension {
         () ->
             catalog
                 .askForName(name, options.timeout())
-                .thenCompose(told -> creation.apply(catalog.current(name)).begin()));
+                .thenCompose(kept -> creation.apply(catalog.current(name)).begin()));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */

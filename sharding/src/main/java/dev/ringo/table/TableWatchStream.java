@@ -85,10 +85,10 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       TableWatchReply news = answer.news().get();
       int partition = answer.partition();
       // At the start of a watch, its reader has no keys to drop.
-      if (news.isAnew() && !answer.from().equals(TablePlace.START)) {
+      if (news.isReset() && !answer.from().equals(TablePlace.START)) {
         resetting.set(partition);
       }
-      if (news.isAnew() && news.place().next() == TablePlace.START.next()) {
+      if (news.isReset() && news.place().next() == TablePlace.START.next()) {
         return List.of();
       }
       if (resetting.get(partition)) {
@@ -195,10 +195,10 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
   }
 
   private CompletionStage<Pair<Step, Answer>> ask(int partition, Step step, Optional<byte[]> key) {
-    Duration patience = step.waits() ? WAIT : timeout;
+    Duration replyTimeout = step.waits() ? WAIT : timeout;
     long pause = step.waits() ? PAUSE.toMillis() : 0;
     return CompletableFuture.supplyAsync(
-            () -> client.watch(partitions, partition, step.from(), key, step.waits(), patience),
+            () -> client.watch(partitions, partition, step.from(), key, step.waits(), replyTimeout),
             CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, client.executor()))
         .thenCompose(asked -> asked)
         .thenApply(
@@ -220,7 +220,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     if (news.status() != ReadStatus.OK) {
       throw client.tables().failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
     }
-    if (!news.isAnew() && news.place().known() < step.from().known()) {
+    if (!news.isReset() && news.place().known() < step.from().known()) {
       throw new ReadException(
           new Failure(
               Reason.INVALID,

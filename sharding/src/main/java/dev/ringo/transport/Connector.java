@@ -206,14 +206,14 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     return this;
   }
 
-  private Behavior<Command> onPort(Port told) {
-    known.put(told.uid(), told);
-    for (Route route : Route.allTo(told.member())) {
+  private Behavior<Command> onPort(Port port) {
+    known.put(port.uid(), port);
+    for (Route route : Route.allTo(port.member())) {
       Connection connection = connections.get(route);
       if (connection != null && connection.beginsToOpen()) {
-        String host = told.member().host().getOrElse(() -> "");
-        String greeting = told.token() + (told.twoWay() && !route.isBulk() ? ownAddress() : "");
-        listener.connect(host, told.port(), greeting, connection::opened, connection::failed);
+        String host = port.member().host().getOrElse(() -> "");
+        String greeting = port.token() + (port.twoWay() && !route.isBulk() ? ownAddress() : "");
+        listener.connect(host, port.port(), greeting, connection::opened, connection::failed);
       }
     }
     return this;

@@ -45,10 +45,6 @@ public final class IncomingValue {
     digest.add(bytes);
   }
 
-  public long length() {
-    return digest.length();
-  }
-
   public SpooledValue finish() throws IOException {
     channel.close();
     ExternalValue value = digest.describe(id);

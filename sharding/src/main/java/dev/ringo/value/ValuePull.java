@@ -40,7 +40,7 @@ final class ValuePull {
    */
   private static final Duration FOR_OTHERS = Duration.ofSeconds(12);
 
-  private record Block(int number, Duration patience, CompletableFuture<byte[]> bytes) {}
+  private record Block(int number, Duration timeout, CompletableFuture<byte[]> bytes) {}
 
   private final ValueFiles files;
   private final Pull pull;
@@ -132,12 +132,12 @@ final class ValuePull {
     while (missing.hasNext() || !asked.isEmpty()) {
       while (missing.hasNext() && asked.size() < WINDOW) {
         int number = missing.next();
-        Duration patience = blocks.waitForNode().plus(FOR_OTHERS);
-        asked.add(new Block(number, patience, blocks.get(number).toCompletableFuture()));
+        Duration timeout = blocks.waitForNode().plus(FOR_OTHERS);
+        asked.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
       }
       Block next = asked.remove();
       byte[] bytes =
-          next.bytes().orTimeout(next.patience().toMillis(), TimeUnit.MILLISECONDS).join();
+          next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
       // Other values may have taken the room meanwhile.
       files.checkRoomFor(bytes.length);
       part.write(next.number(), bytes);

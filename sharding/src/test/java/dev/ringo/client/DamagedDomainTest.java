@@ -92,16 +92,16 @@ final class DamagedDomainTest {
   }
 
   /** Lets a member's copy read its events, as at a start. */
-  private void readAnew(int i) {
+  private void reload(int i) {
     cluster
         .system(i)
         .classicSystem()
         .actorSelection("/system/" + ReplicaHost.NAME)
-        .tell(new ReplicaHost.ReadAnew(CHUNK), ActorRef.noSender());
+        .tell(new ReplicaHost.Reload(CHUNK), ActorRef.noSender());
   }
 
   private void awaitReplacement() {
-    readAnew(member);
+    reload(member);
     Awaitility.await("the quarantine").atMost(PATIENCE).until(() -> health().quarantined() == 1);
     awaitAllValues();
   }
@@ -153,8 +153,8 @@ final class DamagedDomainTest {
     Awaitility.await().atMost(PATIENCE).until(() -> Files.deleteIfExists(index));
     ReplicaOnDisk.zero(otherData, BLOCK, 2 * BLOCK);
     ReplicaOnDisk.zero(data, 0, BLOCK);
-    readAnew(member - 1);
-    readAnew(member);
+    reload(member - 1);
+    reload(member);
     String check = "/system/" + ReplicaHost.NAME + "/quarantine-" + CHUNK;
     ActorSelection quarantine = cluster.system(member).classicSystem().actorSelection(check);
     Awaitility.await()

@@ -304,7 +304,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     zero(data(), first - 1, first);
     zero(data(), whole.length - 1, whole.length);
     StoredLog before = published.get(CHUNK.id()).stored();
-    host.tell(new ReplicaHost.ReadAnew(CHUNK.id()));
+    host.tell(new ReplicaHost.Reload(CHUNK.id()));
     Awaitility.await()
         .atMost(LIMIT)
         .until(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));

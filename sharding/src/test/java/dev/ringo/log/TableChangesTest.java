@@ -40,7 +40,7 @@ final class TableChangesTest {
   @Test
   void aWatcherThatMissesOneCompactionIsNotReset() {
     TableChanges changes = TableChanges.of(compactedOnce(), RUNS, 3, TablePlace.behind(1), 100_000);
-    assertThat(changes.isAnew()).isFalse();
+    assertThat(changes.isReset()).isFalse();
     assertThat(changes.changes()).extracting(TableEntry::version).containsExactly(2L, 3L);
   }
 
@@ -52,7 +52,7 @@ final class TableChangesTest {
       fed = fed.plus(batch, 0);
     }
     TableChanges anew = TableChanges.of(fed, RUNS, 3, TablePlace.behind(1), 100_000);
-    assertThat(anew.isAnew()).isTrue();
+    assertThat(anew.isReset()).isTrue();
     TableChanges changes = TableChanges.of(fed, RUNS, 3, anew.place(), 100_000);
     assertThat(changes.changes()).extracting(TableEntry::version).containsExactly(3L);
     assertThat(changes.place()).isEqualTo(TablePlace.behind(3));
@@ -62,7 +62,7 @@ final class TableChangesTest {
   void whoWatchesOneKeyIsToldOfADeletionWhoseTombstoneIsGone() {
     TableChanges changes =
         TableChanges.ofKey(compacted(), RUNS, 3, TablePlace.behind(1), KEY, 100_000);
-    assertThat(changes.isAnew()).isFalse();
+    assertThat(changes.isReset()).isFalse();
     assertThat(changes.changes()).singleElement().matches(TableEntry::isTombstone);
     assertThat(TableChanges.ofKey(compacted(), RUNS, 3, TablePlace.START, KEY, 100_000).changes())
         .isEmpty();

@@ -69,7 +69,7 @@ final class TableWatcher {
                 key ->
                     TableChanges.ofKey(log, runs, committed, place, key.getBytes(UTF_8), maxBytes))
             .orElseGet(() -> TableChanges.of(log, runs, committed, place, maxBytes));
-    if (changes.isAnew()) {
+    if (changes.isReset()) {
       anew += place.equals(TablePlace.START) ? 0 : 1;
       values.clear();
       versions.clear();
@@ -90,7 +90,7 @@ final class TableWatcher {
   private TablePlace placeAfter(TableChanges changes, TableEntry change) {
     TableWatchReply news =
         new TableWatchReply(
-            1, ReadStatus.OK, changes.isAnew(), List.of(), changes.place(), changes.isWhole());
+            1, ReadStatus.OK, changes.isReset(), List.of(), changes.place(), changes.isWhole());
     return news.placeAfter(place, new TableValue(change.version(), change.frames()));
   }
 

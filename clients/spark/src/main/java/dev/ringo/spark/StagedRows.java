@@ -44,7 +44,7 @@ import org.apache.spark.sql.types.StructType;
 final class StagedRows implements DataWriter<InternalRow> {
 
   /** Exceeds the ten minutes after which nodes have room for more idempotency keys. */
-  private static final Duration PATIENCE = Duration.ofMinutes(11);
+  private static final Duration TIMEOUT = Duration.ofMinutes(11);
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final int BATCH_ROWS = 500;
@@ -147,7 +147,7 @@ final class StagedRows implements DataWriter<InternalRow> {
 
   /** Puts rows until all are stored. */
   private void put(List<Row> batch) throws IOException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     List<Row> left = batch;
     while (!left.isEmpty()) {
       List<Row> open = new ArrayList<>();

@@ -119,7 +119,7 @@ record Batches(GatewayContext context, Uploads uploads) {
   private CompletionStage<HttpResponse> summary(
       BatchStream stream, Source<ByteString, ?> parts, Charge charge) {
     return stream
-        .answering(parts.idleTimeout(patience()))
+        .answering(parts.idleTimeout(idleTimeout()))
         .runWith(Sink.ignore(), context.materializer())
         .thenApply(done -> stream.summary())
         .whenComplete((reply, bug) -> charge.close());
@@ -139,7 +139,7 @@ record Batches(GatewayContext context, Uploads uploads) {
         context
             .budgets()
             .uploads()
-            .during(stream.answering(parts.idleTimeout(patience())), CHARGE)
+            .during(stream.answering(parts.idleTimeout(idleTimeout())), CHARGE)
             .mapMaterializedValue(
                 running -> {
                   first.close();
@@ -148,7 +148,7 @@ record Batches(GatewayContext context, Uploads uploads) {
   }
 
   /** Returns how long the next part may take: it may have to wait for earlier puts. */
-  private Duration patience() {
+  private Duration idleTimeout() {
     return context.bodies().timeout().plus(context.timeouts().longest());
   }
 

@@ -65,7 +65,7 @@ final class DomainRead {
       GetOptions options) {}
 
   /** The number of entries sent, the cursor after them, and the time of the last sign of life. */
-  private record Position(long given, ScanCursor next, long toldNanos) {}
+  private record Position(long given, ScanCursor next, long lastSentNanos) {}
 
   private final Wanted wanted;
   private final GatewayContext context;
@@ -154,8 +154,8 @@ final class DomainRead {
     }
     boolean isQuiet = entries.isEmpty();
     CompletableFuture<ScanResult> coming = after(page, wanted.limit() - given);
-    long told = isQuiet ? before.toldNanos() : System.nanoTime();
-    Position now = new Position(given, page.next(), told);
+    long lastSent = isQuiet ? before.lastSentNanos() : System.nanoTime();
+    Position now = new Position(given, page.next(), lastSent);
     boolean saysWhere = !isQuiet && wanted.form() == EntryForm.FRAMES;
     long bytes = bytesOf(page);
     return new Page(
@@ -188,7 +188,7 @@ final class DomainRead {
     if (wanted.follow() && context.ending().isDone()) {
       return CompletableFuture.completedFuture(failed(Failures.STOPS, now));
     }
-    long silent = System.nanoTime() - now.toldNanos();
+    long silent = System.nanoTime() - now.lastSentNanos();
     return coming
         .thenApply(Optional::of)
         .completeOnTimeout(

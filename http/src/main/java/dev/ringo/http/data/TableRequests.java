@@ -57,7 +57,7 @@ public final class TableRequests {
   private final LineLists lists;
 
   /** Time in which a table of the cluster has to answer. The caller cannot shorten it. */
-  private final Duration patience;
+  private final Duration lookupTimeout;
 
   public TableRequests(GatewayContext context) {
     this.client = context.client();
@@ -65,7 +65,7 @@ public final class TableRequests {
     this.replies = context.budgets().replies();
     this.streams = new TableStreams(context);
     this.lists = LineLists.ofTables(context);
-    this.patience = context.timeouts().get().dividedBy(2);
+    this.lookupTimeout = context.timeouts().get().dividedBy(2);
   }
 
   public Operation of(Call call) {
@@ -115,9 +115,9 @@ public final class TableRequests {
   private CompletionStage<HttpResponse> deleteIfLost(DomainName name, Duration timeout) {
     return client
         .table(name)
-        .withGets(GetOptions.within(patience))
+        .withGets(GetOptions.within(lookupTimeout))
         .size()
-        .thenCombine(client.health(patience), TableRequests::refusal)
+        .thenCombine(client.health(lookupTimeout), TableRequests::refusal)
         .thenCompose(
             refusal ->
                 refusal

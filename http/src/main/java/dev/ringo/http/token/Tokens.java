@@ -67,7 +67,7 @@ public final class Tokens implements Extension {
 
   private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
@@ -106,7 +106,7 @@ public final class Tokens implements Extension {
         settings.isOn() || settings.followsOthers()
             ? RingoClient.get(system)
                 .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.json(Token.class))
-                .withGets(GetOptions.within(PATIENCE))
+                .withGets(GetOptions.within(LOOKUP_TIMEOUT))
             : null;
     catalog = settings.followsOthers() ? Catalog.get(system) : null;
     streams = SystemMaterializer.get(system).materializer();
@@ -200,7 +200,7 @@ public final class Tokens implements Extension {
   private Source<NotUsed, NotUsed> load() {
     Map<String, TokenHolder> loaded = new ConcurrentHashMap<>();
     return Source.completionStage(
-            table.create(TableOptions.within(PATIENCE).withPartitions(1).onAllNodes()))
+            table.create(TableOptions.within(LOOKUP_TIMEOUT).withPartitions(1).onAllNodes()))
         .flatMapConcat(
             created -> {
               if (created instanceof CreateTableResult.TableNotCreated failed) {

@@ -35,7 +35,7 @@ final class Lease implements AutoCloseable {
   private static final int MISSED = 6;
 
   /** Number of intervals after which a program gives up if others always begin at the same time. */
-  private static final int PATIENCE = 30;
+  private static final int MOST_INTERVALS = 30;
 
   private final Store store;
   private final Duration interval;
@@ -62,7 +62,7 @@ final class Lease implements AutoCloseable {
       // Another program has begun at the same time.
       store.delete(own);
       own = "";
-      if (System.nanoTime() - begin > PATIENCE * interval.toNanos()) {
+      if (System.nanoTime() - begin > MOST_INTERVALS * interval.toNanos()) {
         throw CommandFailure.failed(
             "other backups to the same place begin again and again: run one after the other");
       }

@@ -278,7 +278,7 @@ public final class ExportCommand implements Callable<Integer> {
       copy(begin, 0, to, state, List.of(Map.of()));
       return;
     }
-    // A table is written anew, so its state counts no entries.
+    // A table is written again, so its state counts no entries.
     if (inTable.isPresent()
         ? Reply.number(last, "entries") > 0
         : DomainCommands.isOther(last.get("creation"), creation)) {

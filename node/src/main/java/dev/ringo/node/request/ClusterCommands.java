@@ -189,12 +189,12 @@ public final class ClusterCommands {
     String trouble = "";
     while (System.nanoTime() - deadline < 0) {
       Thread.sleep(POLL.toMillis());
-      Request question = gateway.get(LEAVE);
+      Request status = gateway.get(LEAVE);
       try {
-        copies = reportLeaving(question.map(), json);
+        copies = reportLeaving(status.map(), json);
         trouble = "";
       } catch (CommandFailure failure) {
-        if (question.isRefused()) {
+        if (status.isRefused()) {
           reportLeft(copies, json);
           return;
         }

@@ -152,7 +152,7 @@ public final class GatewayClient {
   }
 
   /**
-   * Reads a file anew, as it may be replaced while a command runs. A pipe has its text only once.
+   * Reads a file again, as it may be replaced while a command runs. A pipe has its text only once.
    */
   private synchronized String textOf(Path file) throws IOException {
     if (!texts.containsKey(file) || Files.isRegularFile(file)) {

@@ -30,7 +30,7 @@ final class Rejoin {
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
 
   /** Number of attempts after which the node looks for the reason why they fail. */
-  private static final int PATIENT_ATTEMPTS = 5;
+  private static final int QUIET_ATTEMPTS = 5;
 
   /** The name of an actor that a node has if it only joins, for instance with a new disk. */
   private static final String ONLY_JOINS = "ringo-only-joins";
@@ -82,12 +82,12 @@ final class Rejoin {
     List<Endpoint> running =
         members.stream().filter(member -> member.equals(self) || member.isListening()).toList();
     attemptsAlone = running.size() == 1 ? attemptsAlone + 1 : 0;
-    if (attemptsAlone == PATIENT_ATTEMPTS) {
+    if (attemptsAlone == QUIET_ATTEMPTS) {
       List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
       LOG.warn("None of the last members {} answers. {}.", others, WAY_OUT);
     }
     onlyJoining.retainAll(running);
-    if (++attempts > PATIENT_ATTEMPTS) {
+    if (++attempts > QUIET_ATTEMPTS) {
       running.subList(0, running.indexOf(self)).forEach(this::askWhetherItOnlyJoins);
     }
     List<Endpoint> seeds = seeds(members, running, onlyJoining, self);

@@ -43,7 +43,7 @@ final class TableWork extends Work {
   /** So short that some operations time out before the cluster removes a suspended node. */
   private static final Duration OPERATION = Duration.ofSeconds(10);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration HEALTH = Duration.ofSeconds(5);
   private static final int MOST_OPERATIONS = RegisterHistory.LIMIT / 2;
 
@@ -74,9 +74,9 @@ final class TableWork extends Work {
     for (int i = 0; i < MOST_CREATIONS; i++) {
       ApplicationMember member = members.member(0);
       CompletableFuture<CreateTableResult> created =
-          member.client().table(TABLE).create(TableOptions.within(PATIENCE)).toCompletableFuture();
+          member.client().table(TABLE).create(TableOptions.within(TIMEOUT)).toCompletableFuture();
       Awaitility.await()
-          .atMost(PATIENCE.multipliedBy(2))
+          .atMost(TIMEOUT.multipliedBy(2))
           .until(() -> created.isDone() || member.hasEnded());
       if (created.isDone() && created.join() instanceof TableNotCreated not) {
         throw new IllegalStateException("no table: " + not.failure());
@@ -146,7 +146,7 @@ final class TableWork extends Work {
     Map<String, String> silent = new TreeMap<>();
     for (String key : keys) {
       for (int i = 0; i < MEMBERS && !silent.containsKey(key); i++) {
-        RecordingTable table = table(members.client(i), Read.CONFIRMED, PATIENCE);
+        RecordingTable table = table(members.client(i), Read.CONFIRMED, TIMEOUT);
         if (new TableUser("", key).read(table) != Outcome.READ) {
           silent.put(key, "by client " + i);
         }

@@ -43,7 +43,7 @@ final class Clues {
   }
 
   private final Map<String, Integer> writers = new HashMap<>();
-  private final Map<String, Long> told = new HashMap<>();
+  private final Map<String, Long> reported = new HashMap<>();
   private final Map<String, Seen> seen = new HashMap<>();
   private final Set<String> named = new HashSet<>();
   private final IdentityHashMap<Operation<Request, Answer>, Operation<Request, Answer>> originals =
@@ -57,7 +57,9 @@ final class Clues {
         each.answer()
             .ifPresent(
                 made ->
-                    change.after().ifPresent(value -> told.put(value, ((Changed) made).version())));
+                    change
+                        .after()
+                        .ifPresent(value -> reported.put(value, ((Changed) made).version())));
       }
       if (each.request() instanceof SetIfValue set) {
         set.expected().ifPresent(named::add);
@@ -73,21 +75,21 @@ final class Clues {
   }
 
   /** Returns the restated operations, without reads that got no answer. */
-  List<Operation<Request, Answer>> saidAnew(Collection<Operation<Request, Answer>> history) {
-    List<Operation<Request, Answer>> anew = new ArrayList<>();
+  List<Operation<Request, Answer>> clarified(Collection<Operation<Request, Answer>> history) {
+    List<Operation<Request, Answer>> clarified = new ArrayList<>();
     for (Operation<Request, Answer> each : history) {
       if (each.answer().isPresent() || !(each.request() instanceof Read)) {
         Operation<Request, Answer> clearer = clearer(each);
         originals.put(clearer, each);
-        anew.add(clearer);
+        clarified.add(clearer);
       }
     }
-    return anew;
+    return clarified;
   }
 
   /** Returns the recorded operations for restated ones. */
-  List<Operation<Request, Answer>> originals(List<Operation<Request, Answer>> anew) {
-    return anew.stream().map(originals::get).toList();
+  List<Operation<Request, Answer>> originals(List<Operation<Request, Answer>> clarified) {
+    return clarified.stream().map(originals::get).toList();
   }
 
   private Operation<Request, Answer> clearer(Operation<Request, Answer> operation) {
@@ -126,7 +128,7 @@ final class Clues {
     if (!isWrittenOnce(value)) {
       return 0;
     }
-    return told.getOrDefault(value, seen.containsKey(value) ? seen.get(value).version : 0L);
+    return reported.getOrDefault(value, seen.containsKey(value) ? seen.get(value).version : 0L);
   }
 
   private static Operation<Request, Answer> asSeen(

@@ -134,8 +134,8 @@ final class KeyCheck {
       return found(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + early);
     }
     if (put.outcome() == Outcome.NOT_STORED) {
-      String told = ", of which its writer was told that it is not stored";
-      return found(Kind.NOT_STORED_BUT_SHOWN, get, item.value, "shows " + named(put) + told);
+      String reported = ", of which its writer was told that it is not stored";
+      return found(Kind.NOT_STORED_BUT_SHOWN, get, item.value, "shows " + named(put) + reported);
     }
     return true;
   }

@@ -58,13 +58,13 @@ public final class RegisterChecker {
   public static Verdict<Request, Answer> verdict(
       Collection<Operation<Request, Answer>> ofOneKey, Bound bound) {
     Clues clues = new Clues(ofOneKey);
-    List<Operation<Request, Answer>> anew = clues.saidAnew(ofOneKey);
+    List<Operation<Request, Answer>> clarified = clues.clarified(ofOneKey);
     // The first check lets operations without an answer take effect many times. Most histories that
     // fail the second check fail this one too, and much sooner.
     Verdict<Request, Answer> verdict =
-        Linearizability.check(new Register(), anew, bound, Lost.OFTEN);
+        Linearizability.check(new Register(), clarified, bound, Lost.OFTEN);
     if (verdict.result() != Result.NOT_LINEARIZABLE) {
-      verdict = Linearizability.check(new Register(), anew, bound);
+      verdict = Linearizability.check(new Register(), clarified, bound);
     }
     return new Verdict<>(
         verdict.result(),

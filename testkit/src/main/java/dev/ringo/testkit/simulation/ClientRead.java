@@ -37,12 +37,12 @@ final class ClientRead {
         .forEach(node -> toNode(node, this::confirm));
   }
 
-  private void toNode(Node node, Consumer<SimulatedCopy> question) {
+  private void toNode(Node node, Consumer<SimulatedCopy> request) {
     world.network.send(
         Network.OUTSIDE,
         node.index(),
         () -> "reader " + reader + " asks " + node,
-        () -> node.receive(chunk, question));
+        () -> node.receive(chunk, request));
   }
 
   private void answer(SimulatedOwner owner, SimulatedCopy copy) {

@@ -102,7 +102,7 @@ final class ClusterProcess {
     world.store(this, vote.state());
     members.removeAll(roster().removed());
     if (roster().removed().contains(uid)) {
-      world.startAnew(this);
+      world.restart(this);
     }
   }
 
@@ -175,7 +175,7 @@ final class ClusterProcess {
       other.members.retainAll(members);
     } else if (knowsOther || learnFrom(other) || !isOfMost()) {
       // In Akka, a process learns in this way that another member has removed it.
-      world.startAnew(this);
+      world.restart(this);
     }
   }
 
@@ -233,8 +233,8 @@ final class ClusterProcess {
 
   private void askForRoster(Set<Voter> others) {
     if (roster().number() == 0) {
-      News question = new News(voter, roster());
-      world.send(this, others.stream().map(to -> new Sent(to, question)).toList());
+      News news = new News(voter, roster());
+      world.send(this, others.stream().map(to -> new Sent(to, news)).toList());
     }
   }
 

@@ -219,10 +219,6 @@ final class MembershipWorld {
     }
   }
 
-  ClusterProcess process(long uid) {
-    return processes.get(uid);
-  }
-
   List<ClusterProcess> processes(Collection<Long> uids) {
     return uids.stream().map(processes::get).toList();
   }
@@ -283,7 +279,7 @@ final class MembershipWorld {
   }
 
   /** Restarts a process that was removed from the cluster. Its store stays. */
-  void startAnew(ClusterProcess process) {
+  void restart(ClusterProcess process) {
     if (isRunning(process)) {
       start(process.node());
       trace.note(() -> "%d was removed".formatted(process.node()));

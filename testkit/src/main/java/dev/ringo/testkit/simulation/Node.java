@@ -4,7 +4,6 @@ import dev.ringo.copy.Promises;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.NodeId;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -130,10 +129,6 @@ final class Node {
     copies.put(chunk, new SimulatedCopy(world, this, chunk));
     world.figures.count(Figure.DROPPED_COPIES);
     world.trace.note(() -> this + " drops " + copy.self());
-  }
-
-  Collection<SimulatedCopy> copies() {
-    return copies.values();
   }
 
   /** Delivers a message to the copy of a chunk in the node's current store. */

@@ -181,18 +181,18 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   }
 
   @Override
-  public boolean fetch(long question, ReplicaId copy, long from, long to) {
+  public boolean fetch(long request, ReplicaId copy, long from, long to) {
     world.figures.count(Figure.PAGES_HANDED_IN);
     owner.read(
-        copy, from, to, SimulatedLink.BATCH_BYTES, batches -> handIn.fetched(question, batches));
+        copy, from, to, SimulatedLink.BATCH_BYTES, batches -> handIn.fetched(request, batches));
     return true;
   }
 
   /** Puts entries into another chunk. Chunks that are not in the world accept all entries. */
   @Override
-  public void put(long question, long number, byte[] entries) {
+  public void put(long request, long number, byte[] entries) {
     Consumer<PutStatus> reply =
-        status -> owner.input(() -> handIn.answered(question, new PutStatus[] {status}));
+        status -> owner.input(() -> handIn.answered(request, new PutStatus[] {status}));
     if (number >= world.chunks.size()) {
       reply.accept(PutStatus.STORED);
     } else if (!world.chunks.get((int) number).owners.isEmpty()) {
@@ -202,7 +202,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   }
 
   @Override
-  public void bring(long question, long number, ReplicaId from, List<ExternalValue> values) {
+  public void bring(long request, long number, ReplicaId from, List<ExternalValue> values) {
     throw new IllegalStateException("there are no long values here");
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-final class ProcessWatchTest {
+final class DeathDetectorTest {
 
   /** A node would wait in vain for the heartbeats of the others, and report them as unreachable. */
   @Test

@@ -19,19 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The watch on the processes of other members, which publishes proofs of their death. */
-final class ProcessWatch implements PortWatch.Listener {
+final class DeathDetector implements PortWatch.Listener {
 
   /** The period of checks: Akka expects a new member's heartbeats only after a while. */
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(ProcessWatch.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DeathDetector.class);
 
   private final Cluster cluster;
   private final DeathProofs proofs;
   private final DeathSettings settings;
   private final PortWatch ports;
 
-  private ProcessWatch(Cluster cluster, DeathProofs proofs, DeathSettings settings) {
+  private DeathDetector(Cluster cluster, DeathProofs proofs, DeathSettings settings) {
     this.cluster = cluster;
     this.proofs = proofs;
     this.settings = settings;
@@ -42,7 +42,8 @@ final class ProcessWatch implements PortWatch.Listener {
   static Behavior<Object> create(DeathProofs proofs, DeathSettings settings) {
     return Behaviors.setup(
         context -> {
-          ProcessWatch watch = new ProcessWatch(Cluster.get(context.getSystem()), proofs, settings);
+          DeathDetector watch =
+              new DeathDetector(Cluster.get(context.getSystem()), proofs, settings);
           akka.cluster.typed.Cluster.get(context.getSystem())
               .subscriptions()
               .tell(Subscribe.create(context.getSelf().narrow(), MemberEvent.class));

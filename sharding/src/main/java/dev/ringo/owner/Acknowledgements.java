@@ -9,10 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Answers that wait until entries are committed, or the copies have confirmed the ownership.
- * Waiting clients resend their requests, so a request that is not resent for a while is forgotten.
+ * The acknowledgements of writes, which wait until their entries are committed, and the answers to
+ * reads, which wait until the copies have confirmed the ownership. Waiting clients resend their
+ * requests, so a request that is not resent for a while is forgotten.
  */
-final class WaitingAnswers {
+final class Acknowledgements {
 
   private static final Duration KEEP = Duration.ofSeconds(10);
 
@@ -36,7 +37,7 @@ final class WaitingAnswers {
 
   private long confirmed;
 
-  WaitingAnswers(ChunkContext chunk) {
+  Acknowledgements(ChunkContext chunk) {
     this.chunk = chunk;
   }
 
