@@ -168,12 +168,10 @@ final class ChunkReads {
 
   private CompletionStage<ChunkRead> askClosedCopies(
       ReadRequest request, boolean isFirstNodeSilent, ReplyBudget budget) {
-    PendingChunkRead read =
-        PendingChunkRead.ofCopies(view.membership(), request, true, chunks, budget);
-    if (isFirstNodeSilent) {
-      read.askFirstNodeLast();
-    }
-    return ask(read);
+    return ask(
+        isFirstNodeSilent
+            ? PendingChunkRead.ofOtherCopies(view.membership(), request, chunks, budget)
+            : PendingChunkRead.ofCopies(view.membership(), request, true, chunks, budget));
   }
 
   private CompletionStage<ChunkRead> askOwner(ReadRequest request, ReplyBudget budget) {

@@ -86,16 +86,25 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       boolean wantsClosed,
       KnownChunks chunks,
       ReplyBudget budget) {
-    List<NodeId> nodes =
-        membership.ring().placement(read.chunk(), membership.ring().nodes().size()).stream()
-            .sorted(Comparator.comparing(node -> !membership.reachable().contains(node)))
-            .toList();
-    return new PendingChunkRead(read, nodes, wantsClosed, chunks, budget);
+    return new PendingChunkRead(
+        read, inOrder(membership, read, false), wantsClosed, chunks, budget);
   }
 
-  /** Begins with the second node. Must be called before the read is sent. */
-  void askFirstNodeLast() {
-    next = 1;
+  /** Creates a read of closed copies that asks the chunk's first node after all reachable ones. */
+  static PendingChunkRead ofOtherCopies(
+      Membership membership, ReadRequest read, KnownChunks chunks, ReplyBudget budget) {
+    return new PendingChunkRead(read, inOrder(membership, read, true), true, chunks, budget);
+  }
+
+  private static List<NodeId> inOrder(
+      Membership membership, ReadRequest read, boolean isFirstLate) {
+    List<NodeId> nodes =
+        membership.ring().placement(read.chunk(), membership.ring().nodes().size());
+    return nodes.stream()
+        .sorted(
+            Comparator.<NodeId, Boolean>comparing(node -> !membership.reachable().contains(node))
+                .thenComparing(node -> isFirstLate && node.equals(nodes.get(0))))
+        .toList();
   }
 
   @Override

@@ -20,8 +20,7 @@ import dev.ringo.store.ReplicaHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -45,12 +44,6 @@ final class ReplicaLink extends CopyFeeds.Link {
   private final ChunkId id;
   private final Ownership ownership;
   private final ActorContext<OwnerMessage> actor;
-
-  /**
-   * Cleared at the close: Akka caches the addresses, which must not keep the ownership in memory.
-   */
-  private final AtomicReference<ReplicaLink> open = new AtomicReference<>(this);
-
   private final ActorRef<Replica.ClaimReply> onClaimReply;
   private final ActorRef<Replica.AppendReply> onAppendReply;
   private final ActorRef<CopyReader.EpochConfirmed> onConfirmed;
@@ -76,10 +69,10 @@ final class ReplicaLink extends CopyFeeds.Link {
     this.id = chunk.id();
     this.ownership = chunk.ownership();
     this.actor = chunk.actor();
-    onClaimReply = replyTo(ReplicaLink::claimAnswered);
-    onAppendReply = replyTo((link, answer) -> link.feed().received(answer.reply()));
-    onConfirmed = replyTo((link, answer) -> link.feed().received(answer.confirmed()));
-    onFetched = replyTo(ReplicaLink::fetched);
+    onClaimReply = replyTo(this::claimAnswered);
+    onAppendReply = replyTo(answer -> feed().received(answer.reply()));
+    onConfirmed = replyTo(answer -> feed().received(answer.confirmed()));
+    onFetched = replyTo(this::fetched);
   }
 
   /**
@@ -88,18 +81,13 @@ final class ReplicaLink extends CopyFeeds.Link {
    * ending.
    */
   @SuppressWarnings("unchecked")
-  private <T> ActorRef<T> replyTo(BiConsumer<ReplicaLink, T> handler) {
-    AtomicReference<ReplicaLink> link = open;
+  private <T> ActorRef<T> replyTo(Consumer<T> handler) {
     ActorRef<OwnerMessage> owner = actor.getSelf();
     FunctionRef address =
         ((ActorCell) Adapter.toClassic(actor))
             .addFunctionRef(
                 (sender, answer) -> {
-                  owner.tell(
-                      new FeedStep(
-                          () ->
-                              Optional.ofNullable(link.get())
-                                  .ifPresent(to -> handler.accept(to, (T) answer))));
+                  owner.tell(step(() -> handler.accept((T) answer)));
                   return BoxedUnit.UNIT;
                 },
                 "");
@@ -117,7 +105,6 @@ final class ReplicaLink extends CopyFeeds.Link {
   @Override
   protected void close() {
     super.close();
-    open.set(null);
     endTurn();
     watchRenewal.cancel();
     List.of(onClaimReply, onAppendReply, onConfirmed, onFetched).forEach(actor::stop);

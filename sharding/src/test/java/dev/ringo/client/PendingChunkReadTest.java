@@ -3,6 +3,7 @@ package dev.ringo.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.catalog.DomainRules;
+import dev.ringo.cluster.Membership;
 import dev.ringo.log.Selection;
 import dev.ringo.read.CopyReader.ReadReply;
 import dev.ringo.read.CopyReader.ReadStatus;
@@ -14,7 +15,9 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -52,23 +55,24 @@ final class PendingChunkReadTest {
   }
 
   @Test
-  void aSilentFirstNodeIsAskedLast() {
+  void aSilentFirstNodeIsAskedAfterReachableNodesAndBeforeUnreachableOnes() {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));
     ReadRequest read =
         new ReadRequest(DomainName.of("D"), 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
     KnownChunks chunks = new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     RecordingMessenger messenger =
-        new RecordingMessenger(Duration.ZERO, NodeId.random(), NodeId.random());
-    PendingChunkRead pending =
-        PendingChunkRead.ofCopies(messenger.membership(), read, true, chunks, budget);
+        new RecordingMessenger(Duration.ZERO, NodeId.random(), NodeId.random(), NodeId.random());
+    Membership all = messenger.membership();
+    List<NodeId> nodes = all.nearest(read.chunk());
+    Set<NodeId> reachable = Set.of(nodes.get(0), nodes.get(2));
+    Membership some =
+        new Membership(all.ring(), Map.of(), all.hosts(), Map.of(), Set.of(), reachable, false);
+    PendingChunkRead pending = PendingChunkRead.ofOtherCopies(some, read, chunks, budget);
 
-    pending.askFirstNodeLast();
-    pending.send(1, messenger);
-    pending.send(1, messenger);
+    nodes.forEach(node -> pending.send(1, messenger));
 
-    List<NodeId> nodes = messenger.membership().nearest(read.chunk());
-    assertThat(messenger.nodes).containsExactly(nodes.get(1), nodes.get(0));
+    assertThat(messenger.nodes).containsExactly(nodes.get(2), nodes.get(0), nodes.get(1));
   }
 
   @Test
