@@ -38,7 +38,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_LEARNER_VOTES(8_100) {
+  A_LEARNER_VOTES(10_000) {
     @Override
     public Ownership ownership(
         Epoch epoch, ChunkInfo info, CopiesAt copies, Ownership.Effects effects) {
@@ -79,7 +79,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_MAJORITY_IS_ENOUGH_TO_COMMIT(400) {
+  A_MAJORITY_IS_ENOUGH_TO_COMMIT(5_700) {
     @Override
     public Quorum quorum(CopiesAt copies) {
       return new Quorum(copies) {
@@ -91,7 +91,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  NOBODY_SAYS_THAT_IT_WENT_ON_ALONE(14_200) {
+  NOBODY_SAYS_THAT_IT_WENT_ON_ALONE(22_700) {
     @Override
     public ReplicaLog replicaLog() {
       return new ReplicaLog() {
