@@ -1,12 +1,12 @@
 package dev.ringo.testkit.bench;
 
 import dev.ringo.testkit.harness.Access;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,12 +31,9 @@ final class HttpConnection implements Closeable {
 
   private final Socket socket;
   private final String common;
-
-  /** Reads each byte as one character. A stream would take a lock for each byte of a line. */
-  private final BufferedReader in;
-
+  private final InputStream in;
   private final OutputStream out;
-
+  private final StringBuilder line = new StringBuilder();
   private boolean ended;
 
   HttpConnection(URI url, Optional<Access> access) throws IOException {
@@ -49,9 +46,7 @@ final class HttpConnection implements Closeable {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(ANSWER_MILLIS);
       socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), CONNECT_MILLIS);
-      this.in =
-          new BufferedReader(
-              new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1), BUFFER);
+      this.in = new BufferedInputStream(socket.getInputStream(), BUFFER);
       this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
     } catch (IOException e) {
       socket.close();
@@ -89,22 +84,24 @@ final class HttpConnection implements Closeable {
         ended = lower.contains("close");
       }
     }
-    char[] answer = new char[length];
-    for (int read = 0, more; read < length; read += more) {
-      more = in.read(answer, read, length - read);
-      if (more < 0) {
-        throw new EOFException("the answer ended early");
-      }
+    byte[] answer = in.readNBytes(length);
+    if (answer.length < length) {
+      throw new EOFException("the answer ended early");
     }
-    return new Answer(status, new String(answer).getBytes(StandardCharsets.ISO_8859_1));
+    return new Answer(status, answer);
   }
 
   private String line() throws IOException {
-    String line = in.readLine();
-    if (line == null) {
-      throw new EOFException("the connection ended");
+    line.setLength(0);
+    for (int next = in.read(); next != '\n'; next = in.read()) {
+      if (next < 0) {
+        throw new EOFException("the connection ended");
+      }
+      if (next != '\r') {
+        line.append((char) next);
+      }
     }
-    return line;
+    return line.toString();
   }
 
   @Override
