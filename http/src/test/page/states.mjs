@@ -30,7 +30,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   }
   await image(page, 'console', { fullPage: true });
 
-  const full = (await cluster.add(['--set', 'ringo.store.keep-free=1PiB'])).slice(0, 8);
+  const full = (await cluster.add(['--set', 'ringo.store.min-free-space=1PiB'])).slice(0, 8);
   await state(page, 'reads only');
   assert.match(await row(page, 'Since'), /^\d\d:\d\d:\d\d, \d+ (second|minute)s? ago$/);
   assert.match(await row(page, 'Where'), new RegExp(`^${full} 127.0.0.1$`));

@@ -86,20 +86,20 @@ public record GatewaySettings(
     int inForce = connectionsInForce(connections, connectionMemory / CONNECTION_BYTES);
     ServerSettings server = server(config, inForce, values.max() + drain);
     Duration idle = section.positive("server.idle-timeout");
-    Duration sign = section.positive("sign-of-life");
+    Duration sign = section.positive("heartbeat-interval");
     section.require(
-        sign.compareTo(idle) < 0, "sign-of-life", "less than ringo.http.server.idle-timeout");
+        sign.compareTo(idle) < 0, "heartbeat-interval", "less than ringo.http.server.idle-timeout");
     Duration body = section.positive("body-timeout");
-    long slowest = http.getBytes("slowest-upload");
-    section.require(slowest >= 1, "slowest-upload", "1 or more bytes");
+    long slowest = http.getBytes("min-upload-bytes-per-second");
+    section.require(slowest >= 1, "min-upload-bytes-per-second", "1 or more bytes");
     section.require(
         idle.compareTo(timeouts.longest()) > 0 && idle.compareTo(body) > 0,
         "server.idle-timeout",
-        "more than ringo.http.timeout.longest and ringo.http.body-timeout");
+        "more than ringo.http.timeout.max and ringo.http.body-timeout");
     return new GatewaySettings(
         http.getString("host"),
         port,
-        Set.copyOf(http.getStringList("names")),
+        Set.copyOf(http.getStringList("allowed-hosts")),
         values,
         inForce,
         budgets,
@@ -115,7 +115,7 @@ public record GatewaySettings(
         section.positive("timeout.put"),
         section.positive("timeout.get"),
         section.positive("timeout.monitoring"),
-        section.positive("timeout.longest"));
+        section.positive("timeout.max"));
   }
 
   /**

@@ -23,7 +23,7 @@ final class BatchSummaryTest {
 
   @AutoClose
   private static final RunningGateway gateway =
-      RunningGateway.with("ringo.http { body-timeout = 1s, timeout.longest = 1s }");
+      RunningGateway.with("ringo.http { body-timeout = 1s, timeout.max = 1s }");
 
   @BeforeEach
   void reset() {

@@ -36,7 +36,7 @@ final class BatchesTest {
   @AutoClose
   private static final RunningGateway gateway =
       RunningGateway.with(
-          "ringo.http { drain-limit = 4 MiB, body-timeout = 1s, timeout.longest = 1s }");
+          "ringo.http { drain-limit = 4 MiB, body-timeout = 1s, timeout.max = 1s }");
 
   @BeforeEach
   void reset() {

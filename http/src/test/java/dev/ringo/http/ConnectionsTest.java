@@ -204,8 +204,8 @@ final class ConnectionsTest {
             """
             ringo.http {
               body-timeout = 1s
-              sign-of-life = 1s
-              timeout.longest = 1s
+              heartbeat-interval = 1s
+              timeout.max = 1s
               server { idle-timeout = 2s, socket-options.so-send-buffer-size = 8 KiB }
             }
             """)) {

@@ -32,7 +32,7 @@ final class FollowTest {
 
   @BeforeEach
   void start() {
-    gateway = RunningGateway.with("ringo.http.sign-of-life = 100ms");
+    gateway = RunningGateway.with("ringo.http.heartbeat-interval = 100ms");
     gateway.post("/mon/data/D?create", "");
   }
 

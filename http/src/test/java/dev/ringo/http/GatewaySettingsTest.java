@@ -70,7 +70,7 @@ final class GatewaySettingsTest {
     "ringo.value.max, 0",
     "ringo.value.max, 2 MiB",
     "ringo.value.inline-max, 2 MiB",
-    "ringo.http.slowest-upload, 0",
+    "ringo.http.min-upload-bytes-per-second, 0",
     "ringo.http.port, 70000",
     "ringo.http.port, -1",
     "ringo.http.max-connections, 0",
@@ -81,11 +81,11 @@ final class GatewaySettingsTest {
     "ringo.http.drain-limit, -1",
     "ringo.http.body-timeout, 0",
     "ringo.http.timeout.put, 0",
-    "ringo.http.timeout.longest, -1s",
+    "ringo.http.timeout.max, -1s",
     "ringo.http.server.idle-timeout, 60s",
     "ringo.http.server.idle-timeout, 30s",
-    "ringo.http.sign-of-life, 0",
-    "ringo.http.sign-of-life, 75s",
+    "ringo.http.heartbeat-interval, 0",
+    "ringo.http.heartbeat-interval, 75s",
     "ringo.http.port, abc"
   })
   void aWrongValueIsNamed(String key, String value) {

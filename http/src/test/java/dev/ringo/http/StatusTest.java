@@ -39,7 +39,7 @@ final class StatusTest {
 
   @AutoClose
   private static final RunningGateway gateway =
-      RunningGateway.with("ringo.http.names = [Ringo.example.com]");
+      RunningGateway.with("ringo.http.allowed-hosts = [Ringo.example.com]");
 
   @BeforeEach
   void reset() {
@@ -162,7 +162,7 @@ final class StatusTest {
               .getBytes(StandardCharsets.US_ASCII));
       Reply reply = wire.read();
       assertThat(reply.status()).isEqualTo(status);
-      assertThat(reply.text().contains("ringo.http.names")).isEqualTo(status == 421);
+      assertThat(reply.text().contains("ringo.http.allowed-hosts")).isEqualTo(status == 421);
     }
   }
 

@@ -50,7 +50,7 @@ public final class Rehearsal {
   private static void startHere(List<Integer> ports) {
     List<String> words = start(ports);
     // The second node ends soon, so that there is no use in handing over to it.
-    words.addAll(List.of("--set", "ringo.leave.hand-over-when-stopped=off"));
+    words.addAll(List.of("--set", "ringo.leave.hand-over-on-shutdown=off"));
     Thread node = new Thread(() -> execute(words), "ringo-rehearsal");
     node.setDaemon(true);
     // Without this halt, the second node would wait for this one.

@@ -96,7 +96,7 @@ public final class ClusterView implements Extension {
     this.resolver = ActorRefResolver.get(system);
     this.system = system;
     this.tokensPerNode = system.settings().config().getInt("ringo.ring.tokens");
-    this.settleAfter = system.settings().config().getDuration("ringo.ring.settle-after");
+    this.settleAfter = system.settings().config().getDuration("ringo.ring.rebalance-delay");
     this.membership =
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
     this.provenDead = ProvenDead.get(system);

@@ -104,7 +104,7 @@ public final class StorageLimit {
       return Optional.of("its memory for copies is full: see ringo.memory.max-bytes");
     }
     return free() < keptFree
-        ? Optional.of("its disk is full: see ringo.store.keep-free")
+        ? Optional.of("its disk is full: see ringo.store.min-free-space")
         : Optional.empty();
   }
 

@@ -10,7 +10,7 @@ import dev.ringo.journal.ConfigSection;
 public record TableSettings(int knownEntries, long compactAfter) {
 
   public static TableSettings from(Config table) {
-    int known = new ConfigSection(table, "ringo.table").atLeastOne("known-entries");
-    return new TableSettings(known, table.getBytes("compact-after"));
+    int known = new ConfigSection(table, "ringo.table").atLeastOne("deduplication-window");
+    return new TableSettings(known, table.getBytes("compaction-threshold"));
   }
 }

@@ -17,11 +17,11 @@ record DeathSettings(
     String path = "ringo.failure-detection";
     ConfigSection detection = new ConfigSection(config.getConfig(path), path);
     return new DeathSettings(
-        detection.config().getBoolean("proof-of-death") && listensOnTcp(config),
+        detection.config().getBoolean("detect-process-exit") && listensOnTcp(config),
         detection.atLeastOne("attempts"),
         upTo(LONGEST_INTERVAL, detection, "interval"),
         upTo(LONGEST_CONNECT, detection, "connect-timeout"),
-        detection.atLeastOne("watch-at-most"));
+        detection.atLeastOne("max-monitored-members"));
   }
 
   /** Whether members have a TCP port, as they have not with Aeron. */

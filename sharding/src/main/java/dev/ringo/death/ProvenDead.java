@@ -13,7 +13,7 @@ import dev.ringo.extension.OnePerSystem;
  * The proofs that processes of cluster members are dead, not only silent. A process is proven dead
  * when a connection to its cluster port ended and the port then refused some connects in a row. A
  * cut network, a stalled process or a lost host prove nothing. Watches other members from the first
- * {@link #get} on, unless {@code ringo.failure-detection.proof-of-death} is off.
+ * {@link #get} on, unless {@code ringo.failure-detection.detect-process-exit} is off.
  */
 public final class ProvenDead implements Extension {
 

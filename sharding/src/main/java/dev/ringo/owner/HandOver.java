@@ -86,7 +86,7 @@ public final class HandOver implements Extension {
     boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
     boolean comesBack =
         !isReason(CoordinatedShutdown.clusterLeavingReason())
-            && !system.settings().config().getBoolean("ringo.leave.hand-over-when-stopped");
+            && !system.settings().config().getBoolean("ringo.leave.hand-over-on-shutdown");
     if (isDowned
         || comesBack
         || !Cluster.get(system).selfMember().status().equals(MemberStatus.up())) {

@@ -18,8 +18,8 @@ public record RequestSettings(
     long frame = config.getBytes("akka.remote.artery.advanced.maximum-frame-size");
     return new RequestSettings(
         client.getDuration("attempt-timeout"),
-        client.getDuration("attempt-timeout-after-loss"),
-        client.getDuration("retry-after"),
+        client.getDuration("failover-attempt-timeout"),
+        client.getDuration("retry-backoff"),
         (int) Math.min(client.getBytes("batch-bytes"), frame / 2),
         client.getBytes("max-queued-bytes"),
         client.getInt("max-outstanding"));

@@ -107,7 +107,7 @@ public final class LocalCopies implements Extension {
     if (!store.onDisk()) {
       return new StorageLimit(maxBytes, false);
     }
-    long kept = system.settings().config().getBytes("ringo.store.keep-free");
+    long kept = system.settings().config().getBytes("ringo.store.min-free-space");
     return new StorageLimit(maxBytes, true, Optional.of(FileJournal.directory(system)), kept);
   }
 

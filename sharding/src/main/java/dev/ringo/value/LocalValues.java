@@ -34,7 +34,7 @@ public record LocalValues(ValueFiles files, ActorRef<ValueHost.Command> host) {
                 self,
                 files,
                 ValueNodes.of(ClusterView.get(system)),
-                ringo.getInt("value.pulls-at-once"),
+                ringo.getInt("value.max-concurrent-fetches"),
                 new UnusedValueCleaner(names)),
             ValueHost.NAME,
             ValueHost.props());

@@ -65,7 +65,7 @@ final class ChunksTest {
         LocalCluster.start(
             MEMBERS - 1,
             1,
-            Map.of("ringo.domain.chunk-size", 20_000, "ringo.domain.idle-after", "1 s"));
+            Map.of("ringo.domain.chunk-size", 20_000, "ringo.domain.passivate-after", "1 s"));
   }
 
   private static byte[] value(int number, int length) {

@@ -31,7 +31,7 @@ final class KeepSizeTest {
           100_000,
           "ringo.replication.replace-after",
           "1 s",
-          "ringo.ring.settle-after",
+          "ringo.ring.rebalance-delay",
           "1 s");
 
   private static final int VALUES = 160;

@@ -52,7 +52,7 @@ final class MissingNodesTest {
 
   private static final PutOptions PUT = PutOptions.within(PATIENCE);
   private static final Map<String, Object> SOON =
-      Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.settle-after", "1 s");
+      Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s");
 
   @TempDir private Path root;
 

@@ -39,7 +39,7 @@ final class MovingCopiesTest {
   private static final PutOptions PUT = PutOptions.within(PATIENCE);
   private static final GetOptions GET = GetOptions.within(PATIENCE);
   private static final Map<String, Object> SOON =
-      Map.of("ringo.replication.replace-after", "1 s", "ringo.ring.settle-after", "1 s");
+      Map.of("ringo.replication.replace-after", "1 s", "ringo.ring.rebalance-delay", "1 s");
   private static final int DOMAINS = 12;
 
   private static DomainName domain(int number) {

@@ -145,7 +145,7 @@ final class ProvenDeadTest {
   @Test
   void turnedOffItProvesNothing() {
     try (LocalCluster cluster =
-        LocalCluster.start(1, 1, Map.of("ringo.failure-detection.proof-of-death", "off"))) {
+        LocalCluster.start(1, 1, Map.of("ringo.failure-detection.detect-process-exit", "off"))) {
       UniqueAddress victim = addressOf(cluster.system(1));
       cluster.system(1).terminate();
       Awaitility.await().atMost(LIMIT).until(() -> !isMember(cluster.system(0), victim));

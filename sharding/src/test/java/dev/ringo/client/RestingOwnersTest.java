@@ -24,7 +24,7 @@ final class RestingOwnersTest {
   @Test
   void aDomainThatIsUsedNowAndThenGetsAnOwnerThatStays() throws Exception {
     try (LocalCluster cluster =
-        LocalCluster.start(1, 0, Map.of("ringo.domain.idle-after", IDLE.toMillis() + " ms"))) {
+        LocalCluster.start(1, 0, Map.of("ringo.domain.passivate-after", IDLE.toMillis() + " ms"))) {
       DomainName domain = cluster.create("now-and-then", CreateOptions.within(PATIENCE));
       Set<ChunkId> owned = LocalCopies.get(cluster.system(0)).owned().chunks();
       Awaitility.await("an owner that stays from one put to the next")

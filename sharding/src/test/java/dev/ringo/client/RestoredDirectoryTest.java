@@ -43,7 +43,7 @@ final class RestoredDirectoryTest {
           0,
           0,
           Map.of(
-              "ringo.ring.settle-after", "1 s", "ringo.replication.replace-after", "10 minutes"));
+              "ringo.ring.rebalance-delay", "1 s", "ringo.replication.replace-after", "10 minutes"));
 
   private void put(String key) throws Exception {
     assertThat(

@@ -55,7 +55,7 @@ final class ReturnedValuesTest {
               5 * SHORT,
               "ringo.replication.forced-recovery-after",
               "3 s",
-              "ringo.ring.settle-after",
+              "ringo.ring.rebalance-delay",
               "1 s",
               "akka.actor.testkit.typed.filter-leeway",
               "60 s"));

@@ -27,7 +27,7 @@ final class StalledOwnerTest {
 
   @Test
   void puttingGoesOnWithoutAnEntryWhoseValueIsNowhere() throws Exception {
-    Map<String, Object> settings = Map.of("ringo.replication.stalled-after", "1 s");
+    Map<String, Object> settings = Map.of("ringo.replication.stall-timeout", "1 s");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       RingoClient client = cluster.client(0);
       DomainName domain = DomainName.of("d");

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 final class TableWatchTest {
 
   private static final Map<String, Object> SETTINGS =
-      Map.of("ringo.table.compact-after", "2 KiB", "ringo.replication.replace-after", "1 s");
+      Map.of("ringo.table.compaction-threshold", "2 KiB", "ringo.replication.replace-after", "1 s");
 
   @AutoClose private static LocalCluster cluster;
 

@@ -68,7 +68,7 @@ final class TablesTest {
   static void start() throws Exception {
     // The outcome of a write with the condition "absent" is unknown once it is sent again.
     Map<String, Object> settings =
-        Map.of("ringo.table.compact-after", "2 KiB", "ringo.client.attempt-timeout", "5 s");
+        Map.of("ringo.table.compaction-threshold", "2 KiB", "ringo.client.attempt-timeout", "5 s");
     cluster = LocalCluster.start(3, 1, settings);
     table = create("map");
   }

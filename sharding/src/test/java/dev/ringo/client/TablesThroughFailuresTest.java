@@ -63,7 +63,7 @@ final class TablesThroughFailuresTest {
 
   private static final DomainName NAME = DomainName.of("map");
   private static final Map<String, Object> SETTINGS =
-      Map.of("ringo.table.compact-after", "4 KiB", "ringo.replication.replace-after", "1 s");
+      Map.of("ringo.table.compaction-threshold", "4 KiB", "ringo.replication.replace-after", "1 s");
 
   private static final String LONG = " and more".repeat(111);
 

@@ -106,7 +106,7 @@ final class TakeoverTest {
   @Test
   void anOwnerWhoseLinkFailedGoesOn() throws Exception {
     // Rules out the other remedy, which ends an owner that commits nothing for a time.
-    Map<String, Object> settings = Map.of("ringo.replication.stalled-after", "10 minutes");
+    Map<String, Object> settings = Map.of("ringo.replication.stall-timeout", "10 minutes");
     try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
       RingoClient client = cluster.client(0);
       await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
@@ -124,7 +124,7 @@ final class TakeoverTest {
   @Test
   void whatIsLeftOfThreeCopiesGoesOnWithAllThatWasAcknowledged() throws Exception {
     // On a busy machine, the copy that is left would otherwise count as lagging behind.
-    Map<String, Object> settings = Map.of("ringo.replication.straggler-after", "20 s");
+    Map<String, Object> settings = Map.of("ringo.replication.max-replica-lag", "20 s");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       Created created =
           (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
@@ -174,7 +174,7 @@ final class TakeoverTest {
   void anOwnerWaitsForRoomInACopyThatItNeedsAndGoesOnWithGets() throws Exception {
     Map<String, Object> settings =
         Map.of(
-            "ringo.replication.stalled-after", "1 s", "ringo.replication.takeover-timeout", "1 s");
+            "ringo.replication.stall-timeout", "1 s", "ringo.replication.takeover-timeout", "1 s");
     try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
       putOnOneOfTwoCopies(cluster, 110_000);
       assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);

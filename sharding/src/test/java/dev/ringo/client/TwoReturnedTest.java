@@ -55,7 +55,7 @@ final class TwoReturnedTest {
           0,
           1,
           Map.of(
-              "ringo.replication.forced-recovery-after", "3 s", "ringo.ring.settle-after", "1 s"));
+              "ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s"));
 
   private void put(String key) throws Exception {
     PutOptions options = PutOptions.within(PATIENCE);

@@ -41,7 +41,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   @Override
   public Map<String, String> settings() {
-    return Map.of("ringo.table.compact-after", "2 KiB");
+    return Map.of("ringo.table.compaction-threshold", "2 KiB");
   }
 
   @Override

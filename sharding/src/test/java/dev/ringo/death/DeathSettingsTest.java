@@ -23,7 +23,7 @@ final class DeathSettingsTest {
   @Test
   void itIsOnByDefaultAndCanBeTurnedOff() {
     assertThat(DeathSettings.from(ConfigFactory.load()).isOn()).isTrue();
-    assertThat(with(PREFIX + "proof-of-death", "off").isOn()).isFalse();
+    assertThat(with(PREFIX + "detect-process-exit", "off").isOn()).isFalse();
   }
 
   @Test
@@ -38,7 +38,7 @@ final class DeathSettingsTest {
     "attempts, 0, 1 or more",
     "interval, 0 ms, 1 ms to 10000 ms",
     "connect-timeout, 1 s, 1 ms to 900 ms",
-    "watch-at-most, -1, 1 or more"
+    "max-monitored-members, -1, 1 or more"
   })
   void aWrongValueSaysWhatIsAllowed(String key, String value, String allowed) {
     assertThatThrownBy(() -> with(PREFIX + key, value))

@@ -71,7 +71,7 @@ final class NewProcessTest {
             List.copyOf(roles),
             "akka.cluster.failure-detector.acceptable-heartbeat-pause",
             "2 s",
-            "ringo.failure-detection.proof-of-death",
+            "ringo.failure-detection.detect-process-exit",
             "off");
     Config config =
         LocalCluster.config(

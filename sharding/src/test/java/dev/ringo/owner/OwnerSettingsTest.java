@@ -14,7 +14,7 @@ final class OwnerSettingsTest {
   void theOwnerOfAPartitionKnowsAsManyIdsAsItsCopies() {
     OwnerSettings settings =
         OwnerSettings.from(
-            ConfigFactory.parseString("ringo.table.known-entries = 123")
+            ConfigFactory.parseString("ringo.table.deduplication-window = 123")
                 .withFallback(ConfigFactory.load())
                 .getConfig("ringo"));
     assertThat(settings.knownOf(ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 16)).entries())

@@ -129,11 +129,11 @@ abstract class OwnerWithPlayedCopies {
                     Map.of(
                         "akka.cluster.roles",
                         List.copyOf(Membership.roles(NODE, 1, "localhost")),
-                        "ringo.replication.answer-within",
+                        "ringo.replication.owner-wait-timeout",
                         answerWithin,
                         "ringo.replication.takeover-timeout",
                         takeoverTimeout,
-                        "ringo.domain.idle-after",
+                        "ringo.domain.passivate-after",
                         idleAfter,
                         "ringo.replication.resend-after",
                         "20 ms"))));

@@ -48,7 +48,7 @@ final class RingAllocationTest {
 
   @BeforeAll
   static void start() {
-    cluster = LocalCluster.start(2, 0, Map.of("ringo.ring.settle-after", "1 ms"));
+    cluster = LocalCluster.start(2, 0, Map.of("ringo.ring.rebalance-delay", "1 ms"));
   }
 
   private ActorRef regionAt(String address) {

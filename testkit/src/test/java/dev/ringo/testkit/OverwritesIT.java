@@ -58,7 +58,7 @@ final class OverwritesIT {
         assertThat(bytesOnDisk(cluster.node(node))).as("disk").isLessThanOrEqualTo(MOST_BYTES);
       }
       // Without compaction, the node keeps in its files all that the others send it.
-      cluster.restart(2, "ringo.table.compact-after=1GiB");
+      cluster.restart(2, "ringo.table.compaction-threshold=1GiB");
       cluster.awaitInOrder();
       assertThat(bytesOnDisk(cluster.node(2))).as("sent").isBetween(LIVE_BYTES, MOST_BYTES);
       for (int key = 0; key < KEYS; key++) {

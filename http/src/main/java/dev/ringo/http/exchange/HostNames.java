@@ -32,7 +32,7 @@ public record HostNames(Set<String> more) {
                 ErrorCode.WRONG_HOST.reply(
                     "This node is not known as "
                         + host.address()
-                        + ". Use its IP address, or add the name to ringo.http.names."));
+                        + ". Use its IP address, or add the name to ringo.http.allowed-hosts."));
   }
 
   private boolean isKnown(String address) {

@@ -50,7 +50,7 @@ public final class NodeLog {
   static void apply(Config config) {
     logger("dev.ringo").setLevel(level(config, "ringo.log.level"));
     Logger root = logger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    root.setLevel(level(config, "ringo.log.others"));
+    root.setLevel(level(config, "ringo.log.library-level"));
     if (root.getAppender(STANDARD_ERROR) instanceof OutputStreamAppender<ILoggingEvent> standard) {
       Encoder<ILoggingEvent> encoder = encoder(config, standard);
       String file = config.getString("ringo.log.file");
@@ -99,7 +99,7 @@ public final class NodeLog {
     window.setContext(context);
     window.setParent(appender);
     window.setFileNamePattern(file + ".%i");
-    window.setMaxIndex(config.getInt("ringo.log.old-files"));
+    window.setMaxIndex(config.getInt("ringo.log.max-rotated-files"));
     appender.setContext(context);
     appender.setFile(file);
     appender.setEncoder(encoder);

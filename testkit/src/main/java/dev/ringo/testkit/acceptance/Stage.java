@@ -55,7 +55,7 @@ final class Stage implements AutoCloseable {
     return spec.withSettings(
         Stream.concat(
                 Stream.of(
-                    "ringo.ring.settle-after=3s",
+                    "ringo.ring.rebalance-delay=3s",
                     "akka.cluster.failure-detector.acceptable-heartbeat-pause=30s",
                     "ringo.node.join-timeout=2 minutes",
                     "ringo.node.start-timeout=150s"),

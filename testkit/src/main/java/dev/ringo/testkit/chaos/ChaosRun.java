@@ -24,7 +24,7 @@ final class ChaosRun {
 
   private static final List<String> FOR_GOOD =
       List.of(
-          "ringo.leave.hand-over-when-stopped=on",
+          "ringo.leave.hand-over-on-shutdown=on",
           "ringo.replication.replace-after=10s",
           "ringo.replication.forced-recovery-after=8s");
 

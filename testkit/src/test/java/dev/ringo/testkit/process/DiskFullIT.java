@@ -97,12 +97,12 @@ final class DiskFullIT {
               () ->
                   client.put("full", "x" + puts.incrementAndGet()) != Outcome.STORED
                       && !troubleOf(node).isEmpty());
-      assertThat(troubleOf(node)).contains("ringo.store.keep-free");
+      assertThat(troubleOf(node)).contains("ringo.store.min-free-space");
 
       node.kill();
       ProcessNode again = cluster.start(spec.withId(node.id()));
       assertThat(patient.get("key").orElseThrow()).contains("before");
-      assertThat(troubleOf(again)).contains("ringo.store.keep-free");
+      assertThat(troubleOf(again)).contains("ringo.store.min-free-space");
 
       Files.delete(filler);
       assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);

@@ -51,13 +51,13 @@ final class TortureIT {
           .withSettings(
               "ringo.http.max-upload-bytes=80%",
               "ringo.http.body-timeout=2s",
-              "ringo.http.timeout.longest=3s",
+              "ringo.http.timeout.max=3s",
               "ringo.http.timeout.create=3s",
               "ringo.http.timeout.put=3s",
               "ringo.http.timeout.get=3s",
               "ringo.http.timeout.monitoring=3s",
               "ringo.http.server.idle-timeout=4s",
-              "ringo.http.sign-of-life=2s");
+              "ringo.http.heartbeat-interval=2s");
 
   private final long seed = Long.getLong("ringo.torture.seed", new Random().nextInt(1_000_000));
   private final Map<String, AtomicInteger> answers = new ConcurrentSkipListMap<>();
