@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} does not answer Prometheus.
           runbook: docs/run/replace-a-machine.md
-      - alert: RingoCopiesMissing
+      - alert: RingoUnderReplicated
         expr: max(ringo_cluster_chunks_incomplete) > 0
         for: 30m
         labels: {severity: warning}
@@ -45,7 +45,7 @@ groups:
           summary: The disk of {{ $labels.instance }} will be full within three days.
           runbook: docs/run/disk-full.md
       - alert: RingoDamage
-        expr: ringo_damaged_places > 0 or ringo_disk_trouble > 0
+        expr: ringo_damaged_regions > 0 or ringo_disk_error > 0
         for: 1h
         labels: {severity: warning}
         annotations:

@@ -261,6 +261,6 @@ class BatchTest(unittest.TestCase):
             ringo.put_many("packages", [("a", b"1")])
 
     def test_health(self) -> None:
-        health = whole(b'{"state":"ok","sentence":"All is well."}')
+        health = whole(b'{"state":"ok","summary":"All is well."}')
         with GatewayStub(health) as stub, Ringo(stub.host) as ringo:
             self.assertEqual("ok", ringo.health()["state"])

@@ -92,8 +92,8 @@ class DomainsTest(unittest.TestCase):
 
     def test_health(self) -> None:
         health = self.ringo.health()
-        self.assertIn(health["state"], ("ok", "copies missing"))
-        self.assertTrue(health["sentence"])
+        self.assertIn(health["state"], ("ok", "under-replicated"))
+        self.assertTrue(health["summary"])
         self.assertEqual((1, [], 0), (health["nodes"], health["away"], health["unavailable"]))
 
     def test_a_chunk_by_its_id(self) -> None:

@@ -46,7 +46,7 @@ export interface Health {
   /** `ok`, or what is wrong. */
   state: string;
   /** The same for people. */
-  sentence: string;
+  summary: string;
   [figure: string]: unknown;
 }
 

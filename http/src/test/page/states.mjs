@@ -31,7 +31,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await image(page, 'console', { fullPage: true });
 
   const full = (await cluster.add(['--set', 'ringo.store.min-free-space=1PiB'])).slice(0, 8);
-  await state(page, 'reads only');
+  await state(page, 'read-only');
   assert.match(await row(page, 'Since'), /^\d\d:\d\d:\d\d, \d+ (second|minute)s? ago$/);
   assert.match(await row(page, 'Where'), new RegExp(`^${full} 127.0.0.1$`));
   assert.match(await row(page, 'Still works'), /^Everything can be read\. Values can be put/);
@@ -44,7 +44,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await state(page, 'ok');
   const dead = cluster.nodes[2].id;
   cluster.kill(2);
-  await state(page, 'copies missing');
+  await state(page, 'under-replicated');
   await page.locator('.nodes [data-state=bad]', { hasText: new RegExp(`^${dead.slice(0, 8)}.*missing since`) }).waitFor();
   assert.match(await row(page, 'Where'), new RegExp(`^${dead.slice(0, 8)} 127.0.0.1 does not answer since`));
   assert.match(await row(page, 'What to do'), new RegExp(`ringo start --data DIRECTORY/${dead}`));

@@ -63,5 +63,5 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await page.getByText('This token has expired.').waitFor();
   assert.equal(await page.locator('.verdict').count(), 0);
   await signIn(admin);
-  await state(page, 'copies missing');
+  await state(page, 'under-replicated');
 });

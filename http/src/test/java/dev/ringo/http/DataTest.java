@@ -51,7 +51,7 @@ final class DataTest {
     isJson(reply, 200, "[\"ok\",[\"" + OWNER + "\",\"" + CHUNK + "\"]]");
     assertThat(CHUNK).matches("[0-9A-F]{32}");
     assertThat(reply.header("server")).contains("Ringo");
-    assertThat(reply.header("ringo-copies")).isEmpty();
+    assertThat(reply.header("ringo-replicas")).isEmpty();
   }
 
   @Test
@@ -85,7 +85,7 @@ final class DataTest {
             FakeRingo.done(new CreateResult.Created(FakeRingo.NODE, ChunkId.of(0, D), 2, 3)));
     Reply reply = gateway.post("/mon/data/D?create", "");
     isJson(reply, 200, "[\"ok\",[\"" + OWNER + "\",\"" + CHUNK + "\"]]");
-    assertThat(reply.header("ringo-copies")).contains("2 of 3");
+    assertThat(reply.header("ringo-replicas")).contains("2 of 3");
   }
 
   @Test

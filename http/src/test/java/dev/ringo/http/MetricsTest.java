@@ -54,9 +54,9 @@ final class MetricsTest {
     assertThat(metrics())
         .contains("ringo_cluster_nodes 1.0\n")
         .contains("ringo_cluster_chunks 1.0\n")
-        .contains("ringo_copies 1.0\n")
+        .contains("ringo_replicas 1.0\n")
         .contains("ringo_owned_chunks 1.0\n")
-        .contains("ringo_cluster_state{ringo_cluster_state=\"copies missing\"} 1\n")
+        .contains("ringo_cluster_state{ringo_cluster_state=\"under-replicated\"} 1\n")
         .contains("jvm_memory_used_bytes");
   }
 

@@ -136,7 +136,7 @@ final class MonitoringTest {
     assertThat(gateway.get("/mon/ring/nodes?detail").text())
         .contains(
             "\"on_ring\":true,\"shards\":512,\"share\":0.5,\"version\":\"0.1.0\",\"stored\":0,\"stored_max\":104857600,"
-                + "\"owners\":2,\"copies\":5}")
+                + "\"owners\":2,\"replicas\":5}")
         .contains("\"on_ring\":false,\"shards\":0,\"share\":0.0,\"version\":\"\"}");
   }
 
@@ -226,7 +226,7 @@ final class MonitoringTest {
 
     Reply told = gateway.post("/mon/ring/leave", "", "Ringo-Command: leave");
     assertThat(told.status()).isEqualTo(202);
-    assertThat(told.text()).contains("\"leaving\":true", "\"copies\":2", "chunk 0 of a domain");
+    assertThat(told.text()).contains("\"leaving\":true", "\"replicas\":2", "chunk 0 of a domain");
     assertThat(gateway.get("/mon/ring/leave").text()).contains("\"leaving\":true");
   }
 
@@ -277,9 +277,9 @@ final class MonitoringTest {
                         Optional.of(new DiskForecast(7, Optional.of(2L)))))));
     assertThat(gateway.get("/mon/ring/nodes?detail").text())
         .contains("\"disk\":[\"50%\",\"0%\",\"10\",1000]")
-        .contains("\"disk_free\":10,\"disk_size\":20,\"damaged\":2,\"mended\":3")
-        .contains("\"differing\":1,\"quarantined\":4,\"trouble\":\"disk full\"")
-        .contains("\"disk_room\":7,\"disk_growth\":2,\"disk_full_in\":3.5");
+        .contains("\"disk_free\":10,\"disk_size\":20,\"damaged\":2,\"repaired\":3")
+        .contains("\"differing\":1,\"quarantined\":4,\"disk_error\":\"disk full\"")
+        .contains("\"disk_available\":7,\"disk_growth\":2,\"disk_full_in\":3.5");
   }
 
   @Test

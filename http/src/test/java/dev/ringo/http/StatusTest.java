@@ -132,7 +132,7 @@ final class StatusTest {
   void whatIsWrongIsSaidWithItsTimeAndAdvice() {
     gateway.ringo.health = List.of(new Answer(A, true, false, false, Optional.empty()));
     assertThat(gateway.get("/mon/ring/health").text())
-        .startsWith("{\"state\":\"copies missing\"")
+        .startsWith("{\"state\":\"under-replicated\"")
         .contains("\"advice\":{\"works\":\"Everything can be read and written.\",\"todo\":\"")
         .contains(
             "\"command\":\"./ringo start --join HOST:PORT\",\"page\":\"run/replace-a-machine\"}");

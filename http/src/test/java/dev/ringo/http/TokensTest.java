@@ -219,7 +219,7 @@ final class TokensTest {
         .contains("chunk 0 of a domain");
     String curious = create("curious", "read=other");
     assertThat(textOf(admitted(curious, "/mon/ring/leave", monitoring::of)).join())
-        .isEqualTo("{\"leaving\":true,\"copies\":2,\"waiting_for\":[]}");
+        .isEqualTo("{\"leaving\":true,\"replicas\":2,\"waiting_for\":[]}");
   }
 
   @Test

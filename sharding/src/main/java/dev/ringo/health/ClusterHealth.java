@@ -60,9 +60,9 @@ public record ClusterHealth(
     /** All acknowledged entries have all copies. Some copies may be moving. */
     OK("ok"),
     /** All data can be read and written, but copies are missing or damaged. */
-    COPIES_MISSING("copies missing"),
+    COPIES_MISSING("under-replicated"),
     /** All data can be read, but some nodes take no values. */
-    READS_ONLY("reads only"),
+    READS_ONLY("read-only"),
     /** Some domains cannot be read or written. */
     SOME_UNAVAILABLE("some domains unavailable"),
     /** No domain can be read or written. */

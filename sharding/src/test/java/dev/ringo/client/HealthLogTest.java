@@ -35,7 +35,7 @@ final class HealthLogTest {
               .table(0, DomainName.of("t"))
               .create(TableOptions.within(Duration.ofSeconds(60)).withPartitions(PARTITIONS)));
       LoggingTestKit.empty()
-          .withMessageRegex("Health: copies missing.*" + LOWEST + ".*")
+          .withMessageRegex("Health: under-replicated.*" + LOWEST + ".*")
           .expect(
               cluster.system(0),
               () -> {

@@ -141,7 +141,7 @@ public final class DomainRequests {
       HttpResponse reply = Replies.ok(List.of("ok", where));
       return created.copies() < created.wanted()
           ? reply.addHeader(
-              RawHeader.create("Ringo-Copies", created.copies() + " of " + created.wanted()))
+              RawHeader.create("Ringo-Replicas", created.copies() + " of " + created.wanted()))
           : reply;
     } else if (result instanceof CreateFailed failed) {
       HttpResponse reply = Failures.reply(failed.failure());

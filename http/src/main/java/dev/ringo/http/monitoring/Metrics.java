@@ -93,7 +93,7 @@ public final class Metrics {
 
   private final Map<Gauge, ToDoubleFunction<Figures>> ofNode =
       Map.of(
-          gauge("ringo_copies", "Copies of chunks on this node"),
+          gauge("ringo_replicas", "Copies of chunks on this node"),
           Figures::copies,
           gauge("ringo_owned_chunks", "Chunks that this node serves as the owner"),
           Figures::owners,
@@ -105,9 +105,9 @@ public final class Metrics {
           figures -> figures.disk().freeBytes(),
           gauge("ringo_disk_size_bytes", "Size of this node's disk, 0 for a node in memory"),
           figures -> figures.disk().totalBytes(),
-          gauge("ringo_damaged_places", "Damaged places on the disk that are not mended yet"),
+          gauge("ringo_damaged_regions", "Damaged places on the disk that are not mended yet"),
           figures -> figures.disk().damaged(),
-          gauge("ringo_disk_trouble", "1 if the disk cannot be read or written, else 0"),
+          gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
           figures -> figures.disk().trouble().isPresent() ? 1 : 0);
 
   /**

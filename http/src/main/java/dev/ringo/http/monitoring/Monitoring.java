@@ -153,7 +153,7 @@ public final class Monitoring {
         Replies.json(
             code,
             Replies.object(
-                "leaving", leaving, "copies", left.copies(), "waiting_for", waitingFor)));
+                "leaving", leaving, "replicas", left.copies(), "waiting_for", waitingFor)));
   }
 
   private CompletionStage<HttpResponse> forget(Optional<String> node, Duration timeout) {

@@ -64,7 +64,7 @@ public record Status(RingoClient client, boolean isInsecure) {
               node.put("stored", figures.stored());
               node.put("stored_max", figures.limit());
               node.put("owners", figures.owners());
-              node.put("copies", figures.copies());
+              node.put("replicas", figures.copies());
               putDisk(node, figures.disk());
               figures.forecast().ifPresent(forecast -> put(node, forecast));
             });
@@ -79,14 +79,14 @@ public record Status(RingoClient client, boolean isInsecure) {
     node.put("disk_free", disk.freeBytes());
     node.put("disk_size", disk.totalBytes());
     node.put("damaged", disk.damaged());
-    node.put("mended", disk.mended());
+    node.put("repaired", disk.mended());
     node.put("differing", disk.differing());
     node.put("quarantined", disk.quarantined());
-    node.put("trouble", disk.trouble().orElse(""));
+    node.put("disk_error", disk.trouble().orElse(""));
   }
 
   private static void put(Map<String, Object> node, DiskForecast forecast) {
-    node.put("disk_room", forecast.roomBytes());
+    node.put("disk_available", forecast.roomBytes());
     forecast.bytesADay().ifPresent(bytes -> node.put("disk_growth", bytes));
     forecast.daysUntilFull().ifPresent(days -> node.put("disk_full_in", days));
   }
@@ -145,11 +145,11 @@ public record Status(RingoClient client, boolean isInsecure) {
             progress ->
                 Replies.object(
                     "node", node.node().toString(),
-                    "copies", progress.copies(),
+                    "replicas", progress.copies(),
                     "left", progress.left(),
                     "bytes", progress.bytes(),
                     "damaged", progress.disk().damaged(),
-                    "mended", progress.disk().mended(),
+                    "repaired", progress.disk().mended(),
                     "differing", progress.disk().differing()));
   }
 
@@ -215,7 +215,7 @@ public record Status(RingoClient client, boolean isInsecure) {
   private static Map<String, Object> numbers(ClusterHealth health) {
     return Replies.object(
         "state", health.state().word(),
-        "sentence", health.sentence(),
+        "summary", health.sentence(),
         "nodes", health.nodes(),
         "away", health.away().stream().map(Object::toString).toList(),
         "missing_nodes", health.missingNodes().stream().map(Status::missing).toList(),
@@ -225,16 +225,16 @@ public record Status(RingoClient client, boolean isInsecure) {
         "missing", health.missing(),
         "incomplete", health.incomplete(),
         "unavailable", health.unavailable(),
-        "doubtful", health.doubtful(),
-        "filling", health.filling(),
+        "force_recovered", health.doubtful(),
+        "catching_up", health.filling(),
         "leaving", health.leaving(),
-        "owners_elsewhere", health.ownersElsewhere(),
+        "misplaced_owners", health.ownersElsewhere(),
         "behind_entries", health.behind(),
         "damaged", health.damaged(),
-        "mended", health.mended(),
+        "repaired", health.mended(),
         "differing", health.differing(),
         "quarantined", health.quarantined(),
-        "troubles", health.troubles().stream().map(Status::trouble).toList());
+        "read_only_nodes", health.troubles().stream().map(Status::trouble).toList());
   }
 
   private static Map<String, String> missing(MissingNode node) {
@@ -242,7 +242,7 @@ public record Status(RingoClient client, boolean isInsecure) {
   }
 
   private static Map<String, String> trouble(ClusterHealth.Trouble trouble) {
-    return Map.of("node", trouble.node().toString(), "why", trouble.why());
+    return Map.of("node", trouble.node().toString(), "reason", trouble.why());
   }
 
   private static Map<String, Object> moving(Moving moving) {
@@ -253,7 +253,7 @@ public record Status(RingoClient client, boolean isInsecure) {
         "path", PercentEncoding.encode(domain.given().bytes()),
         "chunk", moving.copy().info().number(),
         "node", moving.node().toString(),
-        "has", moving.copy().has(),
+        "entries", moving.copy().has(),
         "behind", moving.copy().behind());
   }
 }

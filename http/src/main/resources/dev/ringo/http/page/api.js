@@ -172,7 +172,7 @@ async function accepted(response) {
 export async function createDomain(path, options) {
   const response = await send(`/mon/data/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_PATIENCE);
   await accepted(response);
-  return response.headers.get('Ringo-Copies');
+  return response.headers.get('Ringo-Replicas');
 }
 
 export const createTable = (path, options) =>

@@ -99,8 +99,8 @@ function Put({ domain, path, version, onDone }) {
 
 function roleOf(copy) {
   if (copy.owner) return 'owner';
-  if (!copy.counts) return copy.wanted ? 'being filled' : 'to be dropped';
-  if (!copy.wanted) return 'moves away';
+  if (!copy.voter) return copy.assigned ? 'being filled' : 'to be dropped';
+  if (!copy.assigned) return 'moves away';
   return copy.behind > 0 ? `catches up: ${count(copy.behind)} to go` : 'in order';
 }
 

@@ -10,7 +10,7 @@ const FIRST = 8;
 function stateOf(node) {
   if (node.missing) return ['bad', `missing since ${time(new Date(node.missing))}`];
   if (!node.ok) return ['bad', 'does not answer'];
-  if (node.trouble) return ['bad', 'takes no values'];
+  if (node.disk_error) return ['bad', 'takes no values'];
   if (!node.on_ring) return ['warn', 'joins or leaves'];
   return node.damaged > 0 ? ['warn', counted(node.damaged, 'damaged place')] : ['ok', 'up'];
 }
@@ -33,9 +33,9 @@ function forecast(node) {
 
 function Disk({ node }) {
   if (!node.disk_size) return html`<span class="dim">${node.ok ? 'none: all in memory' : '–'}</span>`;
-  const used = node.disk_size - node.disk_room;
-  if (node.disk_room === 0) return html`<${Bar} share=${1} /> full`;
-  return html`<${Bar} share=${used / node.disk_size} /> ${bytes(node.disk_room)} left, <span data-soon=${node.disk_full_in < 14}>${forecast(node)}</span>`;
+  const used = node.disk_size - node.disk_available;
+  if (node.disk_available === 0) return html`<${Bar} share=${1} /> full`;
+  return html`<${Bar} share=${used / node.disk_size} /> ${bytes(node.disk_available)} left, <span data-soon=${node.disk_full_in < 14}>${forecast(node)}</span>`;
 }
 
 const Memory = ({ node }) => (node.ok
@@ -55,7 +55,7 @@ const Row = ({ node, load, onChoose }) => html`
       <button type="button" class="link" title=${`Show the domains on ${node.node}`} onClick=${() => onChoose(node.node)}>${nodeName(node.node)}</button>
       <span class="dim">${hostOf(node.node)}</span>
     </th>
-    <td class="state" title=${node.trouble}>${node.state[1]}</td>
+    <td class="state" title=${node.disk_error}>${node.state[1]}</td>
     <td data-title="Disk"><${Disk} node=${node} /></td>
     <td data-title="Memory"><${Memory} node=${node} /></td>
     <td data-title="Requests">${requests(node, load)}</td>
@@ -64,12 +64,12 @@ const Row = ({ node, load, onChoose }) => html`
 
 function Moving({ health }) {
   const [shown, more] = useMore(health.moving, 3);
-  return health.filling > 0 && html`
-    <h3>${counted(health.filling, 'copy is', 'copies are')} being filled</h3>
+  return health.catching_up > 0 && html`
+    <h3>${counted(health.catching_up, 'copy is', 'copies are')} being filled</h3>
     <ul class="moving">
       ${shown.map((copy) => html`
         <li key=${copy.id + copy.node}>
-          <${Bar} share=${copy.has / Math.max(1, copy.has + copy.behind)} />
+          <${Bar} share=${copy.entries / Math.max(1, copy.entries + copy.behind)} />
           <bdi>${nameOf(copy.domain, copy.path)}</bdi> on ${nodeName(copy.node)}: ${copy.behind > 0 ? `${counted(copy.behind, 'entry', 'entries')} to go` : 'begins'}
         </li>`)}
     </ul>

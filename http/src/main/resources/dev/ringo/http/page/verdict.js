@@ -6,8 +6,8 @@ import { html } from './preact.js';
 const HEADLINES = {
   ok: 'Everything is well.',
   'node missing': 'All data has its copies, but a node is missing.',
-  'copies missing': 'All data is there, but in too few copies.',
-  'reads only': 'All data can be read, but not every node takes new values.',
+  'under-replicated': 'All data is there, but in too few copies.',
+  'read-only': 'All data can be read, but not every node takes new values.',
   'some domains unavailable': 'Some domains cannot be read or written.',
   unavailable: 'No domain can be read or written.',
 };
@@ -17,11 +17,11 @@ const ago = (text) => `${time(new Date(text))}, ${span((Date.now() - new Date(te
 /** The nodes that the trouble is on, each with a reason or a time. */
 function nodesOf(health) {
   return [
-    ...health.missing_nodes.map(({ node, since }) => ({ node, why: `does not answer since ${time(new Date(since))}` })),
+    ...health.missing_nodes.map(({ node, since }) => ({ node, reason: `does not answer since ${time(new Date(since))}` })),
     ...health.away.filter((node) => !health.missing_nodes.some((missing) => missing.node === node))
-      .map((node) => ({ node, why: 'does not answer' })),
+      .map((node) => ({ node, reason: 'does not answer' })),
     // The sentence has the reasons of the first three.
-    ...health.troubles.map(({ node, why }, i) => ({ node, why: i > 2 && why })),
+    ...health.read_only_nodes.map(({ node, reason }, i) => ({ node, reason: i > 2 && reason })),
   ];
 }
 
@@ -40,7 +40,7 @@ const Advice = ({ advice }) => html`
 export function Verdict({ health }) {
   const nodes = nodesOf(health);
   // The full names of nodes have a row of their own.
-  const sentence = health.sentence.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
+  const sentence = health.summary.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
   const state = health.state === 'ok' && health.advice ? 'node missing' : health.state;
   return html`
     <section class="verdict" data-state=${state}>
@@ -52,8 +52,8 @@ export function Verdict({ health }) {
       ${state !== 'ok' && html`
         <dl>
           ${health.since && html`<dt>Since</dt><dd>${ago(health.since)}</dd>`}
-          ${nodes.length > 0 && html`<dt>Where</dt><dd><ul>${nodes.slice(0, 5).map(({ node, why }) => html`
-            <li key=${node}><b title=${node}>${nodeName(node)}</b> ${hostOf(node)} ${why}</li>`)}
+          ${nodes.length > 0 && html`<dt>Where</dt><dd><ul>${nodes.slice(0, 5).map(({ node, reason }) => html`
+            <li key=${node}><b title=${node}>${nodeName(node)}</b> ${hostOf(node)} ${reason}</li>`)}
             ${nodes.length > 5 && html`<li>and ${counted(nodes.length - 5, 'other node')}</li>`}</ul></dd>`}
           ${health.advice && html`<${Advice} advice=${health.advice} />`}
         </dl>`}

@@ -45,7 +45,7 @@ public final class ClusterCommands {
     if (json.isWanted()) {
       System.out.println(Json.text(health));
     } else {
-      System.out.println(state + ": " + health.get("sentence"));
+      System.out.println(state + ": " + health.get("summary"));
       printAdvice(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
       printFigures(health);
@@ -129,12 +129,12 @@ public final class ClusterCommands {
           Reply.is(node, "ok") ? "yes" : "no",
           Reply.is(node, "on_ring") ? node.get("shards") : null,
           node.get("owners"),
-          node.get("copies"),
+          node.get("replicas"),
           known ? disk.get(0) : null,
           known ? disk.get(2) : null,
           known ? disk.get(3) : null,
           node.get("damaged"),
-          node.get("trouble"));
+          node.get("disk_error"));
     }
     json.print(table, nodes);
   }
@@ -153,7 +153,7 @@ public final class ClusterCommands {
         new TextTable("node", "copies", "left", "bytes read", "damaged", "mended", "differing");
     for (Map<?, ?> node : nodes) {
       table.add(
-          Stream.of("node", "copies", "left", "bytes", "damaged", "mended", "differing")
+          Stream.of("node", "replicas", "left", "bytes", "damaged", "repaired", "differing")
               .map(node::get)
               .toArray());
     }
@@ -219,11 +219,11 @@ public final class ClusterCommands {
 
   /** Prints the progress, and returns the number of copies that the node still has. */
   private static long reportLeaving(Map<?, ?> status, JsonOption json) {
-    long copies = Reply.number(status, "copies");
+    long copies = Reply.number(status, "replicas");
     List<?> waitsFor = Reply.list(status.get("waiting_for"));
     json.say(
         "leaving: " + copies + " copies to be handed over " + waitsFor,
-        Json.object("left", false, "copies", copies, "waiting_for", waitsFor));
+        Json.object("left", false, "replicas", copies, "waiting_for", waitsFor));
     return copies;
   }
 
@@ -277,7 +277,7 @@ public final class ClusterCommands {
                     health,
                     "unavailable",
                     "may lack their last values, as most of their copies are lost"),
-                loss(health, "doubtful", "may lack values that only the missing nodes have"))
+                loss(health, "force_recovered", "may lack values that only the missing nodes have"))
             .flatMap(Optional::stream)
             .toList();
     // A node that was not seen since all nodes started is known only by its address.
@@ -293,7 +293,7 @@ public final class ClusterCommands {
     if (!missing(health).containsAll(Reply.list(health.get("away")))) {
       return "the losses are not known while other nodes do not answer: ask again later";
     }
-    return Reply.number(health, "filling") + Reply.number(health, "leaving") > 0
+    return Reply.number(health, "catching_up") + Reply.number(health, "leaving") > 0
         ? "the losses are not known while copies are moving: ask again later"
         : "nothing is lost";
   }

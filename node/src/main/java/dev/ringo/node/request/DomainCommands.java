@@ -61,14 +61,14 @@ public final class DomainCommands {
                 + (noindex ? "&noindex" : ""));
     List<?> created = Reply.list(Reply.ok(request.text()).get(0));
     keep.apply(domain, gateway);
-    String copies = request.header("Ringo-Copies");
+    String copies = request.header("Ringo-Replicas");
     json.say(
         "created: chunk %s, owner %s%s"
             .formatted(
                 created.get(1),
                 created.get(0),
                 copies == null ? "" : ", copies " + copies + " for lack of nodes"),
-        Json.object("chunk", created.get(1), "owner", created.get(0), "copies", copies));
+        Json.object("chunk", created.get(1), "owner", created.get(0), "replicas", copies));
   }
 
   @Command(

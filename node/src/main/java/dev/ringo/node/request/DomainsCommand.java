@@ -45,15 +45,15 @@ public final class DomainsCommand {
 
     boolean isInOrder() {
       return !copies.isEmpty()
-          && copies.size() == most("copies_wanted")
+          && copies.size() == most("target_replicas")
           && copies.stream().allMatch(Chunk::isInOrder);
     }
 
     private static boolean isInOrder(Map<?, ?> copy) {
-      return Reply.is(copy, "counts")
-          && Reply.number(copy, "copies") == Reply.number(copy, "copies_wanted")
-          && Reply.is(copy, "wanted")
-          && (!Reply.is(copy, "owner") || Reply.is(copy, "owner_wanted"))
+      return Reply.is(copy, "voter")
+          && Reply.number(copy, "replicas") == Reply.number(copy, "target_replicas")
+          && Reply.is(copy, "assigned")
+          && (!Reply.is(copy, "owner") || Reply.is(copy, "preferred_owner"))
           && Reply.number(copy, "behind") == 0;
     }
 
@@ -63,8 +63,8 @@ public final class DomainsCommand {
       long filled = 100 * last / Math.max(1, last + Reply.number(copy, "behind"));
       return shortName(String.valueOf(copy.get("node")))
           + (Reply.is(copy, "owner") ? "*" : "")
-          + (Reply.is(copy, "counts") ? "" : "(" + filled + "%)")
-          + (Reply.is(copy, "wanted") ? "" : "-");
+          + (Reply.is(copy, "voter") ? "" : "(" + filled + "%)")
+          + (Reply.is(copy, "assigned") ? "" : "-");
     }
 
     String state(Set<Object> tables) {
@@ -119,7 +119,7 @@ public final class DomainsCommand {
           places.isEmpty() ? null : String.join(" ", places));
       Map<String, Object> row = Json.object("domain", chunk.domain(), "chunk", chunk.number());
       row.putAll(Json.object("id", chunk.id(), "state", state, "entries", entries));
-      row.putAll(Json.object("in_order", chunk.isInOrder(), "copies", chunk.copies()));
+      row.putAll(Json.object("healthy", chunk.isInOrder(), "replicas", chunk.copies()));
       rows.add(row);
     }
     json.print(table, rows);

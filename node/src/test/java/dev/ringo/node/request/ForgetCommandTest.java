@@ -22,8 +22,8 @@ final class ForgetCommandTest {
   })
   void nothingIsLostOnlyIfThatIsKnown(String node, String away, int filling, String forecast) {
     String health =
-        "{\"missing_nodes\":[{\"node\":\"%s\"}],\"away\":[\"%s\"],\"filling\":%d,"
-            + "\"leaving\":0,\"missing\":0,\"unavailable\":0,\"doubtful\":0}";
+        "{\"missing_nodes\":[{\"node\":\"%s\"}],\"away\":[\"%s\"],\"catching_up\":%d,"
+            + "\"leaving\":0,\"missing\":0,\"unavailable\":0,\"force_recovered\":0}";
     gateway.on("GET /mon/ring/health", 200, health.formatted(node, away, filling));
     assertThat(CommandRun.of("forget", node, "--url", gateway.url()).out().lines())
         .filteredOn(line -> line.startsWith("  "))

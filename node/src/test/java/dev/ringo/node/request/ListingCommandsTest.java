@@ -14,7 +14,7 @@ final class ListingCommandsTest {
 
   private static final String NODES =
       "[{\"node\":\"ringo-aa@h\",\"ok\":true,\"disk\":[\"1%\",\"0%\",\"1K\",77],\"neighbors\":[],"
-          + "\"on_ring\":true,\"shards\":9,\"owners\":1,\"copies\":2},"
+          + "\"on_ring\":true,\"shards\":9,\"owners\":1,\"replicas\":2},"
           + "{\"node\":\"ringo-bb@h\",\"ok\":false,\"disk\":[],\"neighbors\":[],\"on_ring\":true,\"shards\":3}]";
   private static final String DOMAINS =
       """
@@ -34,7 +34,7 @@ final class ListingCommandsTest {
 
   /** Runs {@code leave} on a node that has one copy at first, and fails to answer once. */
   private CommandRun leave(int copiesAtLast) {
-    String form = "{\"leaving\":true,\"copies\":%d,\"waiting_for\":[]}";
+    String form = "{\"leaving\":true,\"replicas\":%d,\"waiting_for\":[]}";
     String status = form.formatted(copiesAtLast);
     gateway.on("POST /mon/ring/leave", 202, form.formatted(1));
     gateway.on(
@@ -242,7 +242,7 @@ final class ListingCommandsTest {
     gateway.on(
         "GET /mon/ring/health",
         200,
-        "{\"state\":\"ok\",\"sentence\":\"One copy is being filled.\","
+        "{\"state\":\"ok\",\"summary\":\"One copy is being filled.\","
             + "\"moving\":[{\"domain\":\"d\",\"chunk\":0}],\"behind_entries\":7,\"damaged\":0}");
     CommandRun moving = run("status");
     assertThat(moving.code()).isZero();
@@ -256,9 +256,9 @@ final class ListingCommandsTest {
         moving: domain d, chunk 0
         """);
     gateway.on(
-        "GET /mon/ring/health", 200, "{\"state\":\"reads only\",\"sentence\":\"s\",\"moving\":[]}");
+        "GET /mon/ring/health", 200, "{\"state\":\"read-only\",\"summary\":\"s\",\"moving\":[]}");
     CommandRun full = run("status --json");
     assertThat(full.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(full.out()).hasLineCount(1).contains("\"state\":\"reads only\"");
+    assertThat(full.out()).hasLineCount(1).contains("\"state\":\"read-only\"");
   }
 }

@@ -139,7 +139,7 @@ final class Stage implements AutoCloseable {
   }
 
   private static boolean isInForce(JsonNode copy) {
-    return copy.path("counts").asBoolean() && copy.path("wanted").asBoolean();
+    return copy.path("voter").asBoolean() && copy.path("assigned").asBoolean();
   }
 
   NodeId awaitOwner(Contents contents) {
@@ -151,7 +151,7 @@ final class Stage implements AutoCloseable {
     awaitOwner(
         node + " owns " + contents.name(),
         contents,
-        copy -> copy.path("owner_wanted").asBoolean() && nodeOf(copy).equals(node));
+        copy -> copy.path("preferred_owner").asBoolean() && nodeOf(copy).equals(node));
   }
 
   /** Waits for an owner. Sends requests meanwhile, with which an owner that moved starts. */

@@ -117,7 +117,7 @@ final class DiskFullIT {
   }
 
   private static String troubleOf(ProcessNode node) throws Exception {
-    return node.get("/mon/ring/nodes?detail").get(0).get("trouble").asText();
+    return node.get("/mon/ring/nodes?detail").get(0).get("disk_error").asText();
   }
 
   private static void limitFiles(ProcessNode node, String bytes) throws Exception {

@@ -37,7 +37,7 @@ final class HeldCopies {
     in(cluster)
         .forEach(
             (node, copy) -> {
-              if (copy.path("counts").asBoolean() && copy.path("copies").asInt() == wanted) {
+              if (copy.path("voter").asBoolean() && copy.path("replicas").asInt() == wanted) {
                 holders.add(copy.path("owner").asBoolean() ? 0 : holders.size(), node);
               }
             });

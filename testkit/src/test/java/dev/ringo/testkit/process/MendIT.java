@@ -184,7 +184,7 @@ final class MendIT {
     int differing = 0;
     for (JsonNode node : nodes) {
       done &= node.path("left").asInt(1) == 0 && node.path("damaged").asInt(1) == 0;
-      done &= node.path("mended").asInt() > 0;
+      done &= node.path("repaired").asInt() > 0;
       differing += node.path("differing").asInt();
     }
     return done && differing > 0;
