@@ -25,10 +25,10 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   };
 
   await page.goto(url);
-  await page.getByText('This takes a token').waitFor();
+  await page.getByText('A token is required').waitFor();
   await isAccessible(page, 'the sign-in');
   await signIn('admin.wrong');
-  await page.getByText('This token is wrong, or it was revoked.').waitFor();
+  await page.getByText('This token is invalid or has been revoked.').waitFor();
   await signIn(admin);
   await page.locator('.verdict').waitFor();
   await page.reload();
@@ -48,12 +48,12 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   const put = page.getByRole('form', { name: 'Put a value' });
   await put.getByLabel('Key', { exact: true }).fill('k');
   await put.getByRole('button', { name: 'Put' }).click();
-  await put.getByText("The token 'reader' lacks the right append for 'events'.").waitFor();
+  await put.getByText("The token 'reader' does not have the permission append for 'events'.").waitFor();
   await page.getByRole('link', { name: 'Domains and tables' }).click();
   await page.locator('.domains tbody a').first().waitFor();
   assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
   await page.locator('.nodes tbody button').click();
-  await page.getByText("The token 'reader' lacks the right read for all names ('*').").waitFor();
+  await page.getByText("The token 'reader' does not have the permission read for all names ('*').").waitFor();
 
   await page.getByRole('button', { name: 'Sign out' }).click();
   await page.getByLabel('Token').waitFor();

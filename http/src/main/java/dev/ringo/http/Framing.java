@@ -24,20 +24,22 @@ final class Framing {
 
   /** The reasons to refuse a request. A name is shorter than the longest method of Akka HTTP. */
   enum Fault {
-    LINE_END(400, "Lines of a request end with CR LF."),
+    LINE_END(400, "Request lines must end with CR LF."),
     REQUEST_LINE(
         400,
-        "A request begins with a method, a target and HTTP/1.1, with one space between them. If"
-            + " this is HTTPS or HTTP/2: this port speaks plain HTTP/1.1."),
-    HEADER(400, "A header is one line with a name, a colon and a value in UTF-8 without controls."),
-    HOST(400, "A request names one Host."),
-    LENGTH(400, "The Content-Length of a request is one whole number."),
+        "A request must begin with a method, a target and HTTP/1.1, separated by single"
+            + " spaces. If this is HTTPS or HTTP/2: this port speaks plain HTTP/1.1."),
+    HEADER(400, "A header must be one line with a name, a colon and a UTF-8 value without control"
+            + " characters."),
+    HOST(400, "A request must have exactly one Host header."),
+    LENGTH(400, "Content-Length must be a single integer."),
     ENCODING(
         400,
-        "The only Transfer-Encoding is chunked: once, over HTTP/1.1, and without Content-Length."),
-    CHUNK(400, "A chunk begins with its size in hex digits and CR LF, and ends with CR LF."),
-    TOO_LONG(431, "The head of a request has up to " + MAX_HEAD_BYTES + " bytes."),
-    BUSY(503, "This node has as many long heads of requests as it can hold. Try again.");
+        "The only supported Transfer-Encoding is chunked: once, over HTTP/1.1, and"
+            + " without Content-Length."),
+    CHUNK(400, "A chunk must begin with its size in hex digits and CR LF, and end with CR LF."),
+    TOO_LONG(431, "The request line and headers must not exceed " + MAX_HEAD_BYTES + " bytes."),
+    BUSY(503, "This node has no memory left for large request headers. Try again.");
 
     final int status;
     final String message;

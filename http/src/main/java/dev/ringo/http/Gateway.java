@@ -84,7 +84,7 @@ public final class Gateway {
               Gateway gateway = new Gateway(port, connections, ending);
               gateway.endWith(system, settings.timeouts().longest());
               LOG.info(
-                  "The gateway listens on {} and serves up to {} connections",
+                  "Gateway listening on {} with a limit of {} connections",
                   gateway.address(),
                   settings.maxConnections());
               return gateway;

@@ -40,8 +40,8 @@ final class RequestHandler {
   private static final Operation CROSS_SITE =
       Operation.reply(
           ErrorCode.CROSS_SITE.reply(
-              "A page of another site may not write here: send the request from this gateway's own"
-                  + " page, or not from a browser."));
+              "Cross-site writes are not allowed. Send the request from this gateway's own page"
+            + " or from outside a browser."));
 
   private final GatewayContext context;
   private final ActorSystem<?> system;
@@ -147,9 +147,9 @@ final class RequestHandler {
   }
 
   private static HttpResponse internalError(RequestId id, Throwable bug) {
-    LOG.error("Request {} could not be answered", id.text(), bug);
+    LOG.error("Request {} failed unexpectedly", id.text(), bug);
     return Replies.unknown(
         ErrorCode.INTERNAL.reply(
-            "This is a fault of the node; its log says more. Whether a put was stored is unknown."));
+            "Internal error; see the node's log. If this was a put, its outcome is unknown."));
   }
 }

@@ -34,9 +34,10 @@ public final class UnreadableRequest extends ParsingErrorHandler {
     if (status.intValue() == URI_TOO_LONG) {
       int limit = settings.parserSettings().maxUriLength();
       return ErrorCode.URI_TOO_LONG.reply(
-          "The target of a request has up to "
+          "The request target must not exceed "
               + limit
-              + " bytes: a name up to 1024, a key up to 4096 before percent-encoding.");
+              + " bytes. Before percent-encoding, names are limited to 1024 bytes and keys to"
+            + " 4096.");
     }
     Optional<Framing.Fault> fault =
         Arrays.stream(Framing.Fault.values())
@@ -52,7 +53,8 @@ public final class UnreadableRequest extends ParsingErrorHandler {
     }
     if (error.summary().startsWith(WRONG_TARGET) && error.summary().contains(HEX_DIGIT)) {
       return ErrorCode.BAD_ESCAPE.reply(
-          "In a path or parameter, '%' takes two hex digits after it; '%' itself is %25.");
+          "In a path or parameter, '%' must be followed by two hex digits; encode a literal"
+            + " '%' as %25.");
     }
     String what = error.summary().isEmpty() ? status.defaultMessage() : error.summary();
     return status.intValue() < StatusCodes.INTERNAL_SERVER_ERROR.intValue()

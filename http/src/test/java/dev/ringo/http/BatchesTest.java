@@ -181,7 +181,7 @@ final class BatchesTest {
   void aLineThatIsNoUtf8IsMalformed() {
     byte[] line = "{\"key\":\"\u00e9\",\"text\":\"v\"}\n".getBytes(StandardCharsets.ISO_8859_1);
     List<String> lines = lines(gateway.on(wire -> wire.post(TARGET, line, LINES)));
-    assertThat(lines.get(0)).startsWith("[\"error\",\"bad-item\",\"A line is UTF-8");
+    assertThat(lines.get(0)).startsWith("[\"error\",\"bad-item\",\"A line must be valid UTF-8");
     assertThat(gateway.ringo.entryCount()).isZero();
   }
 
@@ -209,9 +209,9 @@ final class BatchesTest {
       wire.lastChunk();
       assertThat(lines(wire.read()))
           .containsExactly(
-              "[\"error\",\"value-too-large\",\"A line of a batch has up to 1430868 bytes, and its"
-                  + " value up to 1048576: send a text with many escapes in base64 as value, and"
-                  + " put a longer value by itself.\"]",
+              "[\"error\",\"value-too-large\",\"A line of a batch is limited to 1430868 bytes, and its"
+                  + " value to 1048576. Send heavily escaped text as a base64 value, and"
+                  + " put larger values individually.\"]",
               "{\"end\":false,\"items\":1,\"stored\":0}");
     }
   }

@@ -174,7 +174,7 @@ final class RequestsTest {
   void aWrongNumberOfCopiesIsRefused(String nrepl) {
     Reply reply = gateway.post("/mon/data/E?create&nrepl=" + nrepl, "");
     isError(reply, 400, "bad-parameter");
-    assertThat(reply.text()).contains("nrepl is a whole number from 0 to 99");
+    assertThat(reply.text()).contains("nrepl must be an integer from 0 to 99");
     assertThat(gateway.post("/mon/data/E/K", "v").text()).contains("Domain doesn't exist");
   }
 

@@ -146,7 +146,7 @@ final class RightsTest {
             } else if (isValid) {
               assertThat(reply.status()).as("%s, %s", request, token).isEqualTo(403);
               String right = request.right().split(" ", 2)[0];
-              assertThat(reply.text()).contains("\"forbidden\"").contains("the right " + right);
+              assertThat(reply.text()).contains("\"forbidden\"").contains("the permission " + right);
             } else {
               assertThat(reply.status()).as("%s, %s", request, token).isEqualTo(401);
               assertThat(reply.text()).contains("\"unauthorized\"");

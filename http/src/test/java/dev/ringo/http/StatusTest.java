@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.client.NodeReport;
 import dev.ringo.health.AbsentChunks;
 import dev.ringo.health.ClusterHealth.Answer;
-import dev.ringo.health.NodeHealth;
 import dev.ringo.health.NodeHealth.Filling;
+import dev.ringo.health.NodeHealth;
 import dev.ringo.health.OutdatedCopies;
 import dev.ringo.load.LoadReport;
 import dev.ringo.replication.ChunkInfo;
@@ -89,7 +89,7 @@ final class StatusTest {
   void aWrongNumberOfSpansIsRefused(String last) {
     Reply reply = gateway.get("/mon/ring/load?last=" + last);
     assertThat(reply.status()).isEqualTo(400);
-    assertThat(reply.text()).contains("last is a whole number from 1 to 60");
+    assertThat(reply.text()).contains("last must be an integer from 1 to 60");
   }
 
   @Test

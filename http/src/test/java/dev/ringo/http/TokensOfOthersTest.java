@@ -100,7 +100,7 @@ final class TokensOfOthersTest {
     try (RealNode node = new RealNode(onDisk + lateHost, holdHost, system -> {})) {
       Reply early = node.send("GET", "/mon/data?timeout=500", "");
       hostStarts.complete(null);
-      assertThat(early.text()).contains("whether tokens are on");
+      assertThat(early.text()).contains("whether tokens are enabled");
       assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401);
     }
   }

@@ -239,7 +239,7 @@ final class TokensTest {
     String table = "/mon/table/ringo.backups";
     String some = create("some", "admin=ringo*");
     assertThat(send(some, "GET", table, "").status()).isEqualTo(403);
-    assertThat(send(some, "DELETE", "/mon/table/ringo.tokens", "").text()).contains("lacks");
+    assertThat(send(some, "DELETE", "/mon/table/ringo.tokens", "").text()).contains("does not have the permission");
     assertThat(asAdmin("GET", table).text()).contains("no-such-table");
     assertThat(asAdmin("POST", table + "?create").text()).contains("partitions");
     assertThat(asAdmin("GET", "/mon/data/ringo.backups").text()).contains("use " + table);

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     description =
-        "Prints a script with which bash and zsh complete the commands and options of 'ringo'.",
+        "Prints a completion script for bash and zsh.",
     footer = {
       "  source <(ringo completion)                          for this shell",
       "  ringo completion > /etc/bash_completion.d/ringo     for all, on Debian"

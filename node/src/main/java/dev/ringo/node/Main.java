@@ -59,9 +59,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "'ringo simulate', 'ringo chaos', 'ringo acceptance' and 'ringo bench' test and measure"
           + " Ringo.",
       "",
-      "Exit codes: 0 done; 1 failed; 2 wrong usage; 3 a node ran out of memory; 4 a node was"
-          + " removed again and again while it started; 5 no such domain or key; 6 a"
-          + " key of a table has another version."
+      "Exit codes: 0 success; 1 failure; 2 usage error; 3 a node ran out of memory; 4 a"
+            + " node was repeatedly removed during startup; 5 no such domain or key; 6 version"
+            + " conflict on a table key."
     })
 public final class Main {
 
@@ -80,7 +80,7 @@ public final class Main {
       int code = ringo(args).execute(args);
       if (code == ExitCode.OK && StandardOutput.isCutOff()) {
         System.err.println(
-            "ringo: the output is cut off: its file takes no more, the disk may be full");
+            "ringo: the output is truncated because writing failed; the disk may be full");
         code = ExitCode.FAILED;
       }
       System.exit(code);
@@ -212,7 +212,7 @@ public final class Main {
   private static int onWrongUsage(ParameterException exception) {
     CommandLine commandLine = exception.getCommandLine();
     String name = commandLine.getCommandSpec().qualifiedName();
-    report(commandLine, wordsOf(exception) + " ('" + name + " --help' tells more)");
+    report(commandLine, wordsOf(exception) + " ('" + name + " --help' shows the usage)");
     return ExitCode.USAGE;
   }
 

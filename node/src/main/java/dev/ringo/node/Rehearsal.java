@@ -41,7 +41,7 @@ public final class Rehearsal {
       request("http://" + gateway);
       exitCode = ExitCode.OK;
     } catch (RuntimeException e) {
-      System.err.println("the rehearsal failed: " + e);
+      System.err.println("the CDS training run failed: " + e);
     }
     other.tellToStop();
     System.exit(exitCode);
@@ -56,7 +56,7 @@ public final class Rehearsal {
     // Without this halt, the second node would wait for this one.
     node.setUncaughtExceptionHandler(
         (thread, failure) -> {
-          System.err.println("the rehearsal failed: " + failure);
+          System.err.println("the CDS training run failed: " + failure);
           Runtime.getRuntime().halt(ExitCode.FAILED);
         });
     node.start();
@@ -97,7 +97,7 @@ public final class Rehearsal {
   private static void execute(List<String> words) {
     String[] arguments = words.toArray(String[]::new);
     if (Main.ringo(arguments).execute(arguments) != ExitCode.OK) {
-      throw CommandFailure.failed("this failed: " + String.join(" ", words));
+      throw CommandFailure.failed("command failed: " + String.join(" ", words));
     }
   }
 

@@ -35,45 +35,45 @@ final class CommandLineTest {
         "nonsense ; ringo: 'nonsense' is not a command",
         "start --nonsense ; Unknown option: '--nonsense'",
         "start --id xyz ; 'xyz' is not an id: it takes 32 hex digits",
-        "start --port abc ; 'abc' is not a port: it takes 0 to 65535",
+        "start --port abc ; 'abc' is not a port: must be 0 to 65535",
         "start --http-port 65536 ; '65536' is not a port",
         "start --port 7 --http-port 7 ; --port and --http-port are the same port, 7",
-        "start --join here ; 'here' is not an address: it takes HOST:PORT",
+        "start --join here ; 'here' is not an address: expected HOST:PORT",
         "start --join a:1,b:70000 ; 'b:70000' is not an address",
-        "start --host 0.0.0.0 ; takes an address at which other nodes reach this one",
+        "start --host 0.0.0.0 ; must be an address at which other nodes reach this one",
         "start --data d ; d is no node's directory",
         "start --data d --id 00000000000000000000000000000001 ; mutually exclusive",
         "start --set ringo.value.maxx=1 ; did you mean ringo.value.max?",
-        "start --set ringo.log.level=LOUD ; it takes TRACE, DEBUG, INFO, WARN, ERROR or OFF",
+        "start --set ringo.log.level=LOUD ; must be TRACE, DEBUG, INFO, WARN, ERROR or OFF",
         "start --set ringo.http.max-connections=0 ; 'ringo.http.max-connections': '0': it takes 1 or"
             + " more",
         "start --config none.conf ; --config none.conf: there is no such file",
         "start-nodes --in-memory 2 --config none.conf ; --config none.conf: there is no such file",
         "start-nodes ; --in-memory=N | (DATA_DIR [--nodes=N])",
-        "start-nodes d ; d has the directories of 0 nodes, and it takes 1 to 100: '--nodes 3' makes"
+        "start-nodes d ; d has the directories of 0 nodes, but needs 1 to 100: '--nodes 3' creates"
             + " three",
-        "start-nodes --in-memory 0 ; --in-memory 0: it takes 1 to 100 nodes",
+        "start-nodes --in-memory 0 ; --in-memory 0: must be 1 to 100 nodes",
         "start-nodes --in-memory 3 d ; 'd'",
         "start-nodes --nodes 3 ; DATA_DIR",
         "start-nodes --in-memory 3 d --nodes 3 ; mutually exclusive",
-        "start-nodes d --nodes 0 ; --nodes 0: it takes 1 to 100 nodes",
+        "start-nodes d --nodes 0 ; --nodes 0: must be 1 to 100 nodes",
         "start-nodes --in-memory 2 --port 65535 ; --port 65535: 2 ports from there on",
         "start-nodes --in-memory 2 --set a=b ; --set a: there is no such setting",
         "put d ; Missing required parameter: 'KEY'",
         "put d k v --file f ; there are two values",
         "get d k --single --raw ; --single, --raw are mutually exclusive",
-        "get d k --json --raw ; --json and --raw are two forms",
+        "get d k --json --raw ; --json and --raw cannot be combined",
         "table ; a command is missing",
         "table put t ; Missing required parameter: 'KEY'",
         "table put t k v --if-version x ; 'x' is not a long",
-        "get d k --url ftp://h ; --url ftp://h: it takes http://HOST:PORT",
-        "ls --url http://h:65536 ; --url http://h:65536: it takes http://HOST:PORT",
-        "restore b --at yesterday ; --at yesterday: it takes a time like 2026-12-20 or",
+        "get d k --url ftp://h ; --url ftp://h: must be http://HOST:PORT",
+        "ls --url http://h:65536 ; --url http://h:65536: must be http://HOST:PORT",
+        "restore b --at yesterday ; --at yesterday: must be a time like 2026-12-20 or",
         "put d k --file src ; src is a directory: 'ringo import' puts its files",
-        "cat d --limit -1 ; --limit -1: it takes 0 or more",
-        "tail d --lines -1 ; --lines -1: it takes 0 or more",
-        "ls --token-file none ; --token-file none: there is no such file or directory",
-        "ls --url https://h --ca none ; --ca none: there is no such file or directory",
+        "cat d --limit -1 ; --limit -1: must be 0 or more",
+        "tail d --lines -1 ; --lines -1: must be 0 or more",
+        "ls --token-file none ; --token-file none: no such file or directory",
+        "ls --url https://h --ca none ; --ca none: no such file or directory",
       })
   void wrongUsageIsExplainedInOneLine(String arguments, String explanation) {
     assertThat(run(arguments.split(" ", -1))).isEqualTo(ExitCode.USAGE);
@@ -85,7 +85,7 @@ final class CommandLineTest {
   void aDirectoryThatCannotBeMadeIsExplained(@TempDir Path directory) throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
     assertThat(run("create-node", file.toString())).isEqualTo(ExitCode.FAILED);
-    assertThat(err.toString()).contains(file + ": a file has this name already");
+    assertThat(err.toString()).contains(file + ": file already exists");
   }
 
   @Test

@@ -84,12 +84,12 @@ abstract class BatchBody {
   static BatchItem tooLarge(int maxValue) {
     return malformed(
         ErrorCode.VALUE_TOO_LARGE,
-        "A value in a batch has up to " + maxValue + " bytes: put longer ones by themselves.");
+        "A value in a batch must not exceed " + maxValue + " bytes. Put larger values individually.");
   }
 
   static BatchItem wrongKey(long length) {
     return malformed(
         ErrorCode.BAD_ITEM,
-        "A key has 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + length + ".");
+        "A key must be 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + length + ".");
   }
 }

@@ -141,8 +141,8 @@ final class BatchStream {
   }
 
   private static Answer bug(Throwable bug) {
-    LOG.error("An item could not be put", bug);
-    return error(ErrorCode.INTERNAL, "This is a fault of the node; its log says more.");
+    LOG.error("Failed to put a batch item", bug);
+    return error(ErrorCode.INTERNAL, "Internal error; see the node's log.");
   }
 
   private static Answer error(ErrorCode code, String message) {

@@ -53,8 +53,8 @@ record Batches(GatewayContext context, Uploads uploads) {
       return refused(
           request,
           ErrorCode.UNSUPPORTED_TYPE.reply(
-              "A batch has the Content-Type application/json, for lines of JSON, or"
-                  + " application/octet-stream, not "
+              "A batch must have Content-Type application/json (JSON lines) or"
+            + " application/octet-stream, not "
                   + type
                   + "."));
     }

@@ -5,15 +5,15 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.CreateOptions;
-import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
-import dev.ringo.client.DeleteResult;
+import dev.ringo.client.CreateResult;
 import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.DeleteResult;
 import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.entry.Frame;
@@ -26,8 +26,8 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.Failure;
 import dev.ringo.request.GetOptions;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
@@ -197,7 +197,7 @@ public final class DomainRequests {
           .refuse(
               ErrorCode.BAD_IDEMPOTENCY_KEY,
               IDEMPOTENCY_KEY
-                  + " takes 1 to "
+                  + " must be 1 to "
                   + (PutOptions.MAX_IDEMPOTENCY_KEY_BYTES - added)
                   + " bytes, not "
                   + key.get().getBytes(StandardCharsets.UTF_8).length
@@ -242,7 +242,7 @@ public final class DomainRequests {
     long limit = parameters.limit();
     boolean follow = parameters.flag("follow");
     if (follow && scan.end().isPresent()) {
-      parameters.refuse(ErrorCode.BAD_PARAMETER, "to is not for follow, which has no end.");
+      parameters.refuse(ErrorCode.BAD_PARAMETER, "to cannot be combined with follow.");
     }
     DomainRead.Wanted wanted =
         new DomainRead.Wanted(domain, form, scan, limit, follow, call.getOptions());

@@ -21,7 +21,7 @@ final class FrameItems extends BatchBody {
     while (rest().size() >= Frame.OVERHEAD) {
       long length = Frame.lengthAt(rest().take(Frame.OVERHEAD).toArray(), 0);
       if (length < 0) {
-        return Optional.of(wrong("has no valid head"));
+        return Optional.of(wrong("has an invalid header"));
       } else if (length > Frame.OVERHEAD + Frame.MAX_KEY_BYTES + (long) maxValue) {
         return Optional.of(tooLarge(maxValue));
       } else if (rest().size() < length) {
@@ -67,6 +67,6 @@ final class FrameItems extends BatchBody {
   @Override
   Optional<BatchItem> last() {
     return Optional.of(
-        malformed(ErrorCode.BODY_CUT_OFF, "The body ended before its last entry was there."));
+        malformed(ErrorCode.BODY_CUT_OFF, "The body ended in the middle of an entry."));
   }
 }

@@ -35,7 +35,7 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
       Set.of("key", "path", "value", "text", "idempotency_key");
 
   private static final String NO_OBJECT =
-      "a line is one JSON object, like {\"key\":\"bash\",\"text\":\"hello\"}";
+      "expected one JSON object per line, like {\"key\":\"bash\",\"text\":\"hello\"}";
 
   /**
    * Parses a line.
@@ -50,8 +50,8 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
         String field = parser.currentName();
         boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
         if (FIELDS.contains(field)) {
-          require(isText, "'" + field + "' is text, in quotes");
-          require(fields.put(field, bytes(field, parser)) == null, "it has '" + field + "' twice");
+          require(isText, "'" + field + "' must be a string");
+          require(fields.put(field, bytes(field, parser)) == null, "it contains '" + field + "' twice");
         } else {
           parser.skipChildren();
         }
@@ -65,9 +65,9 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
     byte[] value = fields.getOrDefault("value", fields.get("text"));
     require(
         !fields.keySet().containsAll(Set.of("value", "text")),
-        "it has two values: leave out 'value' or 'text'");
+        "'value' and 'text' cannot be combined");
     require(
-        key != null && value != null, "it takes 'key' or 'path', and 'value' (base64) or 'text'");
+        key != null && value != null, "expected 'key' or 'path', and 'value' (base64) or 'text'");
     return new JsonItem(
         key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode));
   }
@@ -87,14 +87,14 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
       };
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
-          field.equals("value") ? "'value' is base64: text is in 'text'" : NO_OBJECT, e);
+          field.equals("value") ? "'value' must be base64: use 'text' for plain text" : NO_OBJECT, e);
     } catch (CodecException e) {
       throw new IllegalArgumentException(
-          "it has half of a surrogate pair, which no UTF-8 has: give the bytes as 'path' and"
-              + " 'value'",
+          "an unpaired surrogate cannot be encoded as UTF-8; pass the bytes as 'path' and"
+            + " 'value'",
           e);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("in 'path', '%' takes two hex digits after it", e);
+      throw new IllegalArgumentException("in 'path', '%' must be followed by two hex digits", e);
     }
   }
 }

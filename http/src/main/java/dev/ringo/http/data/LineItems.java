@@ -59,7 +59,7 @@ final class LineItems extends BatchBody {
     try {
       text = StandardCharsets.UTF_8.newDecoder().decode(line.asByteBuffer()).toString().strip();
     } catch (CharacterCodingException e) {
-      return Optional.of(bad("A line is UTF-8: give a key of other bytes as path."));
+      return Optional.of(bad("A line must be valid UTF-8. Pass a binary key as path."));
     }
     return text.isEmpty() ? Optional.empty() : Optional.of(read(text));
   }
@@ -76,7 +76,7 @@ final class LineItems extends BatchBody {
     } else if (item.idempotencyKey().filter(k -> !PutOptions.isIdempotencyKey(k)).isPresent()) {
       return malformed(
           ErrorCode.BAD_IDEMPOTENCY_KEY,
-          "idempotency_key takes 1 to " + PutOptions.MAX_IDEMPOTENCY_KEY_BYTES + " bytes.");
+          "idempotency_key must be 1 to " + PutOptions.MAX_IDEMPOTENCY_KEY_BYTES + " bytes.");
     }
     return item.value().length > maxValue
         ? tooLarge(maxValue)
@@ -86,12 +86,12 @@ final class LineItems extends BatchBody {
   private BatchItem tooLong() {
     return malformed(
         ErrorCode.VALUE_TOO_LARGE,
-        "A line of a batch has up to "
+        "A line of a batch is limited to "
             + maxLine
-            + " bytes, and its value up to "
+            + " bytes, and its value to "
             + maxValue
-            + ": send a text with many escapes in base64 as value, and put a longer value by"
-            + " itself.");
+            + ". Send heavily escaped text as a base64 value, and put larger values"
+            + " individually.");
   }
 
   private static BatchItem bad(String message) {

@@ -97,6 +97,6 @@ record LineLists(
       return known.failure();
     }
     LOG.error("The next part of a reply cannot be read", broken);
-    return new Failure(Failure.Reason.UNDECODABLE, "a fault of the node: see its log");
+    return new Failure(Failure.Reason.UNDECODABLE, "internal error; see the node's log");
   }
 }

@@ -44,6 +44,6 @@ final class PrefixedItems extends BatchBody {
   @Override
   Optional<BatchItem> last() {
     return Optional.of(
-        malformed(ErrorCode.BODY_CUT_OFF, "The body ended before its last item was there."));
+        malformed(ErrorCode.BODY_CUT_OFF, "The body ended in the middle of an item."));
   }
 }

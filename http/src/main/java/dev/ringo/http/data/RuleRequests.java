@@ -55,7 +55,7 @@ public record RuleRequests(RingoClient client) {
     read(parameters, "keep", Age::parse, Duration.ZERO, Age.FORM + ", or 'off'")
         .map(RuleChange::keep)
         .ifPresent(changes::add);
-    read(parameters, "keep-size", RuleRequests::bytes, 0L, "like 500GB, or 'off'")
+    read(parameters, "keep-size", RuleRequests::bytes, 0L, "a size like 500GB, or 'off'")
         .map(RuleChange::keepSize)
         .ifPresent(changes::add);
     read(parameters, "lock", RuleRequests::time, Instant.EPOCH, DATE + ", or 'off'")
@@ -89,7 +89,7 @@ public record RuleRequests(RingoClient client) {
             name,
             parameters.latin1(name),
             key -> Optional.of(key).filter(bytes -> !bytes.isEmpty()),
-            "a key, percent-encoded")
+            "a percent-encoded key")
         .map(key -> key.getBytes(StandardCharsets.ISO_8859_1))
         .map(key -> RuleChange.hold(key, name.equals("hold")));
   }

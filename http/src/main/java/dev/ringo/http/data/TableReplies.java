@@ -46,9 +46,9 @@ final class TableReplies {
     UnknownWrite unknown = (UnknownWrite) result;
     return Replies.unknown(
         ErrorCode.OUTCOME_UNKNOWN.reply(
-            "The write may be done, now or later, or not ("
+            "The write may have been applied, or may still be applied later ("
                 + unknown.message()
-                + "): read the key before it is written again."));
+                + "). Read the key before retrying."));
   }
 
   private static HttpResponse conflict(long version) {
@@ -57,7 +57,7 @@ final class TableReplies {
             ? "The key has no value: set it with If-None-Match: *."
             : "The key has version "
                 + version
-                + ": read it, and write on that condition what is right then.";
+                + ". Read it again and retry the write with the current version.";
     HttpResponse reply =
         Replies.notStored(ErrorCode.VERSION_CONFLICT.reply(message, Map.of("version", version)));
     return version == 0 ? reply : withTag(reply, version);
@@ -74,7 +74,7 @@ final class TableReplies {
       return Replies.json(StatusCodes.CREATED, body);
     } else if (result instanceof TableExists there) {
       return ErrorCode.TABLE_EXISTS.reply(
-          "The table is there already: use it as it is.",
+          "The table already exists.",
           shape(there.partitions(), there.replicas()));
     }
     Failure failure = ((TableNotCreated) result).failure();

@@ -44,11 +44,13 @@ public final class TableRequests {
 
   private static final HttpResponse IS_NEEDED =
       ErrorCode.FORBIDDEN.reply(
-          "The cluster needs this table. It can be deleted only if most of its copies are lost.");
+          "This is a system table. It can be deleted only if a majority of its replicas are"
+            + " lost.");
 
   private static final HttpResponse NODES_ARE_MISSING =
       ErrorCode.UNAVAILABLE.reply(
-          "The missing nodes may have copies of this table: start them, or forget them first.");
+          "The missing nodes may have replicas of this table: start them, or forget them"
+            + " first.");
 
   private final RingoClient client;
   private final Uploads uploads;
@@ -149,7 +151,7 @@ public final class TableRequests {
     if (!parameters.flag("create")) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply(
-              "create is missing: with it a table is created. A key is set with PUT "
+              "create is missing; it is required to create a table. To set a key, use PUT "
                   + Call.TABLES
                   + "/<table>/<key>."));
     }
@@ -174,7 +176,7 @@ public final class TableRequests {
     if (key.length == 0 || key.length > Frame.MAX_KEY_BYTES || keyPart.indexOf('/') >= 0) {
       return Operation.reply(
           ErrorCode.BAD_KEY.reply(
-              "A key has 1 to " + Frame.MAX_KEY_BYTES + " bytes, and a slash inside it is %2F."));
+              "A key must be 1 to " + Frame.MAX_KEY_BYTES + " bytes, with slashes encoded as %2F."));
     }
     if (call.isGet()) {
       return call.parameters().flag("watch") ? watch(call, name, key) : get(call, name, key);

@@ -14,8 +14,8 @@ public final class Charge {
   public static final Failure NO_ROOM =
       new Failure(
           Failure.Reason.BUSY,
-          "this node has no room for the changes that wait for this reader: go on after the last one"
-              + " that came");
+          "this node has no memory left to buffer changes for this reader; resume after the"
+            + " last one received");
 
   private final ByteBudget budget;
   private final long free;

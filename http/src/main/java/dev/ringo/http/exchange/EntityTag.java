@@ -60,9 +60,9 @@ public final class EntityTag {
     call.parameters()
         .refuse(
             ErrorCode.BAD_CONDITION,
-            "A write takes one condition: "
+            "A write accepts one condition: "
                 + MATCH
-                + " with a version as ETag gave it, such as \"17\""
+                + " with a version from an ETag, such as \"17\""
                 + (mayBeNew ? ", or " + NONE_MATCH + ": * for a key without a value." : "."));
     return OptionalLong.empty();
   }

@@ -9,19 +9,19 @@ public final class Failures {
 
   private static final HttpResponse IS_TABLE =
       ErrorCode.IS_A_TABLE.reply(
-          "A table has this name, not a domain: it is at "
+          "This name belongs to a table, not a domain. Use "
               + Call.TABLES
-              + "/<table>, or take another name.");
+              + "/<table>, or choose another name.");
 
   private static final HttpResponse IS_DOMAIN =
       ErrorCode.IS_A_DOMAIN.reply(
-          "A domain has this name, not a table: it is at "
+          "This name belongs to a domain, not a table. Use "
               + Call.DOMAINS
-              + "/<domain>, or take another name.");
+              + "/<domain>, or choose another name.");
 
   /** The failure that ends endless replies when the gateway stops. */
   public static final Failure STOPS =
-      new Failure(Failure.Reason.UNAVAILABLE, "this node stops: ask another one");
+      new Failure(Failure.Reason.UNAVAILABLE, "this node is shutting down; try another node");
 
   private Failures() {}
 

@@ -112,11 +112,11 @@ public final class IncomingBody {
 
   public static Refusal tooLarge(ValueLimits limits) {
     return new Refusal(
-        ErrorCode.VALUE_TOO_LARGE, "A value has up to " + limits.max() + " bytes: split it.");
+        ErrorCode.VALUE_TOO_LARGE, "A value must not exceed " + limits.max() + " bytes. Split it into smaller values.");
   }
 
   private static Refusal noDisk(IOException why) {
-    LOG.warn("a value cannot be received: {}", why.toString());
+    LOG.warn("Failed to receive a value: {}", why.toString());
     return new Refusal(ErrorCode.FULL, "This node cannot write the value to its disk.");
   }
 

@@ -56,7 +56,7 @@ public final class Parameters {
   public Optional<String> latin1(String name) {
     Optional<String> decoded = raw(name).flatMap(PercentEncoding::decodeLatin1);
     if (flag(name) && decoded.isEmpty()) {
-      refuse(ErrorCode.BAD_ESCAPE, "'%' in " + name + " takes two hex digits after it.");
+      refuse(ErrorCode.BAD_ESCAPE, "'%' in " + name + " must be followed by two hex digits.");
     }
     return decoded;
   }
@@ -71,7 +71,7 @@ public final class Parameters {
       String name, Optional<String> text, Function<String, Optional<T>> parse, String allowed) {
     Optional<T> value = text.flatMap(parse);
     if (text.isPresent() && value.isEmpty()) {
-      refuse(ErrorCode.BAD_PARAMETER, name + " is " + allowed + ".");
+      refuse(ErrorCode.BAD_PARAMETER, name + " must be " + allowed + ".");
     }
     return value;
   }
@@ -93,7 +93,7 @@ public final class Parameters {
     return read(
             name,
             text -> number(text).filter(number -> number >= least && number <= most),
-            "a whole number from " + least + " to " + most)
+            "an integer from " + least + " to " + most)
         .map(number -> OptionalInt.of(number.intValue()))
         .orElse(OptionalInt.empty());
   }
@@ -120,7 +120,7 @@ public final class Parameters {
                 text.equals("all") && !flag("nrepl")
                     ? Optional.of(TableOptions.ALL_NODES)
                     : Optional.empty(),
-            "'all', or left out for nrepl");
+            "'all', and cannot be combined with nrepl");
     return all.isPresent() ? OptionalInt.of(all.get()) : replicas();
   }
 
@@ -130,7 +130,7 @@ public final class Parameters {
 
   public ScanCursor from() {
     return read(
-            "from", latin1("from"), ScanCursor::parse, "a place that was given as next, like 0:1")
+            "from", latin1("from"), ScanCursor::parse, "a cursor from a next field, like 0:1")
         .orElse(ScanCursor.START);
   }
 
@@ -159,7 +159,7 @@ public final class Parameters {
 
   public long limit() {
     return read(
-            "limit", text -> version(text).filter(limit -> limit >= 1), "a whole number, 1 or more")
+            "limit", text -> version(text).filter(limit -> limit >= 1), "a positive integer")
         .orElse(Long.MAX_VALUE);
   }
 

@@ -15,17 +15,17 @@ public record Refusal(ErrorCode code, String message) {
 
   public static final Refusal TOO_MANY_PUTS =
       new Refusal(
-          ErrorCode.BUSY, "This node has as many puts under way as it can hold. Try again.");
+          ErrorCode.BUSY, "This node has too many puts in flight. Try again.");
 
   public static final Refusal TOO_MANY_REPLIES =
       new Refusal(
-          ErrorCode.BUSY, "This node has as many replies under way as it can hold. Try again.");
+          ErrorCode.BUSY, "This node has too many replies in flight. Try again.");
 
   public static final Refusal TOO_MANY_WATCHES =
       new Refusal(
           ErrorCode.BUSY,
-          "This node has as many readers who wait for changes as ringo.http.watch-memory allows."
-              + " Ask another one, or try again.");
+          "This node has reached the limit on watches set by ringo.http.watch-memory. Try"
+            + " another node, or try again later.");
 
   public HttpResponse reply() {
     return code.reply(message);

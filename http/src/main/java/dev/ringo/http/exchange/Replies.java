@@ -147,7 +147,7 @@ public final class Replies {
     return notStored(
         closing(
             ErrorCode.TOO_MANY_CONNECTIONS.reply(
-                "This node serves " + limit + " connections at once. Try another one, or later.")));
+                "This node has reached its limit of " + limit + " connections. Try another node, or try again later.")));
   }
 
   /** Closes the connection after a reply. */
@@ -158,7 +158,7 @@ public final class Replies {
   public static HttpResponse wrongMethod(HttpMethod... allowed) {
     Allow allow = Allow.create(allowed);
     return ErrorCode.METHOD_NOT_ALLOWED
-        .reply("This path takes " + allow.value() + ".")
+        .reply("This path allows " + allow.value() + ".")
         .addHeader(allow);
   }
 

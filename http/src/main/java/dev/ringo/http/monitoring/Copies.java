@@ -47,7 +47,7 @@ record Copies(RingoClient client) {
               "id",
               parameters.latin1("id"),
               Copies::chunkId,
-              "that of a chunk: 0x and up to 32 hex digits, or decimal");
+              "a chunk id: 0x and up to 32 hex digits, or decimal");
       return list(() -> client.copiesOf(chunk.get(), timeout).thenApply(Copies::chunk), timeout);
     }
     Optional<DomainName> domain =
@@ -112,7 +112,7 @@ record Copies(RingoClient client) {
 
   private static HttpResponse unavailable(List<String> missing) {
     return ErrorCode.UNAVAILABLE.reply(
-        "These nodes do not answer, and may have copies: " + String.join(", ", missing) + ".");
+        "These nodes are not responding and may hold replicas: " + String.join(", ", missing) + ".");
   }
 
   /** Lists the copies on a node. */

@@ -76,36 +76,36 @@ public final class Metrics {
       Map.of(
           gauge("ringo_cluster_nodes", "Nodes on the ring"),
           ClusterHealth::nodes,
-          gauge("ringo_cluster_nodes_missing", "Nodes that do not answer and did not leave"),
+          gauge("ringo_cluster_nodes_missing", "Nodes that are unresponsive and have not left the cluster"),
           health -> health.missingNodes().size(),
-          gauge("ringo_cluster_nodes_full", "Nodes that take no values"),
+          gauge("ringo_cluster_nodes_full", "Nodes that reject writes"),
           health -> health.troubles().size(),
           gauge("ringo_cluster_chunks", "Chunks of all domains and tables"),
           ClusterHealth::chunks,
-          gauge("ringo_cluster_chunks_missing", "Chunks without a copy on a node that answers"),
+          gauge("ringo_cluster_chunks_missing", "Chunks without a replica on a responsive node"),
           ClusterHealth::missing,
-          gauge("ringo_cluster_chunks_incomplete", "Chunks with fewer copies than wanted"),
+          gauge("ringo_cluster_chunks_incomplete", "Under-replicated chunks"),
           ClusterHealth::incomplete,
-          gauge("ringo_cluster_chunks_unavailable", "Chunks that take no values"),
+          gauge("ringo_cluster_chunks_unavailable", "Chunks that cannot accept writes"),
           ClusterHealth::unavailable,
-          gauge("ringo_cluster_entries_behind", "Entries that copies lack"),
+          gauge("ringo_cluster_entries_behind", "Total replication lag in entries"),
           ClusterHealth::behind);
 
   private final Map<Gauge, ToDoubleFunction<Figures>> ofNode =
       Map.of(
-          gauge("ringo_replicas", "Copies of chunks on this node"),
+          gauge("ringo_replicas", "Chunk replicas on this node"),
           Figures::copies,
           gauge("ringo_owned_chunks", "Chunks that this node serves as the owner"),
           Figures::owners,
-          gauge("ringo_stored_bytes", "Bytes of the copies on this node"),
+          gauge("ringo_stored_bytes", "Size of the replicas on this node"),
           Figures::stored,
-          gauge("ringo_stored_limit_bytes", "Bytes that the copies on this node may have"),
+          gauge("ringo_stored_limit_bytes", "Size limit for the replicas on this node"),
           Figures::limit,
           gauge("ringo_disk_free_bytes", "Bytes that this node may still write to its disk"),
           figures -> figures.disk().freeBytes(),
           gauge("ringo_disk_size_bytes", "Size of this node's disk, 0 for a node in memory"),
           figures -> figures.disk().totalBytes(),
-          gauge("ringo_damaged_regions", "Damaged places on the disk that are not mended yet"),
+          gauge("ringo_damaged_regions", "Damaged regions on disk that have not been repaired yet"),
           figures -> figures.disk().damaged(),
           gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
           figures -> figures.disk().trouble().isPresent() ? 1 : 0);
@@ -120,7 +120,7 @@ public final class Metrics {
     counter("ringo_puts", "Values that were stored through this node", totals.puts());
     counter("ringo_gets", "Gets that were answered through this node", totals.gets());
     counter(
-        "ringo_failures", "Puts and gets that failed without a fault of theirs", totals.errors());
+        "ringo_failures", "Puts and gets that failed with a server-side error", totals.errors());
     counter("ringo_put_bytes", "Bytes of stored keys and values", totals.bytesIn());
     counter("ringo_get_bytes", "Bytes of values that were read", totals.bytesOut());
     counter("ringo_takeovers", "Times that this node became a chunk's owner", totals.takeovers());
@@ -131,10 +131,10 @@ public final class Metrics {
         .register(registry);
     Map<String, ByteBudget> buffers =
         Map.of("uploads", budgets.uploads(), "replies", budgets.replies());
-    buffered("ringo_http_buffered_bytes", "Bytes of values under way", buffers, ByteBudget::taken);
+    buffered("ringo_http_buffered_bytes", "Bytes of values in flight", buffers, ByteBudget::taken);
     buffered(
         "ringo_http_buffered_limit_bytes",
-        "Bytes of values that may be under way",
+        "Maximum bytes of values in flight",
         buffers,
         ByteBudget::limit);
   }

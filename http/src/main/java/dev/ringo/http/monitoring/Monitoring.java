@@ -102,11 +102,11 @@ public final class Monitoring {
         ? command
         : Operation.reply(
             ErrorCode.BAD_PARAMETER.reply(
-                "This command takes the header " + COMMAND + ": " + name + "."));
+                "This command requires the header " + COMMAND + ": " + name + "."));
   }
 
   static String nameMissing(String what) {
-    return "name is missing: it takes " + what + ".";
+    return "name is missing: expected " + what + ".";
   }
 
   private CompletionStage<HttpResponse> ready(Duration timeout) {
@@ -117,7 +117,7 @@ public final class Monitoring {
                 isReady
                     ? Replies.json(StatusCodes.OK, "ready")
                     : ErrorCode.UNAVAILABLE.reply(
-                        "This node reaches less than half of the others: ask another one."));
+                        "This node can reach fewer than half of the other nodes. Try another node."));
   }
 
   /** Gives an invited node the cluster's own certificate authority, with its key. */
@@ -127,13 +127,15 @@ public final class Monitoring {
           certificates.isEmpty() ? Optional.empty() : Authority.in(Path.of(certificates));
       if (authority.isEmpty()) {
         return ErrorCode.BAD_INVITATION.reply(
-            "This node has no key of a certificate authority: give the new node a certificate.");
+            "This node does not have the CA's private key. Provide a certificate for the new"
+            + " node instead.");
       }
       return authority.get().admits(call.header(Invitation.HEADER).orElse(""))
           ? Replies.ok(
               Map.of("certificates", authority.get().certificates(), "key", authority.get().key()))
           : ErrorCode.BAD_INVITATION.reply(
-              "The invitation has expired, or is of another cluster: 'ringo invite' makes one.");
+              "The invitation has expired or belongs to another cluster. Create one with 'ringo"
+            + " invite'.");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -159,7 +161,7 @@ public final class Monitoring {
   private CompletionStage<HttpResponse> forget(Optional<String> node, Duration timeout) {
     if (node.isEmpty()) {
       return CompletableFuture.completedFuture(
-          ErrorCode.BAD_PARAMETER.reply(nameMissing("a node, as /mon/ring/health names it")));
+          ErrorCode.BAD_PARAMETER.reply(nameMissing("a node as listed by /mon/ring/health")));
     }
     return client
         .forget(node.get(), timeout)
@@ -169,7 +171,7 @@ public final class Monitoring {
                     ? Replies.json(StatusCodes.ACCEPTED, Map.of("forgotten", node.get()))
                     : ErrorCode.BAD_PARAMETER.reply(
                         node.get()
-                            + " is not missing: it answers, left in good order, or was never here."));
+                            + " is not missing: it is responding, left gracefully, or was never a member."));
   }
 
   private CompletionStage<HttpResponse> scrub(Duration timeout) {

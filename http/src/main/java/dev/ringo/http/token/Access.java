@@ -48,10 +48,10 @@ public record Access(Tokens tokens) {
   private static final HttpHeader CHALLENGE = RawHeader.create("WWW-Authenticate", "Bearer");
 
   private static final HttpResponse NO_TOKEN =
-      unauthorized("This takes a token: Authorization: Bearer TOKEN.");
+      unauthorized("A token is required: Authorization: Bearer TOKEN.");
 
   private static final HttpResponse WRONG_TOKEN =
-      unauthorized("This token is wrong, or it was revoked.");
+      unauthorized("This token is invalid or has been revoked.");
 
   private static final HttpResponse EXPIRED = unauthorized("This token has expired.");
 
@@ -60,7 +60,7 @@ public record Access(Tokens tokens) {
 
   private static final HttpResponse UNDECIDED =
       ErrorCode.UNAVAILABLE.reply(
-          "This node has just started, and has not found out yet whether tokens are on.");
+          "This node has just started and does not know yet whether tokens are enabled.");
 
   private static HttpResponse unauthorized(String message) {
     return ErrorCode.UNAUTHORIZED.reply(message).addHeader(CHALLENGE);
@@ -91,7 +91,7 @@ public record Access(Tokens tokens) {
     boolean isDeletion = call.route() == Route.TABLE && call.is(HttpMethods.DELETE);
     if (own.isPresent() && !isBackup && !isAtItsPath && !isDeletion) {
       String message =
-          "'%s' is the cluster's own: use %s.".formatted(named.name().get(), own.get());
+          "'%s' is a system table: use %s.".formatted(named.name().get(), own.get());
       return CompletableFuture.completedFuture(refuse(call, ErrorCode.FORBIDDEN.reply(message)));
     } else if (isBackup && !tokens.areOn()) {
       return CompletableFuture.completedFuture(refuse(call, OFF));
@@ -156,7 +156,7 @@ public record Access(Tokens tokens) {
       return refuse(
           call,
           ErrorCode.FORBIDDEN.reply(
-              "The token '" + holder.name() + "' lacks the right " + need + "."));
+              "The token '" + holder.name() + "' does not have the permission " + need + "."));
     }
     long now = System.nanoTime();
     long pause = Math.max(holder.requests().pause(now), holder.bytes().pause(now));
@@ -164,7 +164,7 @@ public record Access(Tokens tokens) {
       return refuse(
           call,
           ErrorCode.TOO_MANY_REQUESTS
-              .reply("The token '" + holder.name() + "' has used up its requests or bytes.")
+              .reply("The token '" + holder.name() + "' has exceeded its rate limit.")
               .addHeader(RawHeader.create("Retry-After", Long.toString(pause))));
     }
     holder.requests().use(1, now);

@@ -44,7 +44,7 @@ public record TokenRequests(Tokens tokens) {
     if (!Tokens.isName(name)) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply(
-              "A token's name has 1 to 64 letters, digits, hyphens and underscores."));
+              "A token name must be 1 to 64 letters, digits, hyphens or underscores."));
     }
     Duration timeout = call.timeout(Timeouts::get);
     return call.is(HttpMethods.POST)
@@ -77,7 +77,7 @@ public record TokenRequests(Tokens tokens) {
     Map<Right, List<String>> rights = new EnumMap<>(Right.class);
     for (Right right : Right.values()) {
       parameters
-          .read(right.word(), TokenRequests::names, "names, percent-encoded, with commas")
+          .read(right.word(), TokenRequests::names, "a comma-separated list of percent-encoded names")
           .ifPresent(names -> rights.put(right, names));
     }
     long now = Instant.now().getEpochSecond();
@@ -101,7 +101,7 @@ public record TokenRequests(Tokens tokens) {
         .read(
             name,
             text -> Parameters.version(text).filter(number -> number > 0),
-            "a whole number above 0, for each second")
+            "a positive integer (per second)")
         .orElse(0L);
   }
 
@@ -116,7 +116,7 @@ public record TokenRequests(Tokens tokens) {
   private static HttpResponse created(String name, Token token, String secret, WriteResult result) {
     if (result instanceof Conflict) {
       return ErrorCode.TOKEN_EXISTS.reply(
-          "There is a token '" + name + "': revoke it, or take another name.");
+          "A token named '" + name + "' already exists. Revoke it or choose another name.");
     }
     Map<String, Object> fields = new LinkedHashMap<>(Map.of("token", secret));
     fields.putAll(fields(name, token));
@@ -138,7 +138,7 @@ public record TokenRequests(Tokens tokens) {
         ? Optional.of(
             Replies.unknown(
                 ErrorCode.OUTCOME_UNKNOWN.reply(
-                    "It is not known whether this was done: look for '" + name + "' in the list.")))
+                    "The outcome is unknown: look for '" + name + "' in the list.")))
         : Optional.empty();
   }
 }

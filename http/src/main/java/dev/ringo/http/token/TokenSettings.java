@@ -35,7 +35,7 @@ public record TokenSettings(
           case "auto" -> config.hasPath(TLS) && !config.getString(TLS).isEmpty();
           default ->
               throw new IllegalArgumentException(
-                  ON + " = " + wanted + ": allowed is on, off or auto");
+                  ON + " = " + wanted + ": must be on, off or auto");
         };
     String file = config.getString(ADMIN);
     Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
@@ -56,7 +56,8 @@ public record TokenSettings(
       throw new IllegalArgumentException(ADMIN + " = " + file + ": cannot be read: " + e, e);
     }
     throw new IllegalArgumentException(
-        "%s = %s: the file has to have 32 or more letters, digits or signs without spaces, such as those of 'openssl rand -hex 32'"
+        ("%s = %s: the file must contain at least 32 printable ASCII characters without"
+            + " spaces, such as the output of 'openssl rand -hex 32'")
             .formatted(ADMIN, file));
   }
 }

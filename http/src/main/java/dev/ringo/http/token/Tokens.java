@@ -214,7 +214,7 @@ public final class Tokens implements Extension {
             failure -> {
               boolean isNews = known == loaded;
               LOG.atLevel(isNews ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.DEBUG)
-                  .log("The tokens cannot be followed, and known ones go on: {}", failure + "");
+                  .log("Cannot watch the token table; known tokens remain valid: {}", failure + "");
               return failure;
             });
   }

@@ -127,7 +127,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   private Encryption key() {
     return encryption.orElseThrow(
-        () -> CommandFailure.usage("the backup is encrypted: --key-file names its key"));
+        () -> CommandFailure.usage("the backup is encrypted; specify its key with --key-file"));
   }
 
   Added addObject(boolean compresses, Contents entries) throws IOException {

@@ -50,7 +50,8 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
       String object = String.valueOf(line.get(OBJECT));
       if (!object.matches("\\p{XDigit}{64}")) {
         throw CommandFailure.failed(
-            "%s names the object '%s', which is no SHA-256: remove this list"
+            ("%s refers to the object '%s', which is not a SHA-256 digest; remove this"
+            + " manifest")
                 .formatted(list, object));
       }
       return new Piece(
@@ -172,7 +173,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
     Map<?, ?> head = Reply.map(String.valueOf(lines.readLine()));
     if (Reply.number(head, "format") > FORMAT) {
-      throw CommandFailure.failed("a later release of Ringo made this backup");
+      throw CommandFailure.failed("this backup was created by a later release of Ringo");
     }
     Instant begin = Instant.parse(String.valueOf(head.get("begin")));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {

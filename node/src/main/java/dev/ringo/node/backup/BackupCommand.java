@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
     name = "backup",
     description = {
       "Backs up all domains, tables and tokens.",
-      "Only new entries of domains are read; tables are read whole. The same command again goes on"
-          + " after an interruption."
+      "Domains are backed up incrementally, tables in full. Run the same command again"
+            + " to resume after an interruption."
     },
     footer = {
       "  ringo backup /backup/ringo",
@@ -47,13 +47,13 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "Then removes all backups but the newest N, and what only they have.")
+      description = "Afterwards, removes all but the newest N backups and any unreferenced data.")
   private Optional<Integer> keep = Optional.empty();
 
   @Option(
       names = "--rate",
       paramLabel = "SIZE",
-      description = "Reads no more than this in a second, such as 20MB.")
+      description = "Maximum read rate per second, such as 20MB.")
   private Optional<String> rate = Optional.empty();
 
   @Option(names = "--compress", description = "Compresses with gzip, which takes longer.")
@@ -62,8 +62,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--full",
       description =
-          "Reads all entries anew, for example after some were erased. If it is interrupted, the same"
-              + " command without --full goes on.")
+          "Makes a full backup, for example after an erasure. To resume it after an"
+            + " interruption, run the same command without --full.")
   private boolean isFull;
 
   @Mixin private GatewayClient gateway;
@@ -73,7 +73,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (keep.filter(backups -> backups < 1).isPresent()) {
-      throw CommandFailure.usage("--keep " + keep.get() + ": it takes 1 or more");
+      throw CommandFailure.usage("--keep " + keep.get() + ": must be at least 1");
     }
     ReadRateLimit pace = rate.map(ReadRateLimit::of).orElse(ReadRateLimit.UNLIMITED);
     try (Archive archive = target.open()) {
@@ -108,7 +108,7 @@ public final class BackupCommand implements Callable<Integer> {
       say(time, backup, archiver.entries());
       if (!incomplete.isEmpty()) {
         throw CommandFailure.failed(
-            "the backup lacks new entries of " + String.join("; ", incomplete.values()));
+            "the backup is missing new entries of " + String.join("; ", incomplete.values()));
       }
     }
     return ExitCode.OK;
@@ -120,7 +120,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (!archive.hasUnencrypted(found.begin())) {
       return found;
     }
-    String notice = "the earlier backups are not encrypted: all is read anew; --keep removes them";
+    String notice = "the earlier backups are not encrypted: making a full backup; --keep removes them";
     spec.commandLine().getErr().printf("ringo backup: %s%n", notice);
     return ReusablePieces.nothing(now);
   }

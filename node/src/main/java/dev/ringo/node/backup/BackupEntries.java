@@ -63,7 +63,7 @@ final class BackupEntries implements AutoCloseable {
         return Optional.of(entry);
       } catch (NoSuchFileException e) {
         throw CommandFailure.failed(
-            object + " is missing. With an empty file in its place, the rest is restored");
+            object + " is missing. Replace it with an empty file to restore the rest");
       } catch (CommandFailure | IOException e) {
         if (isIntact || archive.isIntact(object)) {
           throw CommandFailure.failed(object + ": " + e.getMessage());

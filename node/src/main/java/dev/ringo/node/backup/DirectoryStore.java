@@ -31,7 +31,7 @@ final class DirectoryStore implements Store {
     Files.createDirectories(incoming());
     lock = JournalLock.take(directory);
     if (lock.isEmpty()) {
-      throw CommandFailure.failed("another backup to " + directory + " is under way");
+      throw CommandFailure.failed("another backup to " + directory + " is in progress");
     }
     try (DirectoryStream<Path> unfinished =
         Files.newDirectoryStream(incoming(), UNFINISHED + "[0-9]*.tmp")) {

@@ -216,8 +216,8 @@ final class DomainRestore {
     // Chunks that expired meanwhile look like a gap.
     if (lacking > 0 && expiredChunks() == expired) {
       throw CommandFailure.failed(
-          ("it lacks %d entries before its last one, as after a restore from a damaged backup:"
-                  + " --as restores all under another name")
+          ("%d entries are missing before its last one, as after a restore from a damaged"
+            + " backup; use --as to restore everything under another name")
               .formatted(lacking));
     }
   }
@@ -264,6 +264,6 @@ final class DomainRestore {
         }
       }
     }
-    throw CommandFailure.failed("it has other data: --as restores under another name");
+    throw CommandFailure.failed("it contains other data; use --as to restore under another name");
   }
 }

@@ -64,7 +64,7 @@ final class Lease implements AutoCloseable {
       own = "";
       if (System.nanoTime() - begin > MOST_INTERVALS * interval.toNanos()) {
         throw CommandFailure.failed(
-            "other backups to the same place begin again and again: run one after the other");
+            "other backups to the same target keep starting; run them one at a time");
       }
       Retries.pause(ThreadLocalRandom.current().nextLong(interval.toNanos()));
       awaitEnd(store.list(FOLDER));
@@ -79,14 +79,14 @@ final class Lease implements AutoCloseable {
     if (others.isEmpty()) {
       return;
     }
-    System.err.println("ringo backup: waits, as another backup is under way or was killed");
+    System.err.println("ringo backup: waiting, as another backup is in progress or was killed");
     for (int i = 0; i < 2 * MISSED; i++) {
       Retries.pause(interval.toNanos());
       List<String> now = store.list(FOLDER);
       if (now.isEmpty()) {
         return;
       } else if (!others.containsAll(now)) {
-        throw CommandFailure.failed("another backup to the same place is under way");
+        throw CommandFailure.failed("another backup to the same target is in progress");
       }
     }
     for (String left : others) {
@@ -123,7 +123,7 @@ final class Lease implements AutoCloseable {
   /** Fails if another program may hold the right by now, as this one has not renewed it in time. */
   void check() {
     if (System.nanoTime() - renewedNanos > MISSED * interval.toNanos()) {
-      throw CommandFailure.failed("the place of the backups did not answer for too long");
+      throw CommandFailure.failed("the backup target was unresponsive for too long");
     }
   }
 

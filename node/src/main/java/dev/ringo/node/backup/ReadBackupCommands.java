@@ -55,7 +55,7 @@ public final class ReadBackupCommands {
 
   @Command(
       name = "verify-backup",
-      description = "Reads all backups in a directory, and names damaged files.",
+      description = "Reads all backups in a directory and reports damaged files.",
       footer = "  ringo verify-backup /backup/ringo")
   static void verify(@Mixin TargetOptions target, @Mixin JsonOption json) throws IOException {
     Map<String, String> objects = new TreeMap<>();

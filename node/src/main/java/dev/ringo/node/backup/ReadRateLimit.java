@@ -34,7 +34,7 @@ final class ReadRateLimit {
   static ReadRateLimit of(String rate) {
     Matcher matcher = RATE.matcher(rate);
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-      throw CommandFailure.usage("--rate " + rate + ": it takes a size such as 500kB, 20MB or 1GB");
+      throw CommandFailure.usage("--rate " + rate + ": must be a size such as 500kB, 20MB or 1GB");
     }
     return new ReadRateLimit(Long.parseLong(matcher.group(1)) * UNITS.get(matcher.group(2)));
   }

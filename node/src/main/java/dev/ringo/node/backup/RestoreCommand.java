@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Restores a backup into a cluster: all of it, or one domain or table.",
-      "The same command again goes on after an interruption. A domain or table that has other data"
-          + " is refused."
+      "Run the same command again to resume after an interruption. A domain or table"
+            + " that contains other data is refused."
     },
     footer = {
       "  ringo restore /backup/ringo",
@@ -48,13 +48,13 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "A domain or table, or ringo.tokens; by default all but the tokens.")
   private Optional<String> name = Optional.empty();
 
-  @Option(names = "--as", paramLabel = "NAME", description = "Another name for it.")
+  @Option(names = "--as", paramLabel = "NAME", description = "Restores it under another name.")
   private Optional<String> newName = Optional.empty();
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      description = "Restores the last backup up to this time, or the beginning of one.")
+      description = "Restores the last backup up to this time, which may be a prefix such as a date.")
   private Optional<String> time = Optional.empty();
 
   @Mixin private GatewayClient gateway;
@@ -65,10 +65,10 @@ public final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (time.filter(at -> !TIMES.startsWith(at.replaceAll("[0-9]", "0"))).isPresent()) {
       throw CommandFailure.usage(
-          "--at " + time.get() + ": it takes a time like 2026-12-20 or 2026-12-20T21:26:26Z");
+          "--at " + time.get() + ": must be a time like 2026-12-20 or 2026-12-20T21:26:26Z");
     }
     if (newName.isPresent() && name.isEmpty()) {
-      throw CommandFailure.usage("--as " + newName.get() + ": it takes the NAME of a domain, too");
+      throw CommandFailure.usage("--as " + newName.get() + ": requires the NAME of a domain");
     }
     try (Archive archive = target.open()) {
       Backup backup = archive.readTrusted(chosen(archive.backups()));
@@ -91,16 +91,17 @@ public final class RestoreCommand implements Callable<Integer> {
           missing.add(e.getMessage());
         }
         if (backup.incomplete().contains(part.path())) {
-          missing.add("the last entries of " + part.path() + ", which the backup lacks");
+          missing.add("the last entries of " + part.path() + ", which are not in the backup");
         }
       }
       if (!archive.damaged().isEmpty()) {
         missing.add(
-            "the entries behind the damage in %s. If that is another object, its entries were restored"
+            ("the entries after the damage in %s. If the file was replaced by another object,"
+            + " the entries of that object were restored")
                 .formatted(String.join(", ", archive.damaged())));
       }
       if (!missing.isEmpty()) {
-        throw CommandFailure.failed("all is restored but " + String.join("; ", missing));
+        throw CommandFailure.failed("restored everything except " + String.join("; ", missing));
       }
     }
     return ExitCode.OK;
@@ -129,7 +130,7 @@ public final class RestoreCommand implements Callable<Integer> {
           Json.object("restored", path, "entries", entries));
     } catch (CommandFailure e) {
       if (part.path().equals(Archiver.TOKENS) && e.exitCode() == ExitCode.NOT_FOUND) {
-        tell("without the tokens, as this cluster uses none");
+        tell("skipping the tokens, as this cluster uses none");
         return;
       }
       throw e.of(path);
@@ -148,8 +149,8 @@ public final class RestoreCommand implements Callable<Integer> {
     boolean isWanted = name.isPresent();
     tell(
         isWanted
-            ? "these tokens come back: " + names
-            : "without the tokens that may have been revoked: %s. The NAME %s restores them"
+            ? "restoring these tokens: " + names
+            : "skipping tokens that may have been revoked: %s. Pass the NAME %s to restore them"
                 .formatted(names, Archiver.TOKENS));
     return isWanted;
   }

@@ -79,7 +79,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
       }
     }
     if (found < there.size()) {
-      throw CommandFailure.failed("it has other data: --as restores under another name");
+      throw CommandFailure.failed("it contains other data; use --as to restore under another name");
     }
     return there;
   }

@@ -29,8 +29,8 @@ final class TargetOptions {
       paramLabel = "URL",
       defaultValue = "${env:AWS_ENDPOINT_URL}",
       description =
-          "The service that has the bucket (AWS_ENDPOINT_URL, or else AWS). AWS_ACCESS_KEY_ID,"
-              + " AWS_SECRET_ACCESS_KEY and AWS_REGION are for it.")
+          "The S3 endpoint (default: AWS_ENDPOINT_URL, or else AWS). Uses"
+            + " AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.")
   private Optional<URI> endpoint = Optional.empty();
 
   Archive open() {

@@ -22,7 +22,7 @@ record CommandLock(JournalLock lock) implements AutoCloseable {
     while (true) {
       JournalLock lock =
           JournalLock.takeFile(place)
-              .orElseThrow(() -> CommandFailure.failed("another " + what + " is under way"));
+              .orElseThrow(() -> CommandFailure.failed("another " + what + " is in progress"));
       if (isAt(place, lock.channel())) {
         return new CommandLock(lock);
       }

@@ -66,7 +66,7 @@ final class CsvSource extends TextSource {
         DELIMITERS.keySet().stream().filter(d -> unquoted.indexOf(d) >= 0).sorted().toList();
     if (found.size() > 1) {
       throw CommandFailure.usage(
-          "the first line has %s: --delimiter says which of them parts the columns"
+          "the first line contains %s; choose the separator with --delimiter"
               .formatted(String.join(" and ", found.stream().map(DELIMITERS::get).toList())));
     }
     return found.isEmpty() ? ',' : found.get(0);
@@ -176,7 +176,8 @@ final class CsvSource extends TextSource {
       field.setLength(last);
     }
     if (field.indexOf("\r", quoted) >= 0) {
-      throw wrong("it has a CR without LF, as old Macs end lines: save the file with other ones");
+      throw wrong("it has a CR without LF (classic Mac line endings); save the file with LF or CR"
+            + " LF");
     }
     return c;
   }

@@ -54,7 +54,7 @@ final class DirectorySource extends ImportSource {
         return Optional.of(new Item(name, keyOf(name), new byte[0], Optional.of(found)));
       } else {
         System.err.println(
-            "ringo import: leaves out " + found + ": it is no file, or a link to a directory");
+            "ringo import: skipping " + found + ": not a regular file or a link to one");
       }
     }
     return Optional.empty();
@@ -69,7 +69,7 @@ final class DirectorySource extends ImportSource {
       return namesAreEncoded ? FileNames.key(name) : name.getBytes(StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.failed(
-          name + " has not a name that 'ringo export' gives: leave --encoded out, or rename it");
+          name + " is not a name that 'ringo export' writes; omit --encoded, or rename it");
     }
   }
 

@@ -60,8 +60,8 @@ public final class DomainEntries implements EntrySource {
       Retries retries) {
     if (from.after() > 0) {
       throw CommandFailure.failed(
-          ("an earlier version stopped %d entries after %s, which is no exact place once entries"
-                  + " are erased or expire: export to another TARGET")
+          ("an earlier version stopped %d entries after %s, which is not an exact position"
+            + " once entries are erased or expire: export to another TARGET")
               .formatted(from.after(), from.cursor()));
     }
     this.retries = retries;
@@ -161,7 +161,7 @@ public final class DomainEntries implements EntrySource {
           goBackToCursor(e);
         }
       }
-      throw CommandFailure.temporary("the value of entry " + id + " was damaged on its way");
+      throw CommandFailure.temporary("the value of entry " + id + " was corrupted in transit");
     }
 
     private void findAgain() throws IOException {

@@ -84,7 +84,7 @@ final class DomainPuts implements Puts {
 
   /** Sends a batch once. Removes the stored items, and returns why the others failed. */
   private CommandFailure send(List<Item> left) throws IOException {
-    CommandFailure failure = CommandFailure.temporary("the reply to a batch broke off");
+    CommandFailure failure = CommandFailure.temporary("the reply to a batch was truncated");
     List<Item> open = new ArrayList<>(left);
     Request request =
         gateway

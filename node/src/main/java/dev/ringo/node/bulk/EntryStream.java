@@ -84,7 +84,7 @@ public final class EntryStream implements Closeable {
     }
     if (Boolean.FALSE.equals(position.get("end"))) {
       throw CommandFailure.temporary(
-          "the gateway could not go on: " + position.get("message") + " It was at " + next);
+          "the gateway could not continue: " + position.get("message") + " It was at " + next);
     }
     return position.containsKey("end");
   }
@@ -144,7 +144,7 @@ public final class EntryStream implements Closeable {
 
   private static void require(boolean isRight, String what) {
     if (!isRight) {
-      throw CommandFailure.temporary("an entry has a wrong or incomplete " + what);
+      throw CommandFailure.temporary("an entry has an invalid or incomplete " + what);
     }
   }
 

@@ -34,8 +34,9 @@ import picocli.CommandLine.Parameters;
       "Writes the entries of a domain or table to a directory, or a file of JSON lines, CSV or"
           + " Parquet. A directory gets a file for each value, JSON has values in base64, and CSV"
           + " holds text only. 'ringo import' reads all of them but Parquet.",
-      "The same command again continues the export of a domain, and writes a table anew. A Parquet"
-          + " file must not exist yet. The progress is in TARGET.ringo-export."
+      "Running the same command again resumes the export of a domain, or exports a"
+            + " table from scratch. A Parquet file must not exist yet. Progress is saved in"
+            + " TARGET.ringo-export."
     },
     footer = {
       "  ringo export archive archive.jsonl",
@@ -54,7 +55,7 @@ public final class ExportCommand implements Callable<Integer> {
   private static final String CSV = ".*\\.(csv|tsv)";
   private static final String OTHER_FILE = ".+\\.[a-z][a-z0-9]{0,9}";
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "A domain or table that exists.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "An existing domain or table.")
   private String domain;
 
   @Parameters(
@@ -68,7 +69,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "FILE",
-      description = "The file that says where it is, in place of TARGET.ringo-export.")
+      description = "The progress file to use instead of TARGET.ringo-export.")
   private Path stateFile;
 
   @Option(
@@ -81,13 +82,13 @@ public final class ExportCommand implements Callable<Integer> {
       names = "--columns",
       paramLabel = "NAME[:TYPE],...",
       description =
-          "For Parquet: fields of the values, which are JSON, as columns. The type is text, long,"
-              + " double or boolean; user.name is a field in another one.")
+          "For Parquet: fields of the values, which are JSON, as columns. The type is text,"
+            + " long, double or boolean; user.name is a nested field.")
   private String columns;
 
   @Option(
       names = "--binary",
-      description = "For Parquet: keys and values are bytes, and not text in UTF-8.")
+      description = "For Parquet: writes keys and values as bytes instead of UTF-8 text.")
   private boolean isBinary;
 
   @Mixin private GatewayClient gateway;
@@ -135,9 +136,9 @@ public final class ExportCommand implements Callable<Integer> {
       }
     } catch (IOException e) {
       throw CommandFailure.failed(
-          "the export broke off ("
+          "the export was interrupted ("
               + CommandFailure.reason(e)
-              + "): the same command again goes on");
+              + "); run the same command again to resume");
     }
   }
 
@@ -149,7 +150,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private void exportToOutput(DomainPosition begin) throws IOException {
     if (stateFile != null) {
-      throw CommandFailure.usage("--state is for an export to a file; --from goes on elsewhere");
+      throw CommandFailure.usage("--state requires an export to a file; otherwise resume with --from");
     }
     try (EntrySource entries = open(begin);
         OutputStream out = StandardOutput.open()) {
@@ -158,14 +159,14 @@ public final class ExportCommand implements Callable<Integer> {
       }
       out.flush();
       if (inTable.isEmpty()) {
-        System.err.println("to go on from here later: --from " + entries.place().cursor());
+        System.err.println("to resume from here later: --from " + entries.place().cursor());
       }
     }
   }
 
   private void exportToParquet(DomainPosition begin) throws IOException {
     if (stateFile != null) {
-      throw CommandFailure.usage("--state is for other files: an export to Parquet begins anew");
+      throw CommandFailure.usage("--state is not supported for Parquet, which cannot be resumed");
     }
     List<Column> chosen = columns == null ? List.of() : Column.parse(columns);
     Path path = Path.of(target).toAbsolutePath();
@@ -200,14 +201,14 @@ public final class ExportCommand implements Callable<Integer> {
       progress.clear();
       if (file.otherTypes() > 0) {
         System.err.printf(
-            "ringo export: columns are null in %d places, where a value is no JSON object or a field"
-                + " has another type%n",
+            "ringo export: columns are null in %d places, where a value is not a JSON object"
+            + " or a field has another type%n",
             file.otherTypes());
       }
       json.say("exported: " + done + " entries", Json.object("exported", done));
       if (inTable.isEmpty()) {
         System.err.println(
-            "for the entries after these, later: --from " + entries.place().cursor());
+            "to export later entries: --from " + entries.place().cursor());
       }
     } finally {
       progress.clear();
@@ -226,7 +227,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private String isThere() {
-    return target + " is there already: choose another name, or remove it";
+    return target + " already exists: choose another name, or remove it";
   }
 
   private void export(DomainPosition begin) throws IOException {
@@ -261,7 +262,8 @@ public final class ExportCommand implements Callable<Integer> {
     Map<?, ?> last = before.get(0);
     if (!domain.equals(last.get("domain"))) {
       throw CommandFailure.failed(
-          "the state is of the export of another domain or table: choose another TARGET or --state");
+          "the state belongs to the export of another domain or table: choose another"
+            + " TARGET or --state");
     }
     // The name of a state beside its target says enough, and an older state names no target.
     if (!state.written().equals(Optional.of(stateBeside(path)))
@@ -269,12 +271,12 @@ public final class ExportCommand implements Callable<Integer> {
         && !recorded.equals(relativeTarget)
         && (Files.exists(path) || Files.exists(stateFile.resolveSibling(recorded)))) {
       throw CommandFailure.failed(
-          ("the state is of the export to %s: if that is now %s, move the state to %s and omit"
-                  + " --state, and otherwise choose another --state")
+          ("the state belongs to the export to %s: if that is now %s, move the state to %s"
+            + " and omit --state, and otherwise choose another --state")
               .formatted(stateFile.resolveSibling(recorded), target, stateBeside(path)));
     }
     if (!Files.exists(path)) {
-      System.err.println("ringo export: " + target + " is gone: all of it is exported anew");
+      System.err.println("ringo export: " + target + " is missing: exporting everything again");
       copy(begin, 0, to, state, List.of(Map.of()));
       return;
     }
@@ -347,7 +349,7 @@ public final class ExportCommand implements Callable<Integer> {
       progress.clear();
     }
     json.say(
-        "exported: %d entries, %d in all".formatted(done - before, done),
+        "exported: %d entries, %d in total".formatted(done - before, done),
         Json.object("exported", done - before, "in_all", done));
   }
 

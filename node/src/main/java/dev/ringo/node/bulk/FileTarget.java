@@ -47,7 +47,7 @@ final class FileTarget implements ExportTarget {
     channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (channel.size() < bytes) {
       throw CommandFailure.failed(
-          file + " is shorter than the export left it: remove it, and all of it is exported anew");
+          file + " has been truncated since the last export; remove it to export everything again");
     }
     channel.truncate(bytes);
     channel.position(bytes);
@@ -68,8 +68,8 @@ final class FileTarget implements ExportTarget {
       writeRow(row, delimiter.get());
     } catch (CodecException e) {
       throw CommandFailure.failed(
-          ("the entry %s with the key %s is no text in UTF-8, and CSV holds nothing else: export to"
-                  + " a .jsonl file")
+          ("the entry %s with the key %s is not valid UTF-8, which CSV requires: export to a"
+            + " .jsonl file")
               .formatted(entry.id(), PercentEncoding.encode(entry.key())));
     }
   }

@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
           + " domain or table. The"
           + " key of a file is its path. A line is an object such as"
           + " {\"key\":\"bash\",\"text\":\"hello\"}. A CSV file begins with the names of its columns.",
-      "The same command again continues the import. Its progress is in SOURCE.ringo-import."
+      "Run the same command again to resume the import. Progress is saved in"
+            + " SOURCE.ringo-import."
     },
     footer = {
       "  ringo import archive photos/",
@@ -41,7 +42,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "A domain or table that exists. In a table, the last value of a key counts.")
+      description = "An existing domain or table. In a table, the last value of a key wins.")
   private String domain;
 
   @Parameters(
@@ -53,7 +54,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "FILE",
-      description = "The file that says what is stored, in place of SOURCE.ringo-import.")
+      description = "The progress file to use instead of SOURCE.ringo-import.")
   private Path stateFile;
 
   @Mixin private SourceOptions options;
@@ -83,7 +84,7 @@ public final class ImportCommand implements Callable<Integer> {
     try (state) {
       importFrom(path, state);
     } catch (IOException e) {
-      throw CommandFailure.failed("the import broke off: " + CommandFailure.reason(e))
+      throw CommandFailure.failed("the import was interrupted: " + CommandFailure.reason(e))
           .withHint(hint(state));
     } catch (CommandFailure e) {
       throw e.withHint(hint(state));
@@ -93,7 +94,7 @@ public final class ImportCommand implements Callable<Integer> {
   private static String hint(StateFile state) {
     return state
         .written()
-        .map(file -> " (" + file + " says what is stored; without it, all begins anew)")
+        .map(file -> " (" + file + " records the progress; delete it to start over)")
         .orElse("");
   }
 
@@ -103,7 +104,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     Path path = Path.of(source).toAbsolutePath().normalize();
     if (!Files.isReadable(path)) {
-      throw CommandFailure.usage(source + " cannot be read: it takes a directory, a file or -");
+      throw CommandFailure.usage(source + " cannot be read: expected a directory, a file or -");
     }
     return Optional.of(path);
   }
@@ -121,13 +122,13 @@ public final class ImportCommand implements Callable<Integer> {
     boolean isGone =
         Importer.storedItems(saved) > 0 && (isTable || isMaybeOther) && destination.isEmpty();
     if (isGone && isMaybeOther) {
-      say("is no longer in " + domain + ", which is empty: all of it is imported anew");
+      say("is no longer in " + domain + ", which is empty: importing everything again");
       saved = List.of();
     } else if (isGone || isOther) {
       String why =
-          isGone ? "is no longer in %s, which is empty" : "was imported before %s was created anew";
+          isGone ? "is no longer in %s, which is empty" : "was imported before %s was recreated";
       say(
-          (why + ": without %s, all of it is imported again")
+          (why + ": delete %s to import everything again")
               .formatted(domain, state.written().orElseThrow()));
     }
     ImportSource from = options.open(path);
@@ -153,7 +154,7 @@ public final class ImportCommand implements Callable<Integer> {
       throw e;
     }
     json.say(
-        "imported: %d items, %d in all".formatted(importer.imported(), importer.inAll()),
+        "imported: %d items, %d in total".formatted(importer.imported(), importer.inAll()),
         Json.object("imported", importer.imported(), "in_all", importer.inAll()));
   }
 
@@ -178,7 +179,7 @@ public final class ImportCommand implements Callable<Integer> {
     if (Importer.storedItems(saved) > 0) {
       say(
           (isSameForm ? "has changed" : "is read with other options")
-              + " since its last import: all of it is imported anew, and the earlier entries stay");
+              + " since its last import: importing everything again; the earlier entries are kept");
     }
     return false;
   }
@@ -201,7 +202,7 @@ public final class ImportCommand implements Callable<Integer> {
       return List.of();
     }
     throw CommandFailure.failed(
-        "the state is that of the import of %s into %s: choose another --state"
+        "the state belongs to the import of %s into %s: choose another --state"
             .formatted(first.get("source"), first.get("domain")));
   }
 }

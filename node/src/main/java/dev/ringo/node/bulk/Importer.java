@@ -98,8 +98,8 @@ final class Importer {
       System.err.println(
           "ringo import: up to "
               + BATCH_ITEMS
-              + " items were under way when it was interrupted, more than ten minutes ago: those of"
-              + " them that were stored without an answer are stored again");
+              + " items were in flight when the import was interrupted more than ten minutes ago;"
+            + " any that were stored but not acknowledged will be duplicated");
     }
   }
 

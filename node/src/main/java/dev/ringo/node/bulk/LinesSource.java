@@ -43,7 +43,7 @@ final class LinesSource extends TextSource {
 
   private Item item(String line) {
     if (line.startsWith("{\"entry\":")) {
-      throw wrong("it is of 'ringo cat'; 'ringo export' writes lines to import");
+      throw wrong("this is output of 'ringo cat'; use 'ringo export' to write importable lines");
     }
     try {
       JsonItem item = JsonItem.parse(line);

@@ -38,9 +38,9 @@ public final class ReadCommands {
         "       ringo cat [-h] [--raw] NODE_DIR DOMAIN"
       },
       description =
-          "Prints the entries of a domain as lines of JSON. With NODE_DIR, it reads the files of a"
-              + " node, which may be running. Keys and values that are not UTF-8, and long values,"
-              + " are in base64.",
+          "Prints the entries of a domain as lines of JSON. With NODE_DIR, it reads the"
+            + " files of a node, which may be running. Keys and values that are not UTF-8, and"
+            + " large values, are in base64.",
       footer = {
         "  ringo cat archive",
         "  ringo cat archive --from 0:1 --limit 10",
@@ -53,9 +53,10 @@ public final class ReadCommands {
               paramLabel = "[NODE_DIR] DOMAIN",
               hideParamSyntax = true,
               description =
-                  "The domain; before it, to read files, the directory of a node with a copy.")
+                  "The domain. To read files directly, precede it with the directory of a node that"
+            + " has a replica.")
           List<String> place,
-      @Option(names = "--raw", description = "The entries as they are, in Ringo's format.")
+      @Option(names = "--raw", description = "Prints the raw entries in Ringo's binary format.")
           boolean raw,
       @Option(
               names = "--from",
@@ -63,7 +64,7 @@ public final class ReadCommands {
               description =
                   "Where to begin, <chunk number>:<index>; by default 0:1, the first entry.")
           String from,
-      @Option(names = "--limit", paramLabel = "N", description = "Ends after N entries.")
+      @Option(names = "--limit", paramLabel = "N", description = "Stops after N entries.")
           Long limit,
       @Mixin TimeOptions times,
       @Mixin GatewayClient gateway)
@@ -94,14 +95,13 @@ public final class ReadCommands {
         "  ringo tail archive --from 0:1 --limit 100"
       })
   static void tail(
-      @Parameters(paramLabel = "DOMAIN", description = "A domain that exists.") String domain,
+      @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
       @Option(
               names = {"-n", "--lines"},
               paramLabel = "N",
               defaultValue = "10",
               description =
-                  "Begins with up to N entries that are there (${DEFAULT-VALUE}), of the last"
-                      + " chunk.")
+                  "Starts with up to N existing entries of the last chunk (${DEFAULT-VALUE}).")
           long lines,
       @Option(
               names = "--from",
@@ -109,14 +109,14 @@ public final class ReadCommands {
               description =
                   "Where to begin instead, <chunk number>:<index>; 0:1 is the first entry.")
           String from,
-      @Option(names = "--limit", paramLabel = "N", description = "Ends after N entries.")
+      @Option(names = "--limit", paramLabel = "N", description = "Stops after N entries.")
           Long limit,
-      @Option(names = "--raw", description = "The entries as they are, in Ringo's format.")
+      @Option(names = "--raw", description = "Prints the raw entries in Ringo's binary format.")
           boolean raw,
       @Mixin GatewayClient gateway)
       throws IOException {
     if (lines < 0) {
-      throw CommandFailure.usage("--lines " + lines + ": it takes 0 or more");
+      throw CommandFailure.usage("--lines " + lines + ": must be 0 or more");
     }
     String begin = from == null ? lastEntries(gateway, domain, lines) : Paths.cursor(from);
     print(
@@ -141,7 +141,7 @@ public final class ReadCommands {
 
   private static void print(DomainEntries from, boolean raw, Long limit) throws IOException {
     if (limit != null && limit < 0) {
-      throw CommandFailure.usage("--limit " + limit + ": it takes 0 or more");
+      throw CommandFailure.usage("--limit " + limit + ": must be 0 or more");
     }
     long left = limit == null ? Long.MAX_VALUE : limit;
     try (from;

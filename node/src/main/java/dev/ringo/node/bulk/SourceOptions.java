@@ -21,7 +21,8 @@ final class SourceOptions {
       names = "--format",
       paramLabel = "jsonl|csv",
       description =
-          "What the file is; by default its name tells: .csv, .tsv, or .jsonl, .ndjson, .json.")
+          "The file format; by default inferred from the extension: .csv, .tsv, or .jsonl,"
+            + " .ndjson, .json.")
   private Optional<Format> format = Optional.empty();
 
   @Option(
@@ -55,7 +56,8 @@ final class SourceOptions {
       names = "--delimiter",
       paramLabel = "CHAR",
       description =
-          "The separator of the columns, such as ';' or tab; by default the first line tells.")
+          "The separator of the columns, such as ';' or tab; by default detected from the"
+            + " first line.")
   private Optional<String> delimiter = Optional.empty();
 
   /** Opens a file or directory, or standard input if no path is given. */
@@ -80,7 +82,7 @@ final class SourceOptions {
       return Format.JSONL;
     }
     throw CommandFailure.usage(
-        path.getFileName() + ": --format jsonl or --format csv has to say what it is");
+        path.getFileName() + ": unknown format; specify --format jsonl or --format csv");
   }
 
   private static String nameOf(Path path) {
@@ -92,7 +94,7 @@ final class SourceOptions {
       return Charset.forName(name);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(
-          "--encoding " + name + ": there is no such encoding; UTF-8 and windows-1252 are two");
+          "--encoding " + name + ": unknown encoding; examples are UTF-8 and windows-1252");
     }
   }
 
@@ -105,7 +107,7 @@ final class SourceOptions {
       return Optional.of('\t');
     }
     if (name.length() != 1 || name.charAt(0) > '~' || name.equals("\"")) {
-      throw CommandFailure.usage("--delimiter " + name + ": it takes one ASCII character or tab");
+      throw CommandFailure.usage("--delimiter " + name + ": must be one ASCII character or tab");
     }
     return Optional.of(name.charAt(0));
   }

@@ -50,7 +50,7 @@ public final class TableEntries implements EntrySource {
   public Optional<Entry> next() throws IOException {
     String line = lines.readLine();
     if (line == null) {
-      throw CommandFailure.temporary("the list of entries broke off");
+      throw CommandFailure.temporary("the list of entries was truncated");
     }
     Map<?, ?> fields = Reply.map(line);
     if (fields.containsKey("end")) {

@@ -75,8 +75,8 @@ abstract class TextSource extends ImportSource {
         c >= 0 && Character.isLowSurrogate((char) c) && !Character.isHighSurrogate((char) before);
     if (c == 0 || isHalf) {
       throw CommandFailure.failed(
-          ("line %d is no text in %s: --encoding names the right one, such as windows-1252 for"
-                  + " files of Excel")
+          ("line %d is not valid %s; set the file's encoding with --encoding, such as"
+            + " windows-1252 for Excel files")
               .formatted(line, encoding.map(Charset::name).orElse("UTF-8")));
     }
     before = c;

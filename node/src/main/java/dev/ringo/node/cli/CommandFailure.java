@@ -66,18 +66,18 @@ public final class CommandFailure extends RuntimeException {
   /** Returns a message for a file's error, as that of the JDK is often only the file's name. */
   public static String reason(IOException failure) {
     if (failure instanceof CharacterCodingException) {
-      return "the file is no text in UTF-8";
+      return "the file is not valid UTF-8";
     }
     if (!(failure instanceof FileSystemException file)) {
       return failure.getMessage() == null ? failure.toString() : failure.getMessage();
     } else if (file instanceof NoSuchFileException) {
-      return file.getFile() + ": there is no such file or directory";
+      return file.getFile() + ": no such file or directory";
     } else if (file instanceof AccessDeniedException) {
-      return file.getFile() + ": this user may not access it";
+      return file.getFile() + ": permission denied";
     } else if (file instanceof NotDirectoryException) {
-      return file.getFile() + ": it is no directory";
+      return file.getFile() + ": not a directory";
     } else if (file instanceof FileAlreadyExistsException) {
-      return file.getFile() + ": a file has this name already";
+      return file.getFile() + ": file already exists";
     }
     return file.getMessage();
   }

@@ -35,7 +35,7 @@ public final class Json {
   private static Object read(JsonParser parser) throws IOException {
     JsonToken token = parser.currentToken();
     if (token == null) {
-      throw new IOException("the text ends too early");
+      throw new IOException("unexpected end of input");
     }
     return switch (token) {
       case START_ARRAY -> {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /** The option that prints JSON for programs instead of text for people. */
 public final class JsonOption {
 
-  @Option(names = "--json", description = "Prints a JSON object a line, for programs.")
+  @Option(names = "--json", description = "Prints one JSON object per line.")
   private boolean json;
 
   public boolean isWanted() {

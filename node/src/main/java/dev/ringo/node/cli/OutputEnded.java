@@ -6,6 +6,6 @@ public final class OutputEnded extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public OutputEnded() {
-    super("nobody reads the output any more");
+    super("standard output was closed");
   }
 }

@@ -32,12 +32,13 @@ public final class DirectoryCommands {
   @Command(
       name = "create-node",
       description =
-          "Makes the directory of a new node below DATA_DIR, and prints its path, for 'ringo start --data'.",
+          "Creates the directory of a new node below DATA_DIR, and prints its path, for"
+            + " 'ringo start --data'.",
       footer = {"  ringo create-node data", "  ringo start --data $(ringo create-node data)"})
   static void createNode(
       @Parameters(
               paramLabel = "DATA_DIR",
-              description = "Where the directories of the host's nodes are.")
+              description = "The parent of this host's node directories.")
           Path dataDirectory,
       @Option(
               names = "--id",
@@ -65,7 +66,7 @@ public final class DirectoryCommands {
 
   @Command(
       name = "info",
-      description = "Prints which copies are in the directory of a node, which may be running.",
+      description = "Lists the replicas in the directory of a node, which may be running.",
       footer = {
         "  ringo info data/4ad594cc5efbab13f5ff471b5d16b9c6",
         "  for node in data/*; do ringo info $node --json; done | jq -r 'select(.damaged > 0).id'"
@@ -100,7 +101,7 @@ public final class DirectoryCommands {
             .map(path -> path.getFileName().toString())
             .filter(name -> name.startsWith(FileJournal.ASIDE))
             .sorted()
-            .forEach(name -> System.out.println("put aside: " + name));
+            .forEach(name -> System.out.println("quarantined: " + name));
       }
     }
   }

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description =
-        "Checks every entry in the files of a node, which may be running. Ends with 1 if there is"
-            + " damage.",
+        "Checks every entry in the files of a node, which may be running. Exits with 1 if"
+            + " there is damage.",
     footer = "  ringo verify data/4ad594cc5efbab13f5ff471b5d16b9c6")
 public final class VerifyCommand implements Callable<Integer> {
 
@@ -82,7 +82,7 @@ public final class VerifyCommand implements Callable<Integer> {
       long unfinished =
           chunks.contains(events) ? verifyChunk(events, progress) : verifyOther(events);
       if (unfinished > 0 && !JournalLock.isTaken(directory)) {
-        damage.add(events.getFileName() + ": the last " + unfinished + " bytes are no event");
+        damage.add(events.getFileName() + ": the last " + unfinished + " bytes are not a complete event");
       }
       if (!FileSnapshots.check(events).damaged().isEmpty()) {
         damage.add(events.getFileName() + ": the newest snapshot is damaged");

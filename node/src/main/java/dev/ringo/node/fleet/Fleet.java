@@ -99,7 +99,7 @@ final class Fleet {
     for (ChildNode node : nodes) {
       if (!node.process().isAlive()) {
         throw CommandFailure.failed(
-            "node %s ended with %d before it was ready"
+            "node %s exited with %d before it was ready"
                 .formatted(node.address(), node.process().exitValue()));
       }
     }
@@ -132,7 +132,7 @@ final class Fleet {
       Process ended = node.process();
       // The nodes log to the same file, and printf would write the line in pieces.
       err.println(
-          "ringo start-nodes: node %s, process %d, ended with %d; %d of %d go on"
+          "ringo start-nodes: node %s, process %d, exited with %d; %d of %d still running"
               .formatted(
                   node.address(), ended.pid(), ended.exitValue(), left.decrementAndGet(), count));
     }
@@ -155,7 +155,7 @@ final class Fleet {
     for (ChildNode node : running) {
       int code = node.awaitEnd(STOP_LIMIT);
       if (code != ExitCode.OK) {
-        err.println("ringo start-nodes: node " + node.address() + " ended with " + code);
+        err.println("ringo start-nodes: node " + node.address() + " exited with " + code);
         exitCode = ExitCode.FAILED;
       }
     }

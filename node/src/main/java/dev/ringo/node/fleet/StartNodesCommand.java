@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
             + " runs until it is stopped. RINGO_JAVA_OPTS holds options for the nodes' JVMs.",
     footer = {
       "  ringo start-nodes --in-memory 3",
-      "  ringo start-nodes data --nodes 3    makes three nodes in data, the first time",
+      "  ringo start-nodes data --nodes 3    creates three nodes in data, the first"
+            + " time",
       "  ringo start-nodes data              the nodes whose directories are in data"
     })
 public final class StartNodesCommand implements Callable<Integer> {
@@ -57,13 +58,13 @@ public final class StartNodesCommand implements Callable<Integer> {
 
     @Parameters(
         paramLabel = "DATA_DIR",
-        description = "Starts the nodes that have a directory here, by 'ringo create-node'.")
+        description = "Starts the nodes that have a directory here, created by 'ringo create-node'.")
     private Path dataDirectory;
 
     @Option(
         names = "--nodes",
         paramLabel = "N",
-        description = "Makes new nodes first, until DATA_DIR has N.")
+        description = "Creates new nodes first, until DATA_DIR has N.")
     private Optional<Integer> wanted = Optional.empty();
   }
 
@@ -76,8 +77,8 @@ public final class StartNodesCommand implements Callable<Integer> {
     if (count < 1 || count > MOST_NODES) {
       throw CommandFailure.usage(
           nodes.onDisk == null
-              ? "--in-memory %d: it takes 1 to %d nodes".formatted(count, MOST_NODES)
-              : "%s has the directories of %d nodes, and it takes 1 to %d: '--nodes 3' makes three"
+              ? "--in-memory %d: must be 1 to %d nodes".formatted(count, MOST_NODES)
+              : "%s has the directories of %d nodes, but needs 1 to %d: '--nodes 3' creates three"
                   .formatted(nodes.onDisk.dataDirectory, count, MOST_NODES));
     }
     NodeAddress first = addresses.address(() -> LastAddress.firstOf(directories));
@@ -97,7 +98,7 @@ public final class StartNodesCommand implements Callable<Integer> {
       int wanted = onDisk.wanted.get();
       if (wanted < 1 || wanted > MOST_NODES) {
         throw CommandFailure.usage(
-            "--nodes %d: it takes 1 to %d nodes".formatted(wanted, MOST_NODES));
+            "--nodes %d: must be 1 to %d nodes".formatted(wanted, MOST_NODES));
       }
       Files.createDirectories(parent);
       for (int count = directoriesIn(parent).size(); count < wanted; count++) {

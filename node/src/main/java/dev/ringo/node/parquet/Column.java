@@ -36,7 +36,7 @@ public record Column(String name, Type type) {
       throw CommandFailure.usage(
           "--columns "
               + columns
-              + ": each name comes once, and key, id and time are there already");
+              + ": names must be unique, and key, id and time are reserved");
     }
     return parsed;
   }

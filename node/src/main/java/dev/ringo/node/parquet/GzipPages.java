@@ -46,7 +46,7 @@ final class GzipPages implements CompressionCodecFactory {
 
   @Override
   public BytesInputDecompressor getDecompressor(CompressionCodecName codec) {
-    throw new UnsupportedOperationException("nothing is read");
+    throw new UnsupportedOperationException("decompression is not supported");
   }
 
   @Override

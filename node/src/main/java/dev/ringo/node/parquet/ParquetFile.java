@@ -129,7 +129,7 @@ public final class ParquetFile implements Closeable {
   public void write(EntryId id, byte[] key, byte[] value) throws IOException {
     if (!isBinary && !(isText(key) && (isText(value) || !columns.isEmpty()))) {
       throw CommandFailure.failed(
-          "the key or value of the entry " + id + " is no text in UTF-8: --binary writes bytes");
+          "the key or value of the entry " + id + " is not valid UTF-8; use --binary to write bytes");
     }
     writer.write(new Row(id, key, value, columns.isEmpty() ? null : parse(value)));
   }

@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check-proof",
     description =
-        "Checks a proof without the cluster: that a domain had this value, or was only added to.",
+        "Verifies a proof offline: that a domain contained a value, or was only appended"
+            + " to.",
     footer = {
       "  ringo check-proof proof value.txt --ca ca.crt",
       "  ringo check-proof tuesday --since monday"
@@ -54,14 +55,14 @@ public final class CheckProofCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "PROOF",
-      description = "The earlier proof, for a proof that a domain was only added to.")
+      description = "The earlier proof, for a proof that a domain was only appended to.")
   private Path earlier;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
       defaultValue = "${env:RINGO_CA}",
-      description = "The nodes' ca.crt, whose nodes have to have signed the proof (RINGO_CA).")
+      description = "The CA certificate (ca.crt) that the signing node must chain to (RINGO_CA).")
   private Optional<Path> authorities = Optional.empty();
 
   @Mixin private JsonOption json;
@@ -71,7 +72,8 @@ public final class CheckProofCommand implements Callable<Integer> {
     ProofFile file = ProofFile.read(proof);
     if (value != null && file.values().isEmpty()) {
       throw CommandFailure.usage(
-          "this is the proof of a whole domain: 'ringo prove DOMAIN KEY' makes that of a value");
+          "this is the proof of a whole domain: 'ringo prove DOMAIN KEY' creates one for a"
+            + " value");
     }
     if (earlier != null && file.growth().isEmpty()) {
       throw CommandFailure.usage("this is the proof of a key: --since is for that of a domain");
@@ -108,7 +110,7 @@ public final class CheckProofCommand implements Callable<Integer> {
         }
       }
     }
-    throw notProven("the proof is not of this value, or one of them was changed");
+    throw notProven("the proof does not match this value, or one of them was changed");
   }
 
   private void report(Frame entry, ProvenEntry place, SignedState signed) throws IOException {
@@ -138,14 +140,14 @@ public final class CheckProofCommand implements Callable<Integer> {
     DomainState state = growth.signed().state();
     String signer = signer(growth.signed());
     if (!growth.isRight()) {
-      throw notProven("the domain does not have all that it had, or the proof was changed");
+      throw notProven("the domain has lost or changed earlier entries, or the proof was changed");
     }
     ChunkRoot before = growth.earlier();
     boolean hasGrown = !before.equals(state.log());
     if (earlier != null) {
       checkIsSame(ProofFile.read(earlier).newest(), growth);
     } else if (hasGrown) {
-      throw CommandFailure.usage("--since has to name the proof that this one goes on from");
+      throw CommandFailure.usage("--since must specify the earlier proof that this one extends");
     }
     json.say(
         "proven: %s at %s %s\n%s"
@@ -155,7 +157,7 @@ public final class CheckProofCommand implements Callable<Integer> {
                 earlier == null
                     ? "had %d entries in chunk %d, with the root %s."
                         .formatted(state.log().entries(), state.log().chunk(), state.log().root())
-                    : "had only added to what " + earlier + " says.",
+                    : "had only been appended to since " + earlier + " was created.",
                 signer),
         Json.object(
             "domain", nameIn(state),
@@ -171,9 +173,9 @@ public final class CheckProofCommand implements Callable<Integer> {
     DomainState then = known.state();
     DomainState now = growth.signed().state();
     if (!then.domain().equals(now.domain()) || !then.created().equals(now.created())) {
-      throw notProven(earlier + " is of another domain");
+      throw notProven(earlier + " belongs to another domain");
     } else if (!then.log().equals(growth.earlier())) {
-      throw notProven("the domain does not begin with what " + earlier + " says");
+      throw notProven("the domain does not extend the state that " + earlier + " records");
     }
   }
 
@@ -194,11 +196,11 @@ public final class CheckProofCommand implements Callable<Integer> {
       }
       String name = node.getSubjectX500Principal().getName();
       if (authorities.isEmpty()) {
-        return "Signed by " + name + ". Whether that is a node of yours, --ca ca.crt tells.";
+        return "Signed by " + name + ". Use --ca ca.crt to verify that this is one of your nodes.";
       }
       List<X509Certificate> trusted = Pem.certificates(Files.readString(authorities.get()));
       Signatures.checkIssuer(chain, trusted, Instant.parse(signed.state().time()));
-      return "Signed by " + name + ", a node of the authority in " + authorities.get() + ".";
+      return "Signed by " + name + ", a node certified by the CA in " + authorities.get() + ".";
     } catch (GeneralSecurityException e) {
       throw notProven("the signature cannot be trusted: " + e.getMessage());
     }

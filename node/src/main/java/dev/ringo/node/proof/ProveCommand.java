@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "prove",
     description =
-        "Prints a proof that a domain has the values of a key, or what it has in all, or that it"
-            + " was only added to.",
+        "Prints a proof of the values of a key, of the state of a domain, or that a"
+            + " domain was only appended to.",
     footer = {
       "  ringo prove archive greeting > proof",
       "  ringo prove archive > monday",
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ProveCommand implements Callable<Integer> {
 
-  @Parameters(index = "0", paramLabel = "DOMAIN", description = "A domain that exists.")
+  @Parameters(index = "0", paramLabel = "DOMAIN", description = "An existing domain.")
   private String domain;
 
   @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key.")
@@ -36,7 +36,7 @@ public final class ProveCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "PROOF",
-      description = "An earlier proof: all that the domain had then, it still has.")
+      description = "An earlier proof. Proves that the domain still contains everything it did then.")
   private Path earlier;
 
   @Mixin private GatewayClient gateway;

@@ -33,7 +33,8 @@ public final class ClusterCommands {
   @Command(
       name = "status",
       description =
-          "Prints the state of the cluster. Ends with 1 unless every entry has all its copies.",
+          "Prints the state of the cluster. Exits with 1 unless all data is fully"
+            + " replicated.",
       footer = {
         "  ringo status",
         "  ringo status --json | jq .state",
@@ -109,8 +110,8 @@ public final class ClusterCommands {
   @Command(
       name = "ring",
       description =
-          "Prints the nodes with their copies, disks and memory. 'shards' is a node's part of the"
-              + " ring, of 1,024; 'trouble' says why a disk cannot be written.",
+          "Prints the nodes with their replicas, disks and memory. 'shards' is a node's"
+            + " share of the ring, out of 1,024; 'trouble' says why a disk cannot be written.",
       footer = {
         "  ringo ring",
         "  ringo ring --url http://10.0.0.2:15000",
@@ -119,7 +120,7 @@ public final class ClusterCommands {
   static void ring(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
     TextTable table =
         new TextTable(
-            "node ok shards owners copies used size memory damaged trouble".split(" ", -1));
+            "node ok shards owners replicas used size memory damaged trouble".split(" ", -1));
     List<Map<?, ?>> nodes = gateway.get(Paths.NODES).rows();
     for (Map<?, ?> node : nodes) {
       List<?> disk = Reply.list(node.get("disk"));
@@ -141,16 +142,16 @@ public final class ClusterCommands {
 
   @Command(
       name = "scrub",
-      description = "Has all nodes check their data on disk, and repair what is damaged.",
-      footer = {"  ringo scrub             begins", "  ringo scrub --status    how far it is"})
+      description = "Verifies the data on all nodes' disks and repairs any damage.",
+      footer = {"  ringo scrub             starts a scrub", "  ringo scrub --status    shows its progress"})
   static void scrub(
-      @Option(names = "--status", description = "Begins nothing.") boolean status,
+      @Option(names = "--status", description = "Shows the progress without starting a scrub.") boolean status,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     Request request = status ? gateway.get(SCRUB) : gateway.post(SCRUB).with(COMMAND, "scrub");
     List<Map<?, ?>> nodes = request.rows();
     TextTable table =
-        new TextTable("node", "copies", "left", "bytes read", "damaged", "mended", "differing");
+        new TextTable("node", "replicas", "left", "bytes read", "damaged", "repaired", "differing");
     for (Map<?, ?> node : nodes) {
       table.add(
           Stream.of("node", "replicas", "left", "bytes", "damaged", "repaired", "differing")
@@ -178,8 +179,8 @@ public final class ClusterCommands {
   @Command(
       name = "leave",
       description =
-          "Has the node at --url hand its copies to other nodes and end, and waits for that."
-              + " Ends with 1 if copies remain.",
+          "Gracefully removes the node at --url from the cluster. Waits until it has handed"
+            + " over its replicas and stopped. Exits with 1 if replicas remain.",
       footer = "  ringo leave --url http://10.0.0.2:15000")
   static void leave(@Mixin GatewayClient gateway, @Mixin JsonOption json)
       throws InterruptedException {
@@ -210,9 +211,9 @@ public final class ClusterCommands {
   private static void reportLeft(long copies, JsonOption json) {
     if (copies > 0) {
       throw CommandFailure.failed(
-          "the node has ended, and may not have handed over "
+          "the node has stopped, and may not have handed over "
               + copies
-              + " copies: keep its directory until the other nodes say ok in 'ringo status'");
+              + " replicas: keep its directory until the other nodes report ok in 'ringo status'");
     }
     json.say("left: the gateway is closed", Json.object("left", true));
   }
@@ -222,7 +223,7 @@ public final class ClusterCommands {
     long copies = Reply.number(status, "replicas");
     List<?> waitsFor = Reply.list(status.get("waiting_for"));
     json.say(
-        "leaving: " + copies + " copies to be handed over " + waitsFor,
+        "leaving: " + copies + " replicas to be handed over " + waitsFor,
         Json.object("left", false, "replicas", copies, "waiting_for", waitsFor));
     return copies;
   }
@@ -230,9 +231,9 @@ public final class ClusterCommands {
   @Command(
       name = "forget",
       description =
-          "Gives up nodes that are lost for good. This is only necessary if most nodes are."
-              + " Without --yes it only says what would be lost. A node that comes back joins"
-              + " again with its data.",
+          "Forgets nodes that are permanently lost. This is only necessary if a majority is"
+            + " lost. Without --yes it only reports what would be lost. A node that comes back"
+            + " rejoins with its data.",
       footer = {
         "  ringo status",
         "  ringo forget ringo-30cd73cf81e27b3c65d35f53e4c79e26@10.0.0.2 --yes"
@@ -242,42 +243,42 @@ public final class ClusterCommands {
       @Parameters(
               paramLabel = "NODE",
               arity = "1..*",
-              description = "A node that does not answer, as 'ringo status' names it.")
+              description = "An unresponsive node, as listed by 'ringo status'.")
           List<String> nodes,
-      @Option(names = "--yes", description = "Do it.") boolean isSure) {
+      @Option(names = "--yes", description = "Confirms the operation.") boolean isSure) {
     Map<?, ?> health = gateway.get(Paths.HEALTH).map();
     List<String> away = missing(health);
     for (String node : nodes) {
       if (!away.contains(node)) {
         throw CommandFailure.failed(
-            node + " is not missing. Missing are: " + (away.isEmpty() ? "none" : away));
+            node + " is not missing. Missing nodes: " + (away.isEmpty() ? "none" : away));
       }
     }
     System.out.println("Without " + String.join(", ", nodes) + ":");
     losses(health).forEach(loss -> System.out.println("  " + loss));
     if (!isSure) {
       System.out.println(
-          "Make sure that they are off. If they go on too, a deletion on either side later"
-              + " deletes what the other side has under that name.");
-      System.out.println("Nothing is done yet. Add --yes to go on without them.");
+          "Make sure that they are shut down. If they keep running, a deletion on either"
+            + " side will later delete the other side's data of the same name.");
+      System.out.println("Nothing has been changed. Add --yes to continue without them.");
       return;
     }
     for (String node : nodes) {
       String name = PercentEncoding.encode(node);
       gateway.post("/mon/ring/forget?name=" + name).with(COMMAND, "forget").text();
     }
-    System.out.println("The cluster goes on without them.");
+    System.out.println("The cluster continues without them.");
   }
 
   private static List<String> losses(Map<?, ?> health) {
     List<String> losses =
         Stream.of(
-                loss(health, "missing", "cannot be read, as none of their copies is left"),
+                loss(health, "missing", "cannot be read, as none of their replicas is left"),
                 loss(
                     health,
                     "unavailable",
-                    "may lack their last values, as most of their copies are lost"),
-                loss(health, "force_recovered", "may lack values that only the missing nodes have"))
+                    "may be missing their latest values, as a majority of their replicas are lost"),
+                loss(health, "force_recovered", "may be missing values that only the missing nodes have"))
             .flatMap(Optional::stream)
             .toList();
     // A node that was not seen since all nodes started is known only by its address.
@@ -291,10 +292,10 @@ public final class ClusterCommands {
   /** Health may count too few lost chunks while copies move, and none while a node is silent. */
   private static String withoutKnownLoss(Map<?, ?> health) {
     if (!missing(health).containsAll(Reply.list(health.get("away")))) {
-      return "the losses are not known while other nodes do not answer: ask again later";
+      return "the losses are not known while other nodes are unresponsive: try again later";
     }
     return Reply.number(health, "catching_up") + Reply.number(health, "leaving") > 0
-        ? "the losses are not known while copies are moving: ask again later"
+        ? "the losses are not known while replicas are moving: try again later"
         : "nothing is lost";
   }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** The commands for domains, their keys and their values. */
 public final class DomainCommands {
 
-  private static final String A_DOMAIN = "A domain that exists.";
+  private static final String A_DOMAIN = "An existing domain.";
 
   private DomainCommands() {}
 
@@ -32,7 +32,7 @@ public final class DomainCommands {
       footer = {
         "  ringo create archive              as many copies as the nodes are set to",
         "  ringo create archive --nrepl 4    five copies in all",
-        "  ringo create archive --keep 90d   the oldest values go after 90 days"
+        "  ringo create archive --keep 90d   values expire after 90 days"
       })
   static void create(
       @Parameters(paramLabel = "DOMAIN", description = "Its name.") String domain,
@@ -43,7 +43,7 @@ public final class DomainCommands {
           Integer replicas,
       @Option(
               names = "--keycache",
-              description = "Has clients remember in which chunks they found a key.")
+              description = "Lets clients cache which chunks contain a key.")
           boolean keycache,
       @Option(
               names = "--noindex",
@@ -67,17 +67,17 @@ public final class DomainCommands {
             .formatted(
                 created.get(1),
                 created.get(0),
-                copies == null ? "" : ", copies " + copies + " for lack of nodes"),
+                copies == null ? "" : ", replicas " + copies + " (not enough nodes)"),
         Json.object("chunk", created.get(1), "owner", created.get(0), "replicas", copies));
   }
 
   @Command(
       name = "delete",
-      description = "Deletes a domain, for good. Without --yes it only says what would be lost.",
+      description = "Permanently deletes a domain. Without --yes it only reports what would be lost.",
       footer = {"  ringo delete archive", "  ringo delete archive --yes"})
   static void delete(
       @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
-      @Option(names = "--yes", description = "Do it.") boolean isSure,
+      @Option(names = "--yes", description = "Confirms the deletion.") boolean isSure,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
@@ -95,7 +95,7 @@ public final class DomainCommands {
     Map<?, ?> found =
         find(name, "?size", gateway)
             .orElseThrow(
-                () -> CommandFailure.notFound("there is nothing of this name: ringo ls lists all"));
+                () -> CommandFailure.notFound("no domain or table has this name; see 'ringo ls'"));
     boolean isTable = found.containsKey("table");
     if (isTable != path.startsWith(Paths.TABLES)) {
       String kind = isTable ? "table: 'ringo table drop'" : "domain: 'ringo delete'";
@@ -108,7 +108,8 @@ public final class DomainCommands {
       }
     }
     json.say(
-        "%s entries of %s bytes would be lost. Nothing is done yet: --yes deletes them for good."
+        ("%s entries of %s bytes would be lost. Nothing has been changed: --yes deletes"
+            + " them permanently.")
             .formatted(found.get("entries"), found.get("size")),
         found);
   }
@@ -156,8 +157,8 @@ public final class DomainCommands {
               names = "--idempotency-key",
               paramLabel = "TEXT",
               description =
-                  "1 to 128 bytes that identify the put for ten minutes, so that a repetition is"
-                      + " stored once.")
+                  "1 to 128 bytes that identify the put for ten minutes, so that retries are"
+            + " deduplicated.")
           String named,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
@@ -215,7 +216,7 @@ public final class DomainCommands {
     boolean single = form != null && form.single;
     boolean raw = form != null && form.raw;
     if (json.isWanted() && raw) {
-      throw CommandFailure.usage("--json and --raw are two forms: leave one out");
+      throw CommandFailure.usage("--json and --raw cannot be combined");
     }
     String query = (single ? "&single" : "") + times.query();
     Request request = gateway.get(Paths.item(domain, key) + query.replaceFirst("&", "?"));
@@ -244,8 +245,8 @@ public final class DomainCommands {
   @Command(
       name = "head",
       description =
-          "Prints the size, id and time of a key's first value. Ends with 5 if the key has no"
-              + " values.",
+          "Prints the size, id and time of a key's first value. Exits with 5 if the key has"
+            + " no values.",
       footer = {
         "  ringo head archive greeting",
         "  ringo head archive greeting > /dev/null || ringo put archive greeting hello"

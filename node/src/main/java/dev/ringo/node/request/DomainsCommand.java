@@ -76,8 +76,9 @@ public final class DomainsCommand {
   @Command(
       name = "domains",
       description =
-          "Prints the chunks of all domains and tables, and the nodes with their copies. * marks"
-              + " the owner, a percentage an incomplete copy, and - a copy that is about to move.",
+          "Prints the chunks of all domains and tables, and the nodes with their replicas."
+            + " * marks the owner, a percentage a replica that is catching up, and - a replica"
+            + " that is about to move.",
       footer = {"  ringo domains", "  ringo domains --json | jq -r 'select(.in_order | not).id'"})
   static void domains(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
     Map<String, Chunk> chunks = new LinkedHashMap<>();
@@ -104,7 +105,7 @@ public final class DomainsCommand {
         tables.add(line.get("domain"));
       }
     }
-    TextTable table = new TextTable("domain", "chunk", "id", "state", "entries", "copies on");
+    TextTable table = new TextTable("domain", "chunk", "id", "state", "entries", "replicas on");
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Chunk chunk : sorted(chunks.values())) {
       String state = chunk.state(tables);
@@ -130,7 +131,7 @@ public final class DomainsCommand {
     System.out.println("in order: " + inOrder + " of " + chunks.size());
     long away = owners - chunks.values().stream().filter(Chunk::isOwned).count();
     if (away > 0) {
-      System.out.println(away + " owners are on nodes without a copy of their chunks");
+      System.out.println(away + " owners are on nodes without a replica of their chunks");
     }
   }
 

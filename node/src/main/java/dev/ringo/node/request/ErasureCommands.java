@@ -24,12 +24,12 @@ public final class ErasureCommands {
   @Command(
       name = "erase",
       description =
-          "Erases all values of a key from the files of all nodes. Nothing brings them back."
-              + " Later puts of the key are new. Backups keep the values: it names those that may"
-              + " have them.",
+          "Erases all values of a key from the files of all nodes. This cannot be undone."
+            + " Later puts of the key are not affected. Backups keep the values; the command"
+            + " lists those that may contain them.",
       footer = "  ringo erase archive ada@example.com")
   static void erase(
-      @Parameters(paramLabel = "DOMAIN", description = "A domain that exists.") String domain,
+      @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
@@ -40,7 +40,7 @@ public final class ErasureCommands {
     text.append(Reply.list(erased.get("done")).size()).append(" nodes");
     Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
     Reply.list(erased.get("away"))
-        .forEach(node -> text.append("\naway, erases them when it is back: ").append(node));
+        .forEach(node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
     Map<Object, Object> fields = new LinkedHashMap<>(erased);
     try {
       List<Map<String, Object>> backups = olderThan(erased, KnownBackups.all(gateway));
@@ -55,8 +55,8 @@ public final class ErasureCommands {
   @Command(
       name = "erasures",
       description =
-          "Prints all erasures, how far the nodes are, and the backups that may still have the"
-              + " values.",
+          "Prints all erasures, their progress on the nodes, and the backups that may still"
+            + " have the values.",
       footer = {
         "  ringo erasures",
         "  ringo erasures --forget /backup/old    after you removed that directory"
@@ -66,7 +66,8 @@ public final class ErasureCommands {
               names = "--forget",
               paramLabel = "PLACE",
               description =
-                  "Names the backups in this directory or bucket no more, as you have removed it.")
+                  "Stops listing the backups in this directory or bucket, after you have removed"
+            + " it.")
           String gone,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
@@ -118,6 +119,6 @@ public final class ErasureCommands {
     return backups.get("target")
         + ": "
         + backups.get("first")
-        + (isOne ? "" : " to " + backups.get("last") + ", " + backups.get("backups") + " in all");
+        + (isOne ? "" : " to " + backups.get("last") + ", " + backups.get("backups") + " in total");
   }
 }

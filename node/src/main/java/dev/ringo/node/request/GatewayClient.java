@@ -30,13 +30,14 @@ public final class GatewayClient {
       paramLabel = "URL",
       defaultValue = "${env:RINGO_URL:-http://127.0.0.1:15000}",
       description =
-          "The gateway, or several parted by commas (RINGO_URL, or else http://127.0.0.1:15000).")
+          "The gateway, or several separated by commas (RINGO_URL, or else"
+            + " http://127.0.0.1:15000).")
   private String url;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "A file with the token; without it, RINGO_TOKEN has the token itself.")
+      description = "A file that contains the token; by default the token is read from RINGO_TOKEN.")
   private Path tokenFile;
 
   @Option(
@@ -82,7 +83,7 @@ public final class GatewayClient {
   void requireOne() {
     if (url.indexOf(',') >= 0) {
       throw CommandFailure.usage(
-          "--url " + url + ": name one node, as the command is for it alone");
+          "--url " + url + ": specify a single node for this command");
     }
   }
 
@@ -98,7 +99,7 @@ public final class GatewayClient {
     } catch (IllegalArgumentException e) {
       // The exception below also refuses this URL.
     }
-    throw CommandFailure.usage("--url " + url + ": it takes http://HOST:PORT or https://HOST:PORT");
+    throw CommandFailure.usage("--url " + url + ": must be http://HOST:PORT or https://HOST:PORT");
   }
 
   /** Returns the gateway in use, or the next one that accepts a connection. */

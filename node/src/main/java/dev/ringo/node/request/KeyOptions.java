@@ -7,10 +7,10 @@ public final class KeyOptions {
 
   public static final String PREFIX = "Only keys that begin with this.";
 
-  @Option(names = "--after", paramLabel = "KEY", description = "Begins behind this key.")
+  @Option(names = "--after", paramLabel = "KEY", description = "Starts after this key.")
   private String after;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Ends after N keys.")
+  @Option(names = "--limit", paramLabel = "N", description = "Stops after N keys.")
   private Long limit;
 
   /**

@@ -83,7 +83,7 @@ public record KnownBackups(String target, Instant begin, String first, String la
             });
     if (gone.isEmpty()) {
       throw CommandFailure.notFound(
-          "no backups are known in " + target + ": take a place that 'ringo erasures' prints");
+          "no backups are known in " + target + ": use a location that 'ringo erasures' prints");
     }
     gone.forEach(path -> gateway.request("DELETE", Paths.table(TABLE) + "/" + path).text());
   }

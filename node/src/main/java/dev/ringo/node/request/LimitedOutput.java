@@ -71,7 +71,7 @@ final class LimitedOutput extends OutputStream {
     }
     // The JDK hides that a write has failed.
     if (limit.getDelay(TimeUnit.NANOSECONDS) <= 0) {
-      throw new SocketTimeoutException("the gateway takes no more");
+      throw new SocketTimeoutException("the gateway stopped reading the request");
     }
   }
 }

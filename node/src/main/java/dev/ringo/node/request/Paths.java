@@ -58,7 +58,7 @@ public final class Paths {
   public static String cursor(String cursor) {
     if (!cursor.matches("\\d{1,18}:\\d{1,18}")) {
       throw CommandFailure.usage(
-          "--from " + cursor + ": it takes a place that was given out as 'next', such as 0:1");
+          "--from " + cursor + ": must be a cursor from a 'next' field, such as 0:1");
     }
     return cursor;
   }

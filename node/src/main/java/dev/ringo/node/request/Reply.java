@@ -55,12 +55,12 @@ public final class Reply {
     return switch (code) {
       case "no-such-domain" ->
           CommandFailure.notFound(
-              "there is no such domain: 'ringo ls' lists those that there are, 'ringo create' makes"
-                  + " one");
+              "there is no such domain: list domains with 'ringo ls', or create one with 'ringo"
+            + " create'");
       case "no-such-table" ->
           CommandFailure.notFound(
-              "there is no such table: 'ringo table ls' lists those that there are, 'ringo table"
-                  + " create' makes one");
+              "there is no such table: list tables with 'ringo table ls', or create one with"
+            + " 'ringo table create'");
       case "no-such-key" -> CommandFailure.notFound("the key has no values");
       case "version-conflict" -> CommandFailure.conflict(message);
       case "bad-parameter" -> CommandFailure.usage(message);
@@ -79,8 +79,8 @@ public final class Reply {
     if (!is(end, "end")) {
       Object next = end.get("next");
       String why = end.isEmpty() ? "" : end.get("message") + (next == null ? ": " : " ");
-      String hint = next == null ? "try again" : "Go on with --from " + next;
-      throw CommandFailure.temporary("the " + what + " broke off: " + why + hint);
+      String hint = next == null ? "try again" : "Resume with --from " + next;
+      throw CommandFailure.temporary("the " + what + " ended prematurely: " + why + hint);
     }
     return end;
   }

@@ -38,7 +38,7 @@ import javax.net.ssl.SSLSocketFactory;
  */
 public final class Request {
 
-  private static final String BROKE_OFF = "its answer broke off";
+  private static final String BROKE_OFF = "its response was truncated";
 
   /** Longest wait for an answer, above the longest timeout that a gateway accepts. */
   private static final Duration TIMEOUT = Duration.ofSeconds(70);
@@ -77,7 +77,7 @@ public final class Request {
       return this;
     } catch (IllegalArgumentException e) {
       // Its message has the value, which may be a token.
-      throw CommandFailure.usage(header + " takes one line of text");
+      throw CommandFailure.usage(header + " must be a single line of text");
     }
   }
 

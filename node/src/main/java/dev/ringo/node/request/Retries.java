@@ -82,7 +82,7 @@ public final class Retries {
     }
     if (waited.compareTo(silence) >= 0 && !hasSaid.getAndSet(true)) {
       notices.printf(
-          "ringo: tries again for up to %d s: %s%n", most.toSeconds(), failure.getMessage());
+          "ringo: retrying for up to %d s: %s%n", most.toSeconds(), failure.getMessage());
     }
     failingSince = Optional.of(since);
     pause(PAUSE.toNanos());

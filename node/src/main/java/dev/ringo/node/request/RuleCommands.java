@@ -21,13 +21,13 @@ public final class RuleCommands {
     @Option(
         names = "--keep",
         paramLabel = "AGE",
-        description = "Values go when they are older, like 90d, 12h, 5m or 30s.")
+        description = "Values expire at this age, like 90d, 12h, 5m or 30s.")
     private String age;
 
     @Option(
         names = "--keep-size",
         paramLabel = "SIZE",
-        description = "The oldest values go when there are more bytes, like 500GB.")
+        description = "The oldest values expire when the domain exceeds this size, like 500GB.")
     private String size;
 
     /** Sets the rules of a new domain. Has no effect without these options. */
@@ -48,8 +48,8 @@ public final class RuleCommands {
   @Command(
       name = "rules",
       description =
-          "Prints and changes how long a domain keeps its values. Locks and holds keep them from"
-              + " being removed. An option with 'off' ends its rule.",
+          "Prints or changes the retention policy of a domain. Locks and legal holds"
+            + " prevent the removal of values. Pass 'off' to disable an option.",
       footer = {
         "  ringo rules archive",
         "  ringo rules archive --keep 90d --keep-size 500GB",
@@ -57,7 +57,7 @@ public final class RuleCommands {
         "  ringo rules archive --hold invoice-7"
       })
   static void rules(
-      @Parameters(paramLabel = "DOMAIN", description = "A domain that exists.") String domain,
+      @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
       @Mixin Keep keep,
       @Option(
               names = "--lock",
@@ -67,11 +67,11 @@ public final class RuleCommands {
       @Option(
               names = "--compliance",
               paramLabel = "DATE",
-              description = "As --lock, but nobody can take an earlier date.")
+              description = "Like --lock, but not even an administrator can shorten it.")
           String compliance,
       @Option(names = "--hold", paramLabel = "KEY", description = "Puts a key under a legal hold.")
           String hold,
-      @Option(names = "--release", paramLabel = "KEY", description = "Ends the hold of a key.")
+      @Option(names = "--release", paramLabel = "KEY", description = "Releases the legal hold on a key.")
           String release,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
@@ -89,7 +89,7 @@ public final class RuleCommands {
         rules);
     if (hold != null && !gateway.request("HEAD", Paths.item(domain, hold) + "?single").isFound()) {
       System.err.println(
-          "ringo rules: the key '%s' has no values yet; the hold is for those to come"
+          "ringo rules: the key '%s' has no values yet; the hold applies to future values"
               .formatted(hold));
     }
   }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** The commands for tokens. */
 @Command(
     name = "token",
-    description = "Creates, lists and revokes tokens, which say who may do what.",
+    description = "Creates, lists and revokes access tokens.",
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
@@ -33,24 +33,24 @@ public final class TokenCommand {
   /** The options for the rights of a new token. */
   private static final class Rights {
 
-    @Option(names = "--read", paramLabel = "NAME", description = "Reads these domains and tables.")
+    @Option(names = "--read", paramLabel = "NAME", description = "Allows reading these domains and tables.")
     private List<String> read = List.of();
 
-    @Option(names = "--append", paramLabel = "NAME", description = "Adds values to these domains.")
+    @Option(names = "--append", paramLabel = "NAME", description = "Allows appending to these domains.")
     private List<String> append = List.of();
 
     @Option(
         names = "--write",
         paramLabel = "NAME",
-        description = "Also sets and deletes the keys of these tables.")
+        description = "Like --append, and allows setting and deleting keys in these tables.")
     private List<String> write = List.of();
 
     @Option(
         names = "--admin",
         paramLabel = "NAME",
         description =
-            "Does all of this, and creates these domains and tables. --admin '*' is for the"
-                + " cluster, too.")
+            "Allows everything on these domains and tables, including creating them. --admin"
+            + " '*' also allows cluster administration.")
     private List<String> admin = List.of();
 
     String query() {
@@ -76,8 +76,8 @@ public final class TokenCommand {
   @Command(
       name = "create",
       description =
-          "Creates a token and prints it, this one time. NAME* stands for all names that begin so."
-              + " A right can be given several times.",
+          "Creates a token and prints its secret, which is shown only once. NAME* matches"
+            + " all names with that prefix. Permission options can be repeated.",
       footer = {
         "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
         "  ringo token create operator --admin '*' > operator.token"
@@ -94,12 +94,12 @@ public final class TokenCommand {
       @Option(
               names = "--requests",
               paramLabel = "N",
-              description = "Most requests a second, on each node.")
+              description = "Maximum requests per second on each node.")
           Long requests,
       @Option(
               names = "--bytes",
               paramLabel = "N",
-              description = "Most bytes a second, on each node.")
+              description = "Maximum bytes per second on each node.")
           Long bytes,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
@@ -126,7 +126,7 @@ public final class TokenCommand {
       footer = {"  ringo token list", "  ringo token list --json | jq -r .name"})
   static void list(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
     List<Map<?, ?>> tokens = gateway.get(PATH).list("tokens");
-    TextTable table = new TextTable("name", "rights", "expires", "requests/s", "bytes/s");
+    TextTable table = new TextTable("name", "permissions", "expires", "requests/s", "bytes/s");
     for (Map<?, ?> token : tokens) {
       String rights =
           RIGHTS.stream()
@@ -157,7 +157,7 @@ public final class TokenCommand {
       description = "Revokes a token. Within seconds no node accepts it any more.",
       footer = "  ringo token revoke shipper")
   static void revoke(
-      @Parameters(paramLabel = "TOKEN_NAME", description = "As 'ringo token list' has it.")
+      @Parameters(paramLabel = "TOKEN_NAME", description = "As shown by 'ringo token list'.")
           String name,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {

@@ -34,7 +34,7 @@ final class Values {
     for (long left = length; left > 0; ) {
       byte[] block = from.readNBytes((int) Math.min(left, BLOCK));
       if (block.length == 0) {
-        throw new EOFException("the answer ended in the middle of a value");
+        throw new EOFException("the response ended in the middle of a value");
       }
       out.write(block);
       left -= block.length;
@@ -50,7 +50,7 @@ final class Values {
       letter = from.read();
     }
     if (letter < 0 && word.length() > 0) {
-      throw new EOFException("the answer ended in the middle");
+      throw new EOFException("the response was truncated");
     }
     return word.toString();
   }

@@ -52,7 +52,7 @@ public record KnownSettings(Config defaults) {
     for (String assignment : assignments) {
       int equals = assignment.indexOf('=');
       if (equals < 1) {
-        throw CommandFailure.usage("--set " + assignment + ": it takes KEY=VALUE");
+        throw CommandFailure.usage("--set " + assignment + ": must be KEY=VALUE");
       }
       String key = assignment.substring(0, equals).strip();
       String value = assignment.substring(equals + 1).strip();
@@ -138,7 +138,7 @@ public record KnownSettings(Config defaults) {
   /** Returns the type of a setting. Fails with the setting's place if it is unknown or wrong. */
   SettingKind require(String place, String key, ConfigValue value) {
     if (BY_OPTION.containsKey(key)) {
-      throw CommandFailure.usage(place + ": this setting follows from " + BY_OPTION.get(key));
+      throw CommandFailure.usage(place + ": this setting is determined by " + BY_OPTION.get(key));
     }
     ConfigValue byDefault = find(namesIn(place, key));
     if (byDefault == null) {
@@ -153,7 +153,7 @@ public record KnownSettings(Config defaults) {
     SettingKind kind = SettingKind.of(byDefault);
     if (!kind.allows(value, !key.startsWith(RINGO + "."))) {
       throw CommandFailure.usage(
-          "%s=%s: it takes %s (default: %s)"
+          "%s=%s: must be %s (default: %s)"
               .formatted(place, value.unwrapped(), kind.allowed(), byDefault.unwrapped()));
     }
     return kind;
@@ -172,7 +172,7 @@ public record KnownSettings(Config defaults) {
     String hint =
         meant
             .map(similar -> "did you mean " + similar + "?")
-            .orElse("docs/configuration.md lists those there are");
+            .orElse("docs/configuration.md lists all settings");
     return CommandFailure.usage(place + ": there is no such setting; " + hint);
   }
 

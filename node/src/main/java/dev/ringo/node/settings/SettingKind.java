@@ -16,7 +16,7 @@ enum SettingKind {
   SIZE("a size such as 64 MiB or 512 kB"),
   DURATION_OR_SIZE("a number with a unit, such as 10 s or 64 MiB"),
   LIST("a list such as a,b"),
-  TEXT("a text");
+  TEXT("a string");
 
   /** Words that Akka accepts in place of some numbers. */
   private static final Set<String> WORDS =

@@ -48,7 +48,7 @@ public final class SettingsFile {
       throw CommandFailure.usage(option + ": there is no such file");
     }
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw CommandFailure.usage(option + ": this is no file that can be read");
+      throw CommandFailure.usage(option + ": not a readable file");
     }
   }
 }

@@ -14,8 +14,8 @@ public final class AddressOptions {
       names = "--host",
       paramLabel = "ADDR",
       description =
-          "The address to listen at (127.0.0.1). A node with a directory remembers its address"
-              + " and ports.")
+          "The address to listen on (127.0.0.1). A node with a directory remembers its"
+            + " address and ports.")
   private Optional<String> host = Optional.empty();
 
   @Option(
@@ -41,16 +41,16 @@ public final class AddressOptions {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Changes a setting; can be given several times. It wins over the file.")
+      description = "Overrides a setting, also one from the file; can be repeated.")
   private List<String> settings = List.of();
 
   @Option(
       names = "--tls",
       paramLabel = "DIR",
       description =
-          "The directory with tls.crt, tls.key and ca.crt; the first node makes them if it is"
-              + " empty. By default 'tls' in the node's own directory, unless the node listens at"
-              + " 127.0.0.1.")
+          "The directory with tls.crt, tls.key and ca.crt; the first node generates them if"
+            + " it is empty. By default 'tls' in the node's own directory, unless the node"
+            + " listens on 127.0.0.1.")
   private Optional<Path> certificates = Optional.empty();
 
   @Option(names = "--insecure", description = "Listens for other machines without encryption.")

@@ -87,9 +87,9 @@ public final class Encryption {
     } else if (!address.isLoopback()) {
       throw CommandFailure.usage(
           (isPlain
-                  ? "--host %s: other machines reach this node, and a node in memory has no place for"
-                      + " certificates. Name a directory with --tls DIR, or go without encryption"
-                      + " with --insecure"
+                  ? "--host %s: other machines can reach this node, and an in-memory node has nowhere"
+            + " to store certificates. Specify a directory with --tls DIR, or disable"
+            + " encryption with --insecure"
                   : "--host %s: other machines reach this node, and ringo.http.tokens = off lets all"
                       + " of them read and change everything. If you want that, add --insecure")
               .formatted(address.host()));
@@ -103,10 +103,10 @@ public final class Encryption {
     }
     if (!mayBegin) {
       throw CommandFailure.usage(
-          ("%s has no certificates, which this node needs to join others. 'ringo invite' on one of"
-                  + " them prints an invitation for --invitation. If they have no certificates"
-                  + " either, add --insecure. To begin to encrypt, stop all nodes, and give each the"
-                  + " same ca.crt and ca.key")
+          ("%s has no certificates, which this node needs to join others. 'ringo invite' on"
+            + " one of them prints an invitation for --invitation. If they have no certificates"
+            + " either, add --insecure. To enable encryption, stop all nodes, and give each the"
+            + " same ca.crt and ca.key")
               .formatted(directory));
     }
     return OwnCertificates.newAuthority();
@@ -141,7 +141,7 @@ public final class Encryption {
     Instant now = Instant.now();
     if (now.plus(WARN_BEFORE).isAfter(end) && now.minus(WARN_AGAIN).isAfter(warned)) {
       warned = now;
-      LOG.warn("The certificate in {} expires at {}: put a new one there", directory, end);
+      LOG.warn("The certificate in {} expires at {}: replace it", directory, end);
     }
   }
 
@@ -157,7 +157,7 @@ public final class Encryption {
         LastAddress.in(directory).write(address);
       }
       if (isNew) {
-        out.println("Within an hour, this joins another machine:");
+        out.println("To add another machine, run this on it within an hour:");
         String place =
             data.map(parent -> "--data $(./ringo create-node " + quoted(parent) + ")")
                 .orElse("--tls tls");
@@ -182,7 +182,8 @@ public final class Encryption {
     Optional<NodeAddress> last = LastAddress.in(directory).read();
     if (authority.isEmpty() || last.isEmpty()) {
       throw CommandFailure.failed(
-          directory + " has no key of a certificate authority: give the new node a certificate");
+          directory + " does not contain the CA's private key; provide a certificate for the new node"
+            + " instead");
     }
     return invitation(authority.get(), last.get());
   }

@@ -23,7 +23,7 @@ public record Endpoint(String host, int port) {
     int port = matcher.matches() ? Integer.parseInt(matcher.group(3)) : 0;
     if (port < 1 || port > LAST_PORT) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not an address: it takes HOST:PORT, the port from 1 to " + LAST_PORT);
+          "'" + text + "' is not an address: expected HOST:PORT, with a port from 1 to " + LAST_PORT);
     }
     return new Endpoint(matcher.group(1) != null ? matcher.group(1) : matcher.group(2), port);
   }
@@ -51,7 +51,7 @@ public record Endpoint(String host, int port) {
       if (text.matches("\\d{1,5}") && Integer.parseInt(text) <= LAST_PORT) {
         return Integer.valueOf(text);
       }
-      throw new TypeConversionException("'" + text + "' is not a port: it takes 0 to " + LAST_PORT);
+      throw new TypeConversionException("'" + text + "' is not a port: must be 0 to " + LAST_PORT);
     }
   }
 }

@@ -91,7 +91,7 @@ final class LastMembers {
           .map(Endpoint::parse)
           .toList();
     } catch (JsonProcessingException | RuntimeException e) {
-      throw new IOException("it is no JSON list of addresses", e);
+      throw new IOException("it is not a JSON list of addresses", e);
     }
   }
 

@@ -70,7 +70,7 @@ public final class NodeLog {
       return standard.getEncoder();
     }
     if (!format.equals("json")) {
-      throw CommandFailure.usage("ringo.log.format=" + format + ": it takes text or json");
+      throw CommandFailure.usage("ringo.log.format=" + format + ": must be text or json");
     }
     JsonEncoder json = new JsonEncoder();
     json.setContext(standard.getContext());
@@ -123,7 +123,7 @@ public final class NodeLog {
     Level level = Level.toLevel(name, null);
     if (level == null) {
       throw CommandFailure.usage(
-          key + "=" + name + ": it takes TRACE, DEBUG, INFO, WARN, ERROR or OFF");
+          key + "=" + name + ": must be TRACE, DEBUG, INFO, WARN, ERROR or OFF");
     }
     return level;
   }

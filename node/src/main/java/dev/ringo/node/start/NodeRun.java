@@ -143,7 +143,7 @@ final class NodeRun {
         if (e.exitCode() != ExitCode.DOWNED || attempt == MOST_ATTEMPTS) {
           throw e;
         }
-        LOG.warn("The cluster removed this node, which could not be reached: it joins again");
+        LOG.warn("The cluster removed this node as unreachable; rejoining");
         // After a long separation, the last members are only those of the node's own part.
         kept.newerCluster = kept.votes.takeNewerCluster().map(SeedNodes::endpointOf);
       }
@@ -199,7 +199,7 @@ final class NodeRun {
     if (!kept.isReady) {
       printReady(out, address, gateway);
     } else {
-      LOG.info("In the cluster again, as {}", address);
+      LOG.info("Rejoined the cluster as {}", address);
     }
     Tokens.get(system).first().thenAccept(token -> printToken(out, token));
   }
@@ -228,7 +228,7 @@ final class NodeRun {
         // Java cannot send datagrams over Unix sockets.
         new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
       } catch (IOException e) {
-        LOG.warn("systemd does not learn that this node serves: {}", e.toString());
+        LOG.warn("Failed to notify systemd that this node is ready: {}", e.toString());
       }
     }
   }
@@ -283,7 +283,7 @@ final class NodeRun {
     List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
     if (seeds.get(0).equals(cluster.selfAddress())) {
       if (options.join().isEmpty()) {
-        LOG.info("Begins a new cluster, which other nodes join with --join {}", options.cluster());
+        LOG.info("Forming a new cluster, which other nodes join with --join {}", options.cluster());
       }
       cluster.joinSeedNodes(seeds);
       waiting.until("joining", up);
@@ -346,8 +346,8 @@ final class NodeRun {
     }
     if (!up.isDone()) {
       throw CommandFailure.failed(
-          ("not in a cluster again within %d s (ringo.node.rejoin-timeout): most of the last"
-                  + " members, %s, have to run. %s")
+          ("could not rejoin the cluster within %d s (ringo.node.rejoin-timeout): a majority"
+            + " of the last members, %s, must be running. %s")
               .formatted(limit.toSeconds(), members, Rejoin.WAY_OUT));
     }
     waiting.within(setting("start-timeout"));

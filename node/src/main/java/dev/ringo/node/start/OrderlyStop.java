@@ -88,10 +88,10 @@ final class OrderlyStop {
           .get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
-      System.err.println("ringo: the orderly stop took longer than " + limit + " and was cut off");
+      System.err.println("ringo: the graceful shutdown took longer than " + limit + " and was aborted");
       return false;
     } catch (ExecutionException | InterruptedException e) {
-      System.err.println("ringo: the orderly stop failed: " + e.getMessage());
+      System.err.println("ringo: the graceful shutdown failed: " + e.getMessage());
       return false;
     }
   }

@@ -33,7 +33,7 @@ public final class Ports {
       InetAddress address = InetAddress.getByName(host);
       if (address.isAnyLocalAddress()) {
         throw CommandFailure.usage(
-            "--host " + host + ": it takes an address at which other nodes reach this one");
+            "--host " + host + ": must be an address at which other nodes reach this one");
       }
       return address;
     } catch (UnknownHostException e) {

@@ -38,8 +38,8 @@ final class Rejoin {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   static final String WAY_OUT =
-      "If some are gone for good, or have new addresses, name a node that runs with --join"
-          + " HOST:PORT, or, if none runs, all nodes that are left";
+      "If some are permanently gone or have new addresses, specify a running node with"
+            + " --join HOST:PORT, or, if none is running, all remaining nodes";
 
   private final Cluster cluster;
   private final Endpoint self;
@@ -93,7 +93,7 @@ final class Rejoin {
     List<Endpoint> seeds = seeds(members, running, onlyJoining, self);
     List<Address> addresses = SeedNodes.of(cluster.selfAddress(), seeds);
     if (!addresses.equals(tried)) {
-      LOG.info("Of the last members {} these run: {}", members, running);
+      LOG.info("Of the last members {} these are running: {}", members, running);
     }
     long now = System.nanoTime();
     // A node that begins a cluster needs time to ask the others first.

@@ -23,7 +23,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "start",
     description = {
-      "Starts a node and runs until it is told to stop. When it serves, it prints one line:",
+      "Starts a node and runs until it is stopped. When it is ready, it prints one"
+            + " line:",
       "  ready node=<HEX32> cluster=<host:port> http=<url>",
       "RINGO_JAVA_OPTS holds options for its JVM, such as -Xmx2g."
     },
@@ -42,16 +43,17 @@ public final class StartCommand implements Callable<Integer> {
     @Option(
         names = "--id",
         paramLabel = "HEX32",
-        description = "The id of a node in memory, its place on the ring; by default a random one.")
+        description = "The id of an in-memory node, which is its position on the ring; by default a"
+            + " random one.")
     private Optional<NodeId> id = Optional.empty();
 
     @Option(
         names = "--data",
         paramLabel = "NODE_DIR",
         description =
-            "The node's directory, or one in which the node finds or makes its directory. Without"
-                + " it the node keeps its data in memory. A node that lost its disk comes back with"
-                + " an empty directory that is named by its id.")
+            "The node's directory, or one in which the node finds or creates its directory."
+            + " Without it the node keeps its data in memory. A node that lost its disk comes"
+            + " back with an empty directory that is named by its id.")
     private Optional<Path> data = Optional.empty();
   }
 
@@ -83,7 +85,7 @@ public final class StartCommand implements Callable<Integer> {
       try {
         return Invitation.parse(text);
       } catch (IllegalArgumentException e) {
-        throw new TypeConversionException("this is no invitation: 'ringo invite' prints one");
+        throw new TypeConversionException("this is not an invitation: 'ringo invite' prints one");
       }
     }
   }
@@ -91,7 +93,7 @@ public final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--until-stdin-ends",
       hidden = true,
-      description = "Stops in good order when standard input ends: start-nodes holds it.")
+      description = "Shuts down gracefully when standard input is closed; used by start-nodes.")
   private boolean untilStdinEnds;
 
   @Mixin private AddressOptions addresses;
@@ -169,9 +171,9 @@ public final class StartCommand implements Callable<Integer> {
       Optional<Path> found = NodeDirectory.find(path);
       if (join.isEmpty() && invitation.isEmpty() && found.map(NodeDirectory::isNew).orElse(true)) {
         throw CommandFailure.usage(
-            ("--data: %s is empty, and does not say which cluster the node belongs to. Add --join"
-                    + " HOST:PORT of a node that runs. For the first node of a new cluster,"
-                    + " 'ringo create-node' makes a directory")
+            ("--data: %s is empty, and does not say which cluster the node belongs to. Add"
+            + " --join HOST:PORT of a running node. For the first node of a new cluster, 'ringo"
+            + " create-node' creates a directory")
                 .formatted(path));
       }
       return found.isPresent()

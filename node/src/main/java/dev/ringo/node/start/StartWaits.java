@@ -106,7 +106,7 @@ final class StartWaits {
   void forTheEnd() {
     CompletableFuture.anyOf(ended(), late).join();
     if (!ended().isDone()) {
-      throw CommandFailure.failed("the node was stopped, and a part of it does not end");
+      throw CommandFailure.failed("the node was stopped, but its actor system did not terminate");
     }
     Reason reason =
         CoordinatedShutdown.get(system)
@@ -114,26 +114,27 @@ final class StartWaits {
             .orElse(CoordinatedShutdown.unknownReason());
     if (reason.equals(CoordinatedShutdown.clusterDowningReason())) {
       throw CommandFailure.downed(
-          ("the cluster went on without this node, %s: it could not be reached, or it was in a"
-                  + " minority")
+          ("the cluster continued without this node, %s: it could not be reached, or it was"
+            + " in a minority")
               .formatted(options.cluster()));
     }
     if (reason.equals(CoordinatedShutdown.incompatibleConfigurationDetectedReason())) {
       throw CommandFailure.failed(
-          ("the cluster of --join %s has other settings, or another release that does not work"
-                  + " with this one; its log says which")
+          ("the cluster of --join %s has incompatible settings or an incompatible release;"
+            + " its log says which")
               .formatted(joined()));
     }
     if (!(reason instanceof OrderlyStop.StopRequested)
         && !reason.equals(CoordinatedShutdown.clusterLeavingReason())) {
-      throw CommandFailure.failed("the node ended by itself: " + reason);
+      throw CommandFailure.failed("the node stopped unexpectedly: " + reason);
     }
   }
 
   CommandFailure notTakenIn(Duration joinLimit) {
     return CommandFailure.failed(
-        ("no node of --join %s took this one in within %d s: does one run there, is it the port for"
-                + " nodes (25520), and do all nodes encrypt, or none?")
+        ("no node of --join %s accepted this one within %d s: check that a node is running"
+            + " there, that this is its cluster port (25520), and that all nodes or none use"
+            + " TLS")
             .formatted(joined(), joinLimit.toSeconds()));
   }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** The commands for tables. */
 @Command(
     name = "table",
-    description = "Creates, reads and changes tables, which are maps whose values change.",
+    description = "Creates, reads and changes tables, which are mutable maps.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = TableWatchCommand.class,
     footer = {
@@ -32,14 +32,15 @@ import picocli.CommandLine.Parameters;
       "  ringo table put sessions a1 Ada",
       "  ringo table get sessions a1",
       "",
-      "Exit codes: those of 'ringo --help', and 6 if a key has another version than it was to have."
+      "Exit codes: those of 'ringo --help', and 6 if a key does not have the expected"
+            + " version."
     })
 public final class TableCommand {
 
-  static final String A_TABLE = "A table that exists.";
+  static final String A_TABLE = "An existing table.";
 
   private static final String IF_VERSION =
-      "Only if the key has this version, as get --json or the last put told it.";
+      "Only if the key has this version, as printed by get --json or the last put.";
 
   private static final class Copies {
 
@@ -51,7 +52,7 @@ public final class TableCommand {
 
     @Option(
         names = "--all-nodes",
-        description = "A copy on every node, also on those that join later.")
+        description = "A replica on every node, including those that join later.")
     private boolean allNodes;
   }
 
@@ -60,7 +61,8 @@ public final class TableCommand {
       description = "Creates a table.",
       footer = {
         "  ringo table create sessions",
-        "  ringo table create settings --partitions 1 --all-nodes    a copy on every node"
+        "  ringo table create settings --partitions 1 --all-nodes    a replica on every"
+            + " node"
       })
   static void create(
       @Parameters(paramLabel = "TABLE", description = "Its name.") String table,
@@ -68,8 +70,8 @@ public final class TableCommand {
               names = "--partitions",
               paramLabel = "N",
               description =
-                  "Over how many owners its keys are spread, for good; by default one for each node,"
-                      + " and at least ringo.table.partitions.")
+                  "The number of partitions, which cannot be changed later; by default one for each"
+            + " node, and at least ringo.table.partitions.")
           Integer partitions,
       @ArgGroup Copies copies,
       @Mixin GatewayClient gateway,
@@ -80,18 +82,18 @@ public final class TableCommand {
     Map<?, ?> made = gateway.post(Paths.table(table) + "?create" + over + of).map();
     String each =
         made.containsKey("nrepl")
-            ? "copies " + (Reply.number(made, "nrepl") + 1)
-            : "a copy on every node";
+            ? "replicas " + (Reply.number(made, "nrepl") + 1)
+            : "a replica on every node";
     json.say("created: partitions " + made.get("partitions") + ", " + each, made);
   }
 
   @Command(
       name = "drop",
-      description = "Deletes a table, for good. Without --yes it only says what would be lost.",
+      description = "Permanently deletes a table. Without --yes it only reports what would be lost.",
       footer = {"  ringo table drop sessions --yes"})
   static void drop(
       @Parameters(paramLabel = "TABLE", description = A_TABLE) String table,
-      @Option(names = "--yes", description = "Do it.") boolean isSure,
+      @Option(names = "--yes", description = "Confirms the deletion.") boolean isSure,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
@@ -110,7 +112,8 @@ public final class TableCommand {
   @Command(
       name = "get",
       description =
-          "Prints the value of a key. Ends with 5 if there is none. --json adds the version.",
+          "Prints the value of a key. Exits with 5 if there is none. --json adds the"
+            + " version.",
       footer = {
         "  ringo table get sessions a1",
         "  ringo table get sessions photo --raw > photo.jpg",
@@ -149,8 +152,8 @@ public final class TableCommand {
   @Command(
       name = "put",
       description =
-          "Sets a key to an argument, a file, or standard input. Ends with 6 if a condition does"
-              + " not hold.",
+          "Sets a key to an argument, a file, or standard input. Exits with 6 if a"
+            + " condition does not hold.",
       footer = {
         "  ringo table put sessions a1 Ada",
         "  ringo table put locks backup \"$HOSTNAME\" --if-absent && backup",
@@ -177,7 +180,7 @@ public final class TableCommand {
 
   @Command(
       name = "delete",
-      description = "Deletes a key. Ends with 6 if the condition does not hold.",
+      description = "Deletes a key. Exits with 6 if the condition does not hold.",
       footer = {
         "  ringo table delete sessions a1",
         "  ringo table delete sessions a1 --if-version 4"
@@ -204,7 +207,7 @@ public final class TableCommand {
       json.say(done + ": version " + written.get("version"), written);
     } catch (CommandFailure failure) {
       throw request.isUnknown()
-          ? failure.withHint("; it may be done: read the key before it is written again")
+          ? failure.withHint("; it may have been applied: read the key before retrying")
           : failure;
     }
   }

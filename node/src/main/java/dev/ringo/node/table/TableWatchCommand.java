@@ -42,7 +42,7 @@ final class TableWatchCommand implements Callable<Integer> {
   @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "Only this key.")
   private String key;
 
-  @Option(names = "--all", description = "Begins with what is there.")
+  @Option(names = "--all", description = "Starts with the existing entries.")
   private boolean all;
 
   @Mixin private GatewayClient gateway;
@@ -94,7 +94,7 @@ final class TableWatchCommand implements Callable<Integer> {
         }
       }
     }
-    throw CommandFailure.temporary("the gateway ended it");
+    throw CommandFailure.temporary("the gateway closed the watch");
   }
 
   private void print(Map<String, String> event, OutputStream out) throws IOException {

@@ -119,7 +119,7 @@ public final class OwnCertificates {
   private static void putKeyAside(Path key) throws IOException {
     if (Files.exists(key)) {
       Path aside = Files.move(key, key.resolveSibling("tls.key.old-" + System.currentTimeMillis()));
-      LOG.warn("{} had no tls.crt: it is now {}, and the node makes a new key", key, aside);
+      LOG.warn("{} had no tls.crt: it is now {}, and the node generates a new key", key, aside);
     }
   }
 

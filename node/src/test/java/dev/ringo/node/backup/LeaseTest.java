@@ -23,7 +23,7 @@ final class LeaseTest {
   void aSecondHolderIsRefusedUntilTheFirstOneEnds() throws IOException {
     Store store = new DirectoryStore(directory);
     try (Lease first = new Lease(store, OFTEN)) {
-      assertThatThrownBy(() -> new Lease(store, OFTEN)).hasMessageContaining("is under way");
+      assertThatThrownBy(() -> new Lease(store, OFTEN)).hasMessageContaining("is in progress");
       first.check();
     }
     assertThat(store.list("lease")).isEmpty();
@@ -61,7 +61,7 @@ final class LeaseTest {
                   return result;
                 });
     assertThatThrownBy(() -> new Lease(contested, Duration.ofMillis(10)))
-        .hasMessageContaining("run one after the other");
+        .hasMessageContaining("run them one at a time");
     assertThat(directory.resolve("lease")).isEmptyDirectory();
   }
 
@@ -85,7 +85,7 @@ final class LeaseTest {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(
-              () -> assertThatThrownBy(lease::check).hasMessageContaining("did not answer"));
+              () -> assertThatThrownBy(lease::check).hasMessageContaining("was unresponsive"));
       Files.delete(directory.resolve("lease"));
     }
   }

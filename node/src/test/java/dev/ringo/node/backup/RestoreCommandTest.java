@@ -139,7 +139,7 @@ final class RestoreCommandTest {
     entry("d", "newer");
     CommandRun run = run("restore");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.err()).contains("d: it has other data");
+    assertThat(run.err()).contains("d: it contains other data");
     assertThat(run.out()).contains("restored: e, 1 entries", "restored: t, 2 entries");
   }
 
@@ -167,11 +167,11 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/data/e?from=0:2", exchange -> FakeGateway.answer(exchange, 200, entries));
     CommandRun backup = run("backup");
     assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(backup.err()).contains("lacks new entries of d: broken; t: broken");
+    assertThat(backup.err()).contains("is missing new entries of d: broken; t: broken");
     CommandRun restore = run("restore");
     assertThat(restore.code()).isEqualTo(ExitCode.FAILED);
     assertThat(restore.out()).contains("d, 1 entries", "e, 2 entries", "t, 2 entries");
-    assertThat(restore.err()).contains("the last entries of d, which the backup lacks");
+    assertThat(restore.err()).contains("the last entries of d, which are not in the backup");
   }
 
   /** A lost value stays lost, so the target would grow without a limit. */
@@ -312,7 +312,7 @@ final class RestoreCommandTest {
               "may have been revoked: " + (running.isEmpty() ? "admin, " : "") + "shipper.",
               "ringo.tokens");
     }
-    assertThat(run("restore", "ringo.tokens").err()).contains("these tokens come back: shipper");
+    assertThat(run("restore", "ringo.tokens").err()).contains("restoring these tokens: shipper");
     assertThat(table).containsKey("shipper");
   }
 
@@ -364,7 +364,7 @@ final class RestoreCommandTest {
       restoredInPart(first, "c");
       CommandRun restore = run("restore", "d");
       assertThat(restore.code()).as(restore.out()).isEqualTo(ExitCode.FAILED);
-      assertThat(restore.err()).contains("d: it lacks 1 entries before its last one");
+      assertThat(restore.err()).contains("d: 1 entries are missing before its last one");
     }
   }
 

@@ -99,7 +99,7 @@ final class CatCommandTest {
     byte[] whole = around(longValue());
     CommandRun cat = catWithBreakIn(longValue(), Arrays.copyOf(whole, whole.length / 2));
     assertThat(cat.code()).isNotZero();
-    assertThat(cat.err()).contains("wrong or incomplete value");
+    assertThat(cat.err()).contains("invalid or incomplete value");
   }
 
   @Test
@@ -108,7 +108,7 @@ final class CatCommandTest {
     damaged[7]++;
     CommandRun cat = catWithBreakIn(damaged, around(longValue()));
     assertThat(cat.code()).isNotZero();
-    assertThat(cat.err()).contains("was damaged on its way");
+    assertThat(cat.err()).contains("was corrupted in transit");
   }
 
   @Test

@@ -27,7 +27,7 @@ final class CommandLockTest {
     Path place = directory.resolve(lock);
     try (JournalLock other = JournalLock.takeFile(place).orElseThrow()) {
       assertThat(other.channel().isOpen()).isTrue();
-      assertThat(CommandRun.of(arguments).err()).contains("another " + command, "is under way");
+      assertThat(CommandRun.of(arguments).err()).contains("another " + command, "is in progress");
     }
     assertThat(CommandRun.of(arguments).code()).isZero();
     assertThat(place).doesNotExist();

@@ -72,24 +72,24 @@ final class CsvFilesTest {
     CommandRun refused = run("a.csv", latin);
     assertThat(refused.code()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err())
-        .contains("line 3 is no text in UTF-8: --encoding names the right one");
+        .contains("line 3 is not valid UTF-8; set the file's encoding with --encoding");
     assertThat(run("a.csv", latin, "--encoding", "windows-1252").out())
-        .isEqualTo("imported: 1 items, 2 in all\n");
+        .isEqualTo("imported: 1 items, 2 in total\n");
     assertThat(domain.stored()).containsExactly("1={\"id\":\"1\",\"name\":\"Ada\"}", STORED);
   }
 
   @Test
   void otherBytesAreNeverAltered() throws IOException {
     byte[] unmarked = ZURICH.getBytes(StandardCharsets.UTF_16LE);
-    assertThat(run("a.csv", unmarked).err()).contains("line 1 is no text in UTF-8");
+    assertThat(run("a.csv", unmarked).err()).contains("line 1 is not valid UTF-8");
     assertThat(run("a.csv", unmarked, "--encoding", "UTF-16LE").code()).isZero();
     byte[] json = "{\"key\":\"ü\",\"text\":\"1\"}".getBytes(StandardCharsets.ISO_8859_1);
-    assertThat(run("b.jsonl", json).err()).contains("line 1 is no text in UTF-8");
+    assertThat(run("b.jsonl", json).err()).contains("line 1 is not valid UTF-8");
     byte[] undefined = {'i', 'd', '\n', '1', '\n', (byte) 0x81, '\n'};
     assertThat(run("c.csv", undefined, "--encoding", "windows-1252").err())
-        .contains("line 3 is no text in windows-1252");
+        .contains("line 3 is not valid windows-1252");
     assertThat(run("d.csv", undefined, "--encoding", "latin").err())
-        .contains("--encoding latin: there is no such encoding");
+        .contains("--encoding latin: unknown encoding");
   }
 
   @ParameterizedTest
@@ -102,8 +102,8 @@ final class CsvFilesTest {
         "id,name_3,a,b              | line 2: it has 3 fields, and there are 2 columns",
         "id,name_3,a_,b             | line 3: its key, in the column id, is empty",
         "id,name_3,\"a              | line 2: it has a quote that is not closed",
-        "id,name^1,Ada^2,Bob^       | line 1: it has a CR without LF, as old Macs end lines",
-        "a,b;c_1,2;3                | the first line has commas and semicolons: --delimiter says",
+        "id,name^1,Ada^2,Bob^       | line 1: it has a CR without LF (classic Mac line endings)",
+        "a,b;c_1,2;3                | the first line contains commas and semicolons; choose the separator",
       })
   void whatWouldBeLostIsRefused(String content, String explanation) throws IOException {
     CommandRun run = run(content.strip().replace('_', '\n').replace('^', '\r'));
@@ -115,9 +115,9 @@ final class CsvFilesTest {
   @Test
   void aRowMayBeIncompleteWhenAFileThatGrowsIsRead() throws IOException {
     assertThat(run("key,value\n1,a\n2,b").code()).isZero();
-    assertThat(run("key,value\n1,a\n2,bb\n3,c").out()).isEqualTo("imported: 2 items, 4 in all\n");
+    assertThat(run("key,value\n1,a\n2,bb\n3,c").out()).isEqualTo("imported: 2 items, 4 in total\n");
     assertThat(domain.stored()).containsExactly("1=a", "2=b", "2=bb", "3=c");
-    assertThat(run("key,value\n1,a\n2,bb\n3,c\n").out()).isEqualTo("imported: 0 items, 4 in all\n");
+    assertThat(run("key,value\n1,a\n2,bb\n3,c\n").out()).isEqualTo("imported: 0 items, 4 in total\n");
   }
 
   @Test

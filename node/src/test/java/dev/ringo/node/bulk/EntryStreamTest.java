@@ -86,6 +86,6 @@ final class EntryStreamTest {
             .bytes();
     assertThatThrownBy(() -> readAll(bytes))
         .isInstanceOf(CommandFailure.class)
-        .hasMessage("the gateway could not go on: No owner. It was at 0:2");
+        .hasMessage("the gateway could not continue: No owner. It was at 0:2");
   }
 }

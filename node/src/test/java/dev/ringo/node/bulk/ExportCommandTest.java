@@ -67,7 +67,7 @@ final class ExportCommandTest {
     gateway.on("GET /mon/table/d?size", 200, "{\"size\":1}");
     gateway.on("GET /mon/table/d", 200, line + end);
     Path file = directory.resolve("out.jsonl");
-    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in total\n");
     assertThat(Files.readString(file)).isEqualTo(line);
     AtomicInteger answers = new AtomicInteger();
     gateway.on(
@@ -75,7 +75,7 @@ final class ExportCommandTest {
         exchange ->
             FakeGateway.answer(
                 exchange, 200, Entries.utf8(answers.incrementAndGet() == 1 ? line : line + end)));
-    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in total\n");
     assertThat(Files.readString(file)).isEqualTo(line);
     assertThat(export(directory.resolve("files")).code()).isZero();
     assertThat(export(directory.resolve("files")).code()).isZero();
@@ -111,7 +111,7 @@ final class ExportCommandTest {
             .end("0:9"));
     CommandRun run = export(directory.resolve("out"));
     assertThat(run.err()).isEmpty();
-    assertThat(run.out()).isEqualTo("exported: 8 entries, 8 in all\n");
+    assertThat(run.out()).isEqualTo("exported: 8 entries, 8 in total\n");
     assertThat(files(directory.resolve("out")))
         .isEqualTo(
             Map.of(
@@ -168,7 +168,7 @@ final class ExportCommandTest {
                 + Entries.id("ä")
                 + "\",\"time\":1795312748,\"size\":1,\"value\":\"MQ==\"}\n");
     stream("0:2", new Entries().entry("b", "2").end("0:3"));
-    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 2 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 2 in total\n");
     assertThat(Files.readString(file)).startsWith(first).hasLineCount(2).contains("\"Mg==\"");
   }
 
@@ -179,7 +179,7 @@ final class ExportCommandTest {
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
     assertThat(export(target).code()).isZero();
     Files.move(target, directory.resolve("elsewhere"));
-    assertThat(export(target).out()).isEqualTo("exported: 1 entries, 1 in all\n");
+    assertThat(export(target).out()).isEqualTo("exported: 1 entries, 1 in total\n");
     assertThat(target).exists();
   }
 
@@ -191,7 +191,7 @@ final class ExportCommandTest {
     FakeDomain.list(gateway, "c2");
     assertThat(export(file).err()).contains("is the export of an earlier domain of this name");
     Files.delete(file);
-    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in total\n");
     gateway.on("GET /mon/table/d?size", 200, "{\"size\":0}");
     assertThat(export(file).err()).contains("is the export of an earlier domain of this name");
   }
@@ -203,7 +203,7 @@ final class ExportCommandTest {
     stream("0:2", new Entries().end("0:2"));
     assertThat(export(file).code()).isZero();
     Files.writeString(file, "");
-    assertThat(export(file).err()).contains("is shorter than the export left it: remove it");
+    assertThat(export(file).err()).contains("has been truncated since the last export; remove it");
   }
 
   @ParameterizedTest
@@ -232,7 +232,7 @@ final class ExportCommandTest {
     Path place = directory.resolve("out.ringo-export.lock");
     try (JournalLock other = JournalLock.takeFile(place).orElseThrow()) {
       assertThat(other.channel().isOpen()).isTrue();
-      assertThat(export(directory.resolve("out")).err()).contains("another export", "is under way");
+      assertThat(export(directory.resolve("out")).err()).contains("another export", "is in progress");
     }
     assertThat(export(directory.resolve("out")).code()).isZero();
     assertThat(place).doesNotExist();
@@ -259,8 +259,8 @@ final class ExportCommandTest {
     Files.writeString(state, older + "}\n");
     Files.writeString(
         directory.resolve("out.ringo-export"), older + "}\n{\"file\":\"a#2\"}\n{\"file\":\"a#");
-    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 2 in all\n");
-    assertThat(export(out).out()).isEqualTo("exported: 1 entries, 2 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 2 in total\n");
+    assertThat(export(out).out()).isEqualTo("exported: 1 entries, 2 in total\n");
     assertThat(Files.readString(file)).isEqualTo(whole);
     assertThat(files(out)).isEqualTo(Map.of("a", "1", "a#2", "2"));
   }
@@ -279,7 +279,7 @@ final class ExportCommandTest {
           exchange.getResponseBody().write(rest.entry("z", "\0").bytes());
         });
     Path file = directory.resolve("d.csv");
-    assertThat(export(file).err()).contains("the key z is no text");
+    assertThat(export(file).err()).contains("the key z is not valid UTF-8");
     stream("0:1", new Entries().entry("b", "2").entry("c", "3").end("0:5"));
     stream("0:3", new Entries().entry("c", "3").end("0:5"));
     assertThat(export(file).code()).isZero();
@@ -298,9 +298,9 @@ final class ExportCommandTest {
             .entry("k;", "")
             .end("0:5"));
     Path file = directory.resolve(name);
-    assertThat(export(file).out()).isEqualTo("exported: 4 entries, 4 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 4 entries, 4 in total\n");
     stream("0:5", new Entries().entry("z", " ").end("0:6"));
-    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 5 in all\n");
+    assertThat(export(file).out()).isEqualTo("exported: 1 entries, 5 in total\n");
     FakeDomain domain = new FakeDomain(gateway);
     CommandRun read = CommandRun.of("import", "d", file.toString(), "--url", gateway.url());
     assertThat(read.err()).isEmpty();
@@ -313,7 +313,7 @@ final class ExportCommandTest {
     stream("0:1", new Entries().entry("k", new byte[] {(byte) 0xff}).end("0:2"));
     CommandRun run = export(directory.resolve("d.csv"));
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.err()).contains("the key k is no text in UTF-8", "export to a .jsonl file");
+    assertThat(run.err()).contains("the key k is not valid UTF-8", "export to a .jsonl file");
   }
 
   @Test
@@ -351,9 +351,9 @@ final class ExportCommandTest {
     Path file = Files.writeString(directory.resolve("d.jsonl"), "mine");
     CommandRun run = export(file);
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.err()).contains("is there already: choose another name, or remove it");
+    assertThat(run.err()).contains("already exists: choose another name, or remove it");
     assertThat(file).hasContent("mine");
-    assertThat(export(directory).err()).contains("is there already");
+    assertThat(export(directory).err()).contains("already exists");
   }
 
   @Test
@@ -361,7 +361,7 @@ final class ExportCommandTest {
     Files.writeString(directory.resolve("s"), "{\"domain\":\"e\"}\n");
     CommandRun run =
         export(directory.resolve("d.jsonl"), "--state", directory.resolve("s").toString());
-    assertThat(run.err()).contains("is of the export of another domain");
+    assertThat(run.err()).contains("belongs to the export of another domain");
   }
 
   @Test
@@ -374,15 +374,15 @@ final class ExportCommandTest {
     Path other = Files.writeString(directory.resolve("d.jsonl"), "mine".repeat(100));
     CommandRun refused = export(other, "--state", state);
     assertThat(other).hasContent("mine".repeat(100));
-    assertThat(refused.err()).contains("is of the export to " + first.resolve("d.jsonl"));
+    assertThat(refused.err()).contains("belongs to the export to " + first.resolve("d.jsonl"));
     assertThat(export(first.resolve("new.jsonl"), "--state", state).err())
-        .contains("is of the export to " + first.resolve("d.jsonl"));
+        .contains("belongs to the export to " + first.resolve("d.jsonl"));
 
     Path moved = Files.move(first, directory.resolve("moved"));
     assertThat(export(moved.resolve("d.jsonl"), "--state", moved.resolve("s").toString()).out())
-        .isEqualTo("exported: 0 entries, 1 in all\n");
+        .isEqualTo("exported: 0 entries, 1 in total\n");
     Files.move(moved.resolve("s"), directory.resolve("e.jsonl.ringo-export"));
     assertThat(export(Files.move(moved.resolve("d.jsonl"), directory.resolve("e.jsonl"))).out())
-        .isEqualTo("exported: 0 entries, 1 in all\n");
+        .isEqualTo("exported: 0 entries, 1 in total\n");
   }
 }

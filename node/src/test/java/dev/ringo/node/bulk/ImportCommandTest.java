@@ -50,7 +50,7 @@ final class ImportCommandTest {
     Files.write(directory.resolve("in/large.bin"), new byte[EntryStream.MOST_IN_MEMORY + 1]);
     CommandRun run = run(directory.resolve("in"));
     assertThat(run.err()).isEmpty();
-    assertThat(run.out()).isEqualTo("imported: 3 items, 3 in all\n");
+    assertThat(run.out()).isEqualTo("imported: 3 items, 3 in total\n");
     assertThat(domain.stored()).containsExactly("a%2Fx%20y=1", "b=2", "large.bin=262145 bytes");
   }
 
@@ -60,23 +60,23 @@ final class ImportCommandTest {
     file("other/b", "2");
     Path link = directory.resolve("in/link");
     Files.createSymbolicLink(link, directory.resolve("other"));
-    assertThat(warningsOf(directory.resolve("in"), "1 items, 1")).contains("leaves out " + link);
+    assertThat(warningsOf(directory.resolve("in"), "1 items, 1")).contains("skipping " + link);
   }
 
   private String warningsOf(Path source, String counts) {
     CommandRun run = run(source);
-    assertThat(run.out()).isEqualTo("imported: " + counts + " in all\n");
+    assertThat(run.out()).isEqualTo("imported: " + counts + " in total\n");
     return run.warnings();
   }
 
   @Test
   void theFirstAttemptWithoutAnAnswerDecidesWhetherItemsMayComeTwice() throws IOException {
     Path source = file("in.jsonl", LINES);
-    assertThat(warningsOf(source, "5 items, 5")).doesNotContain("stored again");
+    assertThat(warningsOf(source, "5 items, 5")).doesNotContain("will be duplicated");
     Path state = directory.resolve("in.jsonl.ringo-import");
     String attempts = "{\"sent\":1}\n{\"sent\":" + System.currentTimeMillis() / 1000 + "}\n";
     Files.writeString(state, Files.readString(state) + attempts);
-    assertThat(warningsOf(source, "0 items, 5")).contains("stored again");
+    assertThat(warningsOf(source, "0 items, 5")).contains("will be duplicated");
   }
 
   @Test
@@ -99,7 +99,7 @@ final class ImportCommandTest {
             {"key":"x","path":"%00","id":"A","value":"Mg==","next":"0:2"}
             {"path":"ä%FF","text":"3"}\
             """);
-    assertThat(run(file).out()).isEqualTo("imported: 3 items, 3 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 3 items, 3 in total\n");
     assertThat(domain.stored()).containsExactly("%C3%A4=1", "%00=2", "%C3%A4%FF=3");
   }
 
@@ -110,7 +110,7 @@ final class ImportCommandTest {
     domain.clear();
     FakeDomain.list(gateway, "c2");
     CommandRun again = run(file);
-    assertThat(again.out()).isEqualTo("imported: 5 items, 5 in all\n");
+    assertThat(again.out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(again.err()).contains("no longer in d, which is empty");
     assertThat(domain.stored()).isEqualTo(ALL);
   }
@@ -120,7 +120,7 @@ final class ImportCommandTest {
     Path file = file("a.jsonl", LINES);
     assertThat(run(file).code()).isZero();
     domain.clear();
-    assertThat(run(file).out()).isEqualTo("imported: 0 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 0 items, 5 in total\n");
   }
 
   @Test
@@ -129,14 +129,14 @@ final class ImportCommandTest {
     assertThat(run(file).err()).isEmpty();
     FakeDomain.list(gateway, "c2");
     assertThat(run(file).err())
-        .contains("before d was created anew: without " + file + ".ringo-import");
+        .contains("before d was recreated: delete " + file + ".ringo-import");
   }
 
   @Test
   void aLineWithALongValueIsPutByItself() throws IOException {
     String value = "x".repeat(EntryStream.MOST_IN_MEMORY + 1);
     Path file = file("a.jsonl", LINES + "{\"key\":\"large.bin\",\"text\":\"" + value + "\"}\n");
-    assertThat(run(file).out()).isEqualTo("imported: 6 items, 6 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 6 items, 6 in total\n");
     assertThat(domain.stored()).hasSize(6).endsWith("large.bin=262145 bytes");
   }
 
@@ -144,7 +144,7 @@ final class ImportCommandTest {
   void halfOfASurrogatePairIsRefused() throws IOException {
     CommandRun run = run(file("a.jsonl", LINES + "{\"key\":\"\\ud800\",\"text\":\"1\"}\n"));
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.err()).contains("line 6: it has half of a surrogate pair");
+    assertThat(run.err()).contains("line 6: an unpaired surrogate cannot be encoded");
     assertThat(domain.stored()).isEqualTo(ALL);
   }
 
@@ -153,17 +153,17 @@ final class ImportCommandTest {
       delimiter = ';',
       quoteCharacter = '`',
       value = {
-        "[{\"key\":\"x\",\"text\":\"1\"}] ; a line is one JSON object, like {\"key\":",
-        "{ ; a line is one JSON object",
-        "{\"key\":\"x\",\"text\":\"1\"}{\"key\":\"y\",\"text\":\"2\"} ; a line is one JSON object",
-        "{\"key\":\"x\",\"text\":1} ; 'text' is text, in quotes",
-        "{\"key\":null,\"text\":\"1\"} ; 'key' is text, in quotes",
-        "{\"key\":\"x\",\"text\":\"1\",\"value\":\"Mg==\"} ; it has two values",
-        "{\"key\":\"x\",\"key\":\"y\",\"text\":\"1\"} ; it has 'key' twice",
-        "{\"key\":\"x\",\"value\":\"%%\"} ; 'value' is base64: text is in 'text'",
-        "{\"path\":\"%x\",\"text\":\"1\"} ; in 'path', '%' takes two hex digits",
-        "{\"path\":\"\\ud800\",\"text\":\"1\"} ; it has half of a surrogate pair",
-        "{\"entry\":\"A\",\"time\":1,\"key\":\"x\",\"value\":\"test\"} ; it is of 'ringo cat'",
+        "[{\"key\":\"x\",\"text\":\"1\"}] ; expected one JSON object per line, like {\"key\":",
+        "{ ; expected one JSON object per line",
+        "{\"key\":\"x\",\"text\":\"1\"}{\"key\":\"y\",\"text\":\"2\"} ; expected one JSON object per line",
+        "{\"key\":\"x\",\"text\":1} ; 'text' must be a string",
+        "{\"key\":null,\"text\":\"1\"} ; 'key' must be a string",
+        "{\"key\":\"x\",\"text\":\"1\",\"value\":\"Mg==\"} ; 'value' and 'text' cannot be combined",
+        "{\"key\":\"x\",\"key\":\"y\",\"text\":\"1\"} ; it contains 'key' twice",
+        "{\"key\":\"x\",\"value\":\"%%\"} ; 'value' must be base64: use 'text' for plain text",
+        "{\"path\":\"%x\",\"text\":\"1\"} ; in 'path', '%' must be followed by two hex digits",
+        "{\"path\":\"\\ud800\",\"text\":\"1\"} ; an unpaired surrogate cannot be encoded",
+        "{\"entry\":\"A\",\"time\":1,\"key\":\"x\",\"value\":\"test\"} ; this is output of 'ringo cat'",
       })
   void aMalformedLineIsExplained(String line, String explanation) throws IOException {
     CommandRun run = run(file("a.jsonl", LINES + line + "\n"));
@@ -177,11 +177,11 @@ final class ImportCommandTest {
     Path file = file("a.jsonl", LINES + "{\"key\":\"x\"}\n");
     CommandRun run = run(file);
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.err()).contains("line 6: it takes 'key' or 'path', and 'value' (base64) or");
+    assertThat(run.err()).contains("line 6: expected 'key' or 'path', and 'value' (base64) or");
     assertThat(domain.stored()).isEqualTo(ALL);
     domain.sent();
     Files.writeString(file, LINES + "{\"key\":\"x\",\"text\":\"5\"}\n");
-    assertThat(run(file).out()).isEqualTo("imported: 1 items, 6 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 1 items, 6 in total\n");
     assertThat(domain.sent()).containsExactly("x");
   }
 
@@ -204,7 +204,7 @@ final class ImportCommandTest {
   @Test
   void aReplyThatBreaksOffIsAskedForAgainAndNothingIsDoubled() throws IOException {
     domain.breakAfter(2);
-    assertThat(run(file("a.jsonl", LINES)).out()).isEqualTo("imported: 5 items, 5 in all\n");
+    assertThat(run(file("a.jsonl", LINES)).out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(domain.stored()).isEqualTo(ALL);
     assertThat(domain.sent()).containsExactly("k0", "k1", "k2", "k3", "k4", "k2", "k3", "k4");
   }
@@ -223,12 +223,12 @@ final class ImportCommandTest {
     domain.refuse(key -> key.equals("k1") ? "value-too-large" : "");
     CommandRun first = run(file);
     assertThat(first.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(first.err()).contains("line 2: Refused.", ".ringo-import says what is stored");
+    assertThat(first.err()).contains("line 2: Refused.", ".ringo-import records the progress");
     domain.sent();
     domain.refuse(key -> "");
-    assertThat(run(file).out()).isEqualTo("imported: 1 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 1 items, 5 in total\n");
     assertThat(domain.sent()).containsExactly("k1");
-    assertThat(run(file).out()).isEqualTo("imported: 0 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 0 items, 5 in total\n");
     assertThat(domain.sent()).isEmpty();
   }
 
@@ -243,7 +243,7 @@ final class ImportCommandTest {
     Files.writeString(state, notes.substring(0, notes.indexOf("\"line 4\"") + 3));
     domain.refuse(key -> "");
     domain.sent();
-    assertThat(run(file).out()).isEqualTo("imported: 2 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 2 items, 5 in total\n");
     assertThat(domain.sent()).containsExactly("k3", "k4");
     assertThat(domain.stored()).isEqualTo(ALL);
     assertThat(Files.readString(state)).hasLineCount(1).contains("\"items\":5");
@@ -254,15 +254,15 @@ final class ImportCommandTest {
     Path file = file("a.jsonl", LINES);
     assertThat(run(file).code()).isZero();
     Files.writeString(file, LINES + "{\"key\":\"x\",\"text\":\"5\"}\n");
-    assertThat(run(file).out()).isEqualTo("imported: 1 items, 6 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 1 items, 6 in total\n");
     // The file keeps its length and its last item.
     Files.writeString(file, LINES.replace("v1", "w1") + "{\"key\":\"x\",\"text\":\"5\"}\n");
     CommandRun anew = run(file);
     assertThat(anew.err())
-        .contains("has changed since its last import: all of it is imported anew");
-    assertThat(anew.out()).isEqualTo("imported: 6 items, 6 in all\n");
+        .contains("has changed since its last import: importing everything again");
+    assertThat(anew.out()).isEqualTo("imported: 6 items, 6 in total\n");
     assertThat(domain.stored()).hasSize(12).contains("k1=v1", "k1=w1");
-    assertThat(run(file).out()).isEqualTo("imported: 0 items, 6 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 0 items, 6 in total\n");
   }
 
   @Test
@@ -280,9 +280,9 @@ final class ImportCommandTest {
     Path file = file("a.jsonl", LINES);
     assertThat(run(file).code()).isZero();
     Files.writeString(file, "{}\n" + LINES);
-    assertThat(run(file).err()).contains("has changed since its last import", "line 1: it takes");
+    assertThat(run(file).err()).contains("has changed since its last import", "line 1: expected");
     Files.writeString(file, LINES);
-    assertThat(run(file).out()).isEqualTo("imported: 0 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 0 items, 5 in total\n");
   }
 
   @Test
@@ -302,7 +302,7 @@ final class ImportCommandTest {
     assertThat(CommandRun.of(typo).code()).isEqualTo(ExitCode.NOT_FOUND);
     assertThat(directory.resolve("a.jsonl.ringo-import")).doesNotExist();
     assertThat(run(file).code()).isZero();
-    assertThat(CommandRun.of(typo).err()).contains("the state is that of the import of", "into d");
+    assertThat(CommandRun.of(typo).err()).contains("the state belongs to the import of", "into d");
   }
 
   @Test
@@ -310,7 +310,7 @@ final class ImportCommandTest {
     file("in/b", "2");
     assertThat(run(directory.resolve("in")).code()).isZero();
     file("in/c", "3");
-    assertThat(run(directory.resolve("in")).out()).isEqualTo("imported: 1 items, 2 in all\n");
+    assertThat(run(directory.resolve("in")).out()).isEqualTo("imported: 1 items, 2 in total\n");
     file("in/a", "1");
     assertThat(run(directory.resolve("in")).err())
         .contains("the files up to c are not those that were imported");
@@ -331,7 +331,7 @@ final class ImportCommandTest {
     assertThat(run(file).code()).isZero();
     Files.delete(directory.resolve("a.jsonl.ringo-import"));
     Files.writeString(file, LINES.replace("v4", "w4"));
-    assertThat(run(file).out()).isEqualTo("imported: 5 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(domain.stored()).hasSize(10).startsWith("k0=v0").endsWith("k3=v3", "k4=w4");
   }
 
@@ -345,7 +345,7 @@ final class ImportCommandTest {
     String notes = Files.readString(state);
     Files.writeString(state, notes.substring(0, notes.indexOf('\n') + 1));
     domain.refuse(key -> "");
-    assertThat(run(file).out()).isEqualTo("imported: 5 items, 5 in all\n");
+    assertThat(run(file).out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(domain.stored()).isEqualTo(ALL);
   }
 
@@ -354,12 +354,12 @@ final class ImportCommandTest {
     domain.refuse(key -> "no-such-domain");
     CommandRun run = run(file("a.jsonl", LINES));
     assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(run.err()).contains("'ringo create' makes one");
+    assertThat(run.err()).contains("create one with 'ringo create'");
   }
 
   @Test
   void aFileOfUnknownKindHasToBeNamed() throws IOException {
-    assertThat(run(file("a.txt", "")).err()).contains("--format jsonl or --format csv has to say");
+    assertThat(run(file("a.txt", "")).err()).contains("specify --format jsonl or --format csv");
     assertThat(run(directory.resolve("none")).code()).isEqualTo(ExitCode.USAGE);
   }
 }

@@ -76,7 +76,7 @@ final class ParquetExportTest {
     assertThat(row("select id, epoch(time), user, n from FILE where key = 'other'", "d.parquet"))
         .containsExactly(Entries.id("other").toString(), "1.795312748E9", "[true]", null);
 
-    assertThat(export(entries, "d.parquet").err()).contains("is there already");
+    assertThat(export(entries, "d.parquet").err()).contains("already exists");
   }
 
   @Test
@@ -89,7 +89,7 @@ final class ParquetExportTest {
     Entries bytes = new Entries().entry("a", new byte[] {(byte) 0xff, 0}).end("0:2");
     CommandRun refused = export(bytes, "bytes.parquet");
     assertThat(refused.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("is no text in UTF-8", "--binary");
+    assertThat(refused.err()).contains("is not valid UTF-8", "--binary");
     assertThat(directory.toFile().list()).containsExactly("text.parquet");
 
     assertThat(export(bytes, "bytes.parquet", "--binary").code()).isZero();

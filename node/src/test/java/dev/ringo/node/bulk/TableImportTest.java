@@ -69,7 +69,7 @@ final class TableImportTest {
         {"key":"a","text":"2"}
         """;
     CommandRun run = run(lines);
-    assertThat(run.out()).isEqualTo("imported: 3 items, 3 in all\n");
+    assertThat(run.out()).isEqualTo("imported: 3 items, 3 in total\n");
     assertThat(table).isEqualTo(Map.of("a", "2", "%FF", "\u00ff\0"));
   }
 
@@ -79,11 +79,11 @@ final class TableImportTest {
     table.clear();
     list("2");
     CommandRun again = run(LINE);
-    assertThat(again.out()).isEqualTo("imported: 1 items, 1 in all\n");
-    assertThat(again.err()).contains("no longer in t, which is empty: all of it is imported anew");
+    assertThat(again.out()).isEqualTo("imported: 1 items, 1 in total\n");
+    assertThat(again.err()).contains("no longer in t, which is empty: importing everything again");
     assertThat(table).isEqualTo(Map.of("a", "1"));
     list("3");
-    assertThat(run(LINE).err()).contains("before t was created anew");
+    assertThat(run(LINE).err()).contains("before t was recreated");
   }
 
   /** The table of a new cluster can have the same id, so only a person knows what to do. */
@@ -92,9 +92,9 @@ final class TableImportTest {
     assertThat(run(LINE).code()).isZero();
     table.clear();
     CommandRun again = run(LINE + "{\"path\":\"%FF\",\"text\":\"2\"}\n");
-    assertThat(again.out()).isEqualTo("imported: 1 items, 2 in all\n");
+    assertThat(again.out()).isEqualTo("imported: 1 items, 2 in total\n");
     assertThat(again.err())
-        .contains("no longer in t, which is empty: without", "t.jsonl.ringo-import, all of it");
+        .contains("no longer in t, which is empty: delete", "t.jsonl.ringo-import to import everything");
     assertThat(table).isEqualTo(Map.of("%FF", "2"));
   }
 }

@@ -25,7 +25,7 @@ final class StandardOutputTest {
   void aCommandFailsIfItsFileTakesNoMore(@TempDir Path directory) throws Exception {
     File file = directory.resolve("out").toFile();
     Process full = print("\"$@\" > '" + file + "'");
-    assertThat(full.getErrorStream()).asString(UTF_8).contains("the output is cut off");
+    assertThat(full.getErrorStream()).asString(UTF_8).contains("the output is truncated");
     assertThat(full.waitFor()).isEqualTo(ExitCode.FAILED);
     assertThat(file).hasSize(20 << 10);
   }

@@ -191,13 +191,13 @@ final class CheckProofCommandTest {
     ChunkRoot earlier = rootOf(7);
     Path before = write("before", GrowthProof.of(signed(earlier), earlier, List.of(), List.of()));
     Path right = write("right", growthSince(earlier));
-    assertThat(checkGrowth(right, before).out()).contains("had only added to what");
+    assertThat(checkGrowth(right, before).out()).contains("had only been appended to since");
 
     entries.remove(3);
     Path lost = write("lost", growthSince(rootOf(7)));
-    assertThat(checkGrowth(lost, before).err()).contains("does not begin with");
+    assertThat(checkGrowth(lost, before).err()).contains("does not extend the state");
     assertThat(checkGrowth(write("forged", growthSince(earlier)), before).err())
-        .contains("does not have all that it had");
+        .contains("has lost or changed earlier entries");
   }
 
   @Test

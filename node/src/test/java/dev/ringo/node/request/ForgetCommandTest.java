@@ -16,8 +16,8 @@ final class ForgetCommandTest {
   @ParameterizedTest
   @CsvSource({
     "lost@h, lost@h, 0, nothing is lost",
-    "lost@h, lost@h, 1, copies are moving",
-    "lost@h, slow@h, 0, other nodes do not answer",
+    "lost@h, lost@h, 1, replicas are moving",
+    "lost@h, slow@h, 0, other nodes are unresponsive",
     "h:25520, h:25520, 0, domains and tables that were only on"
   })
   void nothingIsLostOnlyIfThatIsKnown(String node, String away, int filling, String forecast) {

@@ -56,8 +56,8 @@ final class ListingCommandsTest {
     assertThat(leave.out())
         .isEqualTo(
             """
-            leaving: 1 copies to be handed over []
-            leaving: 0 copies to be handed over []
+            leaving: 1 replicas to be handed over []
+            leaving: 0 replicas to be handed over []
             left: the gateway is closed
             """);
   }
@@ -67,7 +67,7 @@ final class ListingCommandsTest {
     CommandRun leave = leave(1);
     assertThat(leave.code()).isEqualTo(ExitCode.FAILED);
     assertThat(leave.out()).doesNotContain("left:");
-    assertThat(leave.err()).contains("may not have handed over 1 copies: keep its directory");
+    assertThat(leave.err()).contains("may not have handed over 1 replicas: keep its directory");
   }
 
   private CommandRun run(String command) {
@@ -99,7 +99,7 @@ final class ListingCommandsTest {
     CommandRun ls = run("ls");
     assertThat(ls.code()).isEqualTo(ExitCode.FAILED);
     assertThat(ls.out()).isEmpty();
-    assertThat(ls.err()).isEqualTo("ringo ls: the list of domains broke off: try again\n");
+    assertThat(ls.err()).isEqualTo("ringo ls: the list of domains ended prematurely: try again\n");
   }
 
   @Test
@@ -166,7 +166,7 @@ final class ListingCommandsTest {
             });
     CommandRun keys = run("keys none");
     assertThat(keys.code()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(keys.err()).contains("'ringo ls' lists those that there are");
+    assertThat(keys.err()).contains("list domains with 'ringo ls'");
     CommandRun head = run("head d none");
     assertThat(head.code()).isEqualTo(ExitCode.NOT_FOUND);
     assertThat(head.err()).contains("the key has no values");
@@ -184,12 +184,12 @@ final class ListingCommandsTest {
     gateway.on("GET /mon/data/d/k", 200, values);
     CommandRun cut = run("get d k --json");
     assertThat(cut.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(cut.err()).contains("the values broke off: try again");
+    assertThat(cut.err()).contains("the values ended prematurely: try again");
     gateway.on(
         "GET /mon/data/d/k",
         200,
         "{\"end\":false,\"code\":\"timeout\",\"message\":\"No owner\"}\n");
-    assertThat(run("get d k --json").err()).contains("the values broke off: No owner: try again");
+    assertThat(run("get d k --json").err()).contains("the values ended prematurely: No owner: try again");
   }
 
   /** The JDK takes the end of a connection for that of the answer. */
@@ -204,7 +204,7 @@ final class ListingCommandsTest {
         });
     CommandRun get = run("get d k --single");
     assertThat(get.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(get.err()).contains("its answer broke off");
+    assertThat(get.err()).contains("its response was truncated");
   }
 
   @Test
@@ -229,9 +229,9 @@ final class ListingCommandsTest {
     assertThat(run("ring").out())
         .isEqualTo(
             """
-        node        ok   shards  owners  copies  used  size  memory  damaged  trouble
-        ringo-aa@h  yes  9       1       2       1%    1K    77      -        -
-        ringo-bb@h  no   3       -       -       -     -     -       -        -
+        node        ok   shards  owners  replicas  used  size  memory  damaged  trouble
+        ringo-aa@h  yes  9       1       2         1%    1K    77      -        -
+        ringo-bb@h  no   3       -       -         -     -     -       -        -
         """);
     assertThat(run("ring --json").out()).hasLineCount(2).startsWith("{\"node\":\"ringo-aa@h\"");
   }

@@ -97,14 +97,14 @@ final class PutCommandTest {
     String file = Files.writeString(directory.resolve("token"), "secret\nmore").toString();
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--token-file", file);
     assertThat(put.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(put.err()).isEqualTo("ringo put: Authorization takes one line of text\n");
+    assertThat(put.err()).isEqualTo("ringo put: Authorization must be a single line of text\n");
   }
 
   @Test
   void aFileThatIsNoTextIsCalledSo(@TempDir Path directory) throws Exception {
     String file = Files.write(directory.resolve("token"), new byte[] {-1}).toString();
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--token-file", file);
-    assertThat(put.err()).isEqualTo("ringo put: --token-file the file is no text in UTF-8\n");
+    assertThat(put.err()).isEqualTo("ringo put: --token-file the file is not valid UTF-8\n");
   }
 
   @Test
@@ -112,7 +112,7 @@ final class PutCommandTest {
     gateway.on(PUT, 200, "[\"error\",\"Domain doesn't exist\"]");
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--url", gateway.url());
     assertThat(put.code()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(put.err()).contains("'ringo create' makes one");
+    assertThat(put.err()).contains("create one with 'ringo create'");
   }
 
   @Test

@@ -23,7 +23,7 @@ final class RetriesTest {
     retries.pauseAfter(CommandFailure.temporary("no gateway answers"));
     retries.inParallel().pauseAfter(CommandFailure.temporary("no gateway answers"));
     assertThat(notices.toString(UTF_8).lines())
-        .containsExactly("ringo: tries again for up to 60 s: no gateway answers");
+        .containsExactly("ringo: retrying for up to 60 s: no gateway answers");
   }
 
   @Test

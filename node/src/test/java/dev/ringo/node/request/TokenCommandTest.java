@@ -102,7 +102,7 @@ final class TokenCommandTest {
     assertThat(run("token", "list").out())
         .isEqualTo(
             """
-            name  rights              expires               requests/s  bytes/s
+            name  permissions         expires               requests/s  bytes/s
             one   read:a,b* append:c  2027-01-01T00:00:00Z  -           9
             """);
   }

@@ -64,7 +64,7 @@ final class KnownSettingsTest {
   void aValueOfAnotherKindIsRefusedWithWhatIsAllowed(String assignment) {
     assertThatThrownBy(() -> parse(assignment))
         .isInstanceOf(CommandFailure.class)
-        .hasMessageContaining("--set " + assignment + ": it takes ")
+        .hasMessageContaining("--set " + assignment + ": must be ")
         .hasMessageContaining("(default: ");
   }
 
@@ -96,8 +96,8 @@ final class KnownSettingsTest {
 
   @Test
   void anAssignmentNeedsAKeyAndAValue() {
-    assertThatThrownBy(() -> parse("ringo.many")).hasMessageContaining("it takes KEY=VALUE");
-    assertThatThrownBy(() -> parse("=3")).hasMessageContaining("it takes KEY=VALUE");
+    assertThatThrownBy(() -> parse("ringo.many")).hasMessageContaining("must be KEY=VALUE");
+    assertThatThrownBy(() -> parse("=3")).hasMessageContaining("must be KEY=VALUE");
   }
 
   @Test

@@ -59,12 +59,12 @@ final class SettingsFileTest {
         "akak.loglevel = DEBUG | did you mean akka.loglevel?",
         "akka.clustr.gossip-interval = 1 s | did you mean akka.cluster.gossip-interval?",
         "ringo.replicas = 1 | did you mean ringo.domain.replicas?",
-        "ringo.domain.replicas = many | ringo.domain.replicas=many: it takes a number (default: 2)",
-        "ringo.domain.replicas = null | it takes a number",
-        "ringo.domain.replicas = [1] | it takes a number",
+        "ringo.domain.replicas = many | ringo.domain.replicas=many: must be a number (default: 2)",
+        "ringo.domain.replicas = null | must be a number",
+        "ringo.domain.replicas = [1] | must be a number",
         "ringo.domain = 3 | this is a group of settings: chunk-size",
-        "ringo.http.host = x | this setting follows from --host",
-        "akka.cluster.roles = [a] | this setting follows from --id",
+        "ringo.http.host = x | this setting is determined by --host",
+        "akka.cluster.roles = [a] | this setting is determined by --id",
         "ringo { | ringo.conf: 1: expecting",
         "ringo.domain.replicas = ${x} | Could not resolve substitution",
       })
@@ -101,7 +101,7 @@ final class SettingsFileTest {
     assertThatThrownBy(() -> checkWith("config.file", "none.conf"))
         .hasMessage("-Dconfig.file=none.conf: there is no such file");
     file = directory;
-    assertThatThrownBy(this::check).hasMessageContaining("this is no file that can be read");
+    assertThatThrownBy(this::check).hasMessageContaining("not a readable file");
   }
 
   @Test

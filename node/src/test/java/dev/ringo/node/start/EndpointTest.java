@@ -26,6 +26,6 @@ final class EndpointTest {
   void anythingElseIsRefused(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Endpoint.parse(text))
-        .withMessageContaining("'" + text + "' is not an address: it takes HOST:PORT");
+        .withMessageContaining("'" + text + "' is not an address: expected HOST:PORT");
   }
 }

@@ -63,7 +63,7 @@ final class StartWaitsTest {
         .isInstanceOfSatisfying(
             CommandFailure.class,
             failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.DOWNED))
-        .hasMessageContaining("the cluster went on without this node");
+        .hasMessageContaining("the cluster continued without this node");
   }
 
   @Test
@@ -84,7 +84,7 @@ final class StartWaitsTest {
         .isInstanceOfSatisfying(
             CommandFailure.class,
             failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.FAILED))
-        .hasMessageContaining("ended by itself");
+        .hasMessageContaining("stopped unexpectedly");
   }
 
   @Test
@@ -105,7 +105,7 @@ final class StartWaitsTest {
           .isInstanceOfSatisfying(
               CommandFailure.class,
               failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.FAILED))
-          .hasMessageContaining("does not end");
+          .hasMessageContaining("did not terminate");
     } finally {
       end.countDown();
     }

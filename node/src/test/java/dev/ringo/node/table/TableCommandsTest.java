@@ -59,9 +59,9 @@ final class TableCommandsTest {
         201,
         "{\"table\":\"t\",\"partitions\":16,\"replicas\":\"all\"}");
     assertThat(run("create", "t", "--partitions", "4", "--nrepl", "1").out())
-        .isEqualTo("created: partitions 4, copies 2\n");
+        .isEqualTo("created: partitions 4, replicas 2\n");
     assertThat(run("create", "t", "--all-nodes").out())
-        .isEqualTo("created: partitions 16, a copy on every node\n");
+        .isEqualTo("created: partitions 16, a replica on every node\n");
     assertThat(run("create", "t", "--all-nodes", "--json").out())
         .isEqualTo("{\"table\":\"t\",\"partitions\":16,\"replicas\":\"all\"}\n");
     assertThat(run("create", "t", "--all-nodes", "--nrepl", "1").code()).isEqualTo(ExitCode.USAGE);
@@ -100,7 +100,7 @@ final class TableCommandsTest {
     gateway.on("DELETE " + ITEM, exchange -> exchange.close());
     CommandRun delete = run("delete", "t", "k/1");
     assertThat(delete.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(delete.err()).contains("it may be done: read the key");
+    assertThat(delete.err()).contains("it may have been applied: read the key");
     assertThat(gateway.asked()).hasSize(1);
   }
 
@@ -118,7 +118,7 @@ final class TableCommandsTest {
     assertThat(run("get", "t", "k/1").code()).isEqualTo(ExitCode.NOT_FOUND);
     CommandRun missing = run("get", "u", "k");
     assertThat(missing.code()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(missing.err()).contains("'ringo table create' makes one");
+    assertThat(missing.err()).contains("create one with 'ringo table create'");
   }
 
   @Test
@@ -202,7 +202,7 @@ final class TableCommandsTest {
   void aListThatBreaksOffIsAFailure() {
     String line = "{\"key\":\"a\",\"path\":\"a\"}\n";
     gateway.on("GET /mon/table/t?keys", 200, line);
-    assertThat(run("keys", "t").err()).contains("the list of keys broke off: try again");
+    assertThat(run("keys", "t").err()).contains("the list of keys ended prematurely: try again");
     gateway.on(
         "GET /mon/table/t?keys",
         200,

@@ -64,8 +64,8 @@ final class LostNodesIT {
       Awaitility.await()
           .atMost(LIMIT)
           .untilAsserted(
-              () -> assertThat(forget(lost, left)).contains("as most of their copies are lost: 1"));
-      assertThat(forget(lost, left, "--yes")).contains("The cluster goes on without them.");
+              () -> assertThat(forget(lost, left)).contains("as a majority of their replicas are lost: 1"));
+      assertThat(forget(lost, left, "--yes")).contains("The cluster continues without them.");
       awaitPut(left, "alone");
       assertThat(get(left, "before")).isEqualTo("6 ok before");
 

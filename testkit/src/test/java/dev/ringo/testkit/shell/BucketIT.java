@@ -163,7 +163,7 @@ final class BucketIT {
               });
       try (Launcher second = Launcher.start(environment, directory, "backup", BUCKET)) {
         assertThat(second.awaitEnd()).isEqualTo(1);
-        assertThat(second.err()).contains("another backup to the same place is under way");
+        assertThat(second.err()).contains("another backup to the same target is in progress");
       }
       assertThat(slow.awaitEnd()).as(slow.err()).isZero();
     }

@@ -59,7 +59,7 @@ final class LauncherIT {
       assertThat(Launcher.SCRIPT.resolveSibling("node/target/rehearsal.log"))
           .content()
           .contains("stored: ")
-          .doesNotContain("the rehearsal failed");
+          .doesNotContain("the CDS training run failed");
     }
   }
 
@@ -75,7 +75,7 @@ final class LauncherIT {
     Files.writeString(own.resolve("members"), "[\"127.0.0.1:1\", \"127.0.0.1:2\"]");
     try (Launcher node = start("--data=data", "--set=ringo.node.rejoin-timeout=1s")) {
       assertThat(node.awaitEnd()).isEqualTo(1);
-      assertThat(node.err()).contains("127.0.0.1:2", "name a node that runs with --join");
+      assertThat(node.err()).contains("127.0.0.1:2", "specify a running node with --join");
     }
   }
 
@@ -109,7 +109,7 @@ final class LauncherIT {
     }
     try (Launcher ls = Launcher.start(empty, directory, "ls")) {
       ls.awaitEnd();
-      assertThat(ls.err()).doesNotContain("--url : it takes");
+      assertThat(ls.err()).doesNotContain("--url : must be");
     }
   }
 
@@ -117,7 +117,7 @@ final class LauncherIT {
   void aClusterThatCannotBeReachedEndsTheStart() throws Exception {
     try (Launcher node = start("--join", "127.0.0.1:1", "--set", "ringo.node.join-timeout=2s")) {
       assertThat(node.awaitEnd()).isEqualTo(1);
-      assertThat(node.err()).contains("no node of --join 127.0.0.1:1 took this one in within 2 s");
+      assertThat(node.err()).contains("no node of --join 127.0.0.1:1 accepted this one within 2 s");
       assertThat(node.out()).isEmpty();
     }
   }
@@ -130,7 +130,7 @@ final class LauncherIT {
             start(
                 "--join=127.0.0.1:" + silent.getLocalPort(), "--set=ringo.node.start-timeout=2s")) {
       assertThat(node.awaitEnd()).isEqualTo(1);
-      assertThat(node.err()).contains("took this one in within 2 s", "the port for nodes");
+      assertThat(node.err()).contains("accepted this one within 2 s", "its cluster port");
     }
   }
 

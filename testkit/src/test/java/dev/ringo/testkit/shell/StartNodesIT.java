@@ -75,9 +75,9 @@ final class StartNodesIT {
       signal("STOP", nodes.get(2).pid());
       fleet.awaitErr("Most stores voted to remove");
       signal("CONT", nodes.get(2).pid());
-      fleet.awaitErr("In the cluster again");
+      fleet.awaitErr("Rejoined the cluster");
       nodes.get(1).destroyForcibly();
-      fleet.awaitErr("ended with 137; 2 of 3 go on");
+      fleet.awaitErr("exited with 137; 2 of 3 still running");
 
       signal("INT", fleet.pid());
       assertThat(fleet.awaitEnd()).isZero();
@@ -115,7 +115,7 @@ final class StartNodesIT {
       fleet.awaitOut("pid");
       nodesIn(fleet.out()).get(0).destroyForcibly();
       assertThat(fleet.awaitEnd()).isEqualTo(1);
-      assertThat(fleet.err()).contains("ended with 137; 0 of 1 go on");
+      assertThat(fleet.err()).contains("exited with 137; 0 of 1 still running");
     }
   }
 
