@@ -194,6 +194,6 @@ final class ArchiverTest {
     }
     byte[] reply = list.append("{\"end\":false}\n").toString().getBytes(StandardCharsets.UTF_8);
     gateway.on("GET /mon/table/t", exchange -> FakeGateway.answer(exchange, 200, reply));
-    assertThatThrownBy(() -> collected(TABLE)).hasMessageContaining("was truncated");
+    assertThatThrownBy(() -> collected(TABLE)).hasMessageContaining("ended prematurely");
   }
 }

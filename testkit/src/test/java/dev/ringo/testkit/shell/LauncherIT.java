@@ -56,7 +56,7 @@ final class LauncherIT {
       assertThat(node.awaitEnd()).isZero();
       assertThat(node.out()).hasLineCount(1);
       // After a failed rehearsal a node still starts, but its first requests are slow.
-      assertThat(Launcher.SCRIPT.resolveSibling("node/target/rehearsal.log"))
+      assertThat(Launcher.SCRIPT.resolveSibling("node/target/cds-training.log"))
           .content()
           .contains("stored: ")
           .doesNotContain("the CDS training run failed");

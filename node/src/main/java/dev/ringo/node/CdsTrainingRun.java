@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * A node and its clients in this JVM, which then archives the classes that they loaded. This halves
  * the time of a start. A node in a second process makes them load the classes for messages, too.
  */
-public final class Rehearsal {
+public final class CdsTrainingRun {
 
   private static final int REQUESTS = 50;
   private static final Duration GATEWAY_LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(50);
 
-  private Rehearsal() {}
+  private CdsTrainingRun() {}
 
   public static void main(String[] args) throws IOException {
     List<Integer> ports = freePorts();
@@ -51,7 +51,7 @@ public final class Rehearsal {
     List<String> words = start(ports);
     // The second node ends soon, so that there is no use in handing over to it.
     words.addAll(List.of("--set", "ringo.leave.hand-over-on-shutdown=off"));
-    Thread node = new Thread(() -> execute(words), "ringo-rehearsal");
+    Thread node = new Thread(() -> execute(words), "ringo-training");
     node.setDaemon(true);
     // Without this halt, the second node would wait for this one.
     node.setUncaughtExceptionHandler(
@@ -80,10 +80,10 @@ public final class Rehearsal {
   }
 
   private static void request(String gateway) {
-    execute(List.of("create", "rehearsal", "--url", gateway));
+    execute(List.of("create", "training", "--url", gateway));
     for (int i = 0; i < REQUESTS; i++) {
-      execute(List.of("put", "rehearsal", "key-" + i, "value", "--url", gateway));
-      execute(List.of("get", "rehearsal", "key-" + i, "--url", gateway));
+      execute(List.of("put", "training", "key-" + i, "value", "--url", gateway));
+      execute(List.of("get", "training", "key-" + i, "--url", gateway));
     }
     execute(List.of("table", "create", "table", "--url", gateway));
     execute(List.of("table", "put", "table", "key", "value", "--url", gateway));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher's first start, with a shell script in place of the JVM. */
-final class RehearsalTest {
+final class CdsTrainingRunTest {
 
   @TempDir private Path root;
 
@@ -18,14 +18,14 @@ final class RehearsalTest {
   @Test
   void onlyTheNodeGetsTheInvitation() throws Exception {
     start("echo \"invitation: ${RINGO_INVITATION-none}\"");
-    assertThat(root.resolve("node/target/rehearsal.log")).hasContent("invitation: none");
+    assertThat(root.resolve("node/target/cds-training.log")).hasContent("invitation: none");
     assertThat(root.resolve("out")).hasContent("invitation: word");
   }
 
   @Test
   void aFailedRehearsalIsReportedAndTheNodeStarts() throws Exception {
     start("echo started");
-    assertThat(root.resolve("err")).content().contains("starts are slower", "rehearsal.log");
+    assertThat(root.resolve("err")).content().contains("starts are slower", "cds-training.log");
     assertThat(root.resolve("out")).hasContent("started");
   }
 
