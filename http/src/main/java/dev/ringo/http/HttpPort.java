@@ -3,7 +3,6 @@ package dev.ringo.http;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
-import akka.http.impl.engine.server.HttpAttributes$;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -135,10 +134,7 @@ final class HttpPort {
             new FlushConsolidationHandler(
                 FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
         .addLast(new IdleStateHandler(true, 0, 0, idle, TimeUnit.NANOSECONDS));
-    http.join(Flow.fromGraph(new ChannelStage(connection)))
-        .addAttributes(
-            HttpAttributes$.MODULE$.remoteAddress((InetSocketAddress) connection.remoteAddress()))
-        .run(materializer);
+    http.join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
   }
 
   private synchronized void acceptUpToLimit(Channel port) {

@@ -36,8 +36,6 @@ final class RealNode implements AutoCloseable {
         coordinated-shutdown.exit-jvm = off
         coordinated-shutdown.run-by-actor-system-terminate = off
         remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-        cluster.gossip-interval = 200 ms
-        cluster.leader-actions-interval = 200 ms
         cluster.jmx.multi-mbeans-in-same-jvm = on
       }
       ringo.http.port = 0

@@ -101,8 +101,6 @@ public final class ClusterView implements Extension {
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
     this.provenDead = ProvenDead.get(system);
     this.listener = LastingActor.start(system, listener(), NAME, Props.empty());
-    LastingActor.start(system, MembershipPace.create(), "ringo-membership-pace", Props.empty());
-    RemotingEnd.limit(system);
   }
 
   public static ClusterView get(ActorSystem<?> system) {

@@ -102,6 +102,7 @@ final class DeathDetector implements PortWatch.Listener {
       cluster.failureDetector().heartbeat(member.address());
     }
     proofs.add(member, System.nanoTime());
+    ProofAwareFailureDetector.markExited(cluster.failureDetector(), member.address());
     dead.ifPresent(one -> LOG.info("The process of {} is dead: its port refuses connections", one));
     cluster.system().eventStream().publish(new ProcessDied(member));
   }

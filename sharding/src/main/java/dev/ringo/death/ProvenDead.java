@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
-import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.UniqueAddress;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
@@ -22,7 +21,7 @@ public final class ProvenDead implements Extension {
   private final DeathProofs proofs;
 
   private ProvenDead(ActorSystem<?> system) {
-    this.proofs = DeathProofs.of(Adapter.toClassic(system).eventStream());
+    this.proofs = new DeathProofs();
     DeathSettings settings = DeathSettings.from(system.settings().config());
     if (settings.isOn()) {
       LastingActor.start(

@@ -3,14 +3,12 @@ package dev.ringo.downing;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import dev.ringo.cluster.Membership;
 import dev.ringo.core.Attendance;
 import dev.ringo.core.Attendance.Attendant;
 import dev.ringo.core.Attendance.Stage;
 import dev.ringo.core.Change;
-import dev.ringo.core.MutualReach.Cut;
 import dev.ringo.core.Roster;
 import dev.ringo.core.Voter;
 import dev.ringo.death.ProvenDead;
@@ -28,7 +26,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** The members of this cluster and its voting stores. For one thread at a time. */
 final class StoreMembers {
@@ -210,15 +207,7 @@ final class StoreMembers {
     Set<Voter> awaited = new HashSet<>(roster.voters());
     awaited.removeAll(stores());
     awaited.removeIf(voter -> now - awaySince.getOrDefault(voter, now) > AWAY.toNanos());
-    return new Attendance(attendants, cuts(), dead, awaited);
-  }
-
-  private List<Cut<Long>> cuts() {
-    return CollectionConverters.asJava(cluster.readView().reachability().records()).stream()
-        // Some records are of members that are reachable again.
-        .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
-        .map(record -> new Cut<>(record.observer().longUid(), record.subject().longUid()))
-        .toList();
+    return new Attendance(attendants, UnreachableLinks.of(cluster), dead, awaited);
   }
 
   private static Stage stageOf(Member member) {

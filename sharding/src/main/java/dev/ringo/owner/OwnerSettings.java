@@ -30,8 +30,7 @@ public record OwnerSettings(
     long catchUpBytesPerSecond,
     int movesAtOnce,
     int lookAfterPerSecond,
-    int rebalanceAtOnce,
-    boolean coordinatorAtOnce) {
+    int rebalanceAtOnce) {
 
   /**
    * The time limits of an owner for its copies.
@@ -76,8 +75,7 @@ public record OwnerSettings(
         replication.getBytes("catch-up-bytes-per-second"),
         section.atLeastOne("replication.max-concurrent-moves"),
         section.atLeastOne("replication.reconciliations-per-second"),
-        section.atLeastOne("domain.rebalance-parallelism"),
-        domain.getBoolean("coordinator-at-once"));
+        section.atLeastOne("domain.rebalance-parallelism"));
   }
 
   /** Returns the number of idempotency keys for which a fifth of the heap has room. */

@@ -2,10 +2,8 @@ package dev.ringo.owner;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
@@ -24,7 +22,6 @@ import dev.ringo.store.BackgroundTask;
 import dev.ringo.transport.DataTransport;
 import dev.ringo.wire.DataMessage;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * The access to the sharded owners of the cluster. A node that stores copies also runs owners; any
@@ -70,25 +67,7 @@ public final class Owners implements Extension {
           new PeriodicCopyCheck(system, settings.lookAfterPerSecond(), region::tell);
       BackgroundTask.repeat(system, "ringo-copy-check", LOOK, check::look);
       BackgroundTask.repeat(system, "ringo-start-check", LOOK, new StartCheck(system)::look);
-      if (settings.coordinatorAtOnce()) {
-        startCoordinatorsAtOnce(system);
-      }
     }
-  }
-
-  private void startCoordinatorsAtOnce(ActorSystem<?> system) {
-    Optional<Object> retry = CoordinatorStart.retry();
-    akka.actor.ActorRef shards = Adapter.toClassic(region);
-    Runnable askForShards =
-        () -> retry.ifPresent(again -> shards.tell(again, akka.actor.ActorRef.noSender()));
-    String path = CoordinatorStart.pathFor(ChunkOwner.TYPE_KEY.name());
-    CoordinatorStart.begin()
-        .ifPresent(
-            begin ->
-                system.systemActorOf(
-                    CoordinatorStart.create(path, begin, askForShards),
-                    CoordinatorStart.NAME,
-                    DispatcherSelector.blocking()));
   }
 
   public static Owners get(ActorSystem<?> system) {

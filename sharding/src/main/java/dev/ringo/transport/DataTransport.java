@@ -10,7 +10,6 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.ClusterActorRefProvider;
 import akka.cluster.UniqueAddress;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
@@ -55,7 +54,7 @@ public final class DataTransport implements Extension {
     this.longestFrame = settings.longestFrame();
     this.carriesData = settings.carriesData();
     this.connector =
-        settings.isOn() && classic.provider() instanceof ClusterActorRefProvider
+        settings.isOn() && classic.settings().HasCluster()
             ? connector(system, settings)
             : Optional.empty();
   }

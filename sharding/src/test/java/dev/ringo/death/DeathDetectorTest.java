@@ -23,13 +23,13 @@ final class DeathDetectorTest {
               .toList();
       for (Cluster node : all) {
         List<Cluster> others = all.stream().filter(other -> !other.equals(node)).toList();
-        DeathProofs proofs = DeathProofs.of(node.system().eventStream());
+        ProvenDead proofs = ProvenDead.get(Adapter.toTyped(node.system()));
         Awaitility.await()
             .atMost(LocalCluster.PATIENCE)
             .until(
                 () ->
                     others.stream()
-                        .allMatch(other -> proofs.hasReached(other.selfUniqueAddress())));
+                        .allMatch(other -> proofs.isWatched(other.selfUniqueAddress())));
         Awaitility.await()
             .atMost(LocalCluster.PATIENCE)
             .until(

@@ -2,124 +2,124 @@ package dev.ringo.death;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.cluster.UniqueAddress;
-import akka.event.EventStream;
-import akka.testkit.javadsl.TestKit;
+import akka.remote.DefaultFailureDetectorRegistry;
+import akka.remote.FailureDetectorRegistry;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class ProofAwareFailureDetectorTest {
 
   private static final Address ADDRESS = new Address("akka", "ringo", "127.0.0.1", 25520);
 
-  private final ActorSystem system = ActorSystem.create();
-  private final EventStream events = system.eventStream();
+  private static final Config CONFIG =
+      ConfigFactory.parseString("acceptable-heartbeat-pause = 5 s")
+          .withFallback(ConfigFactory.load().getConfig("akka.cluster.failure-detector"));
 
-  @AfterEach
-  void end() {
-    TestKit.shutdownActorSystem(system);
+  private long now;
+
+  private final FailureDetectorRegistry<Address> registry =
+      new DefaultFailureDetectorRegistry<>(() -> new ProofAwareFailureDetector(CONFIG, () -> now));
+
+  @BeforeEach
+  void monitor() {
+    registry.heartbeat(ADDRESS);
   }
 
-  private ProofAwareFailureDetector detector(Address address) {
-    ProofAwareFailureDetector detector =
-        new ProofAwareFailureDetector(
-            ConfigFactory.load().getConfig("akka.cluster.failure-detector"), events);
-    detector.address_$eq(address.toString());
-    detector.heartbeat();
-    return detector;
+  private void markExited() {
+    ProofAwareFailureDetector.markExited(registry, ADDRESS);
   }
 
-  private void prove(long process) {
-    DeathProofs.of(events).add(UniqueAddress.apply(ADDRESS, process), System.nanoTime());
+  private boolean isSuspectedAfter(long silence) {
+    now += silence;
+    boolean suspected = !registry.isAvailable(ADDRESS);
+    now -= silence;
+    return suspected;
   }
 
-  @Test
-  void aProvenDeadProcessIsNotAvailableWhateverItsHeartbeats() {
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    assertThat(detector.isAvailable()).isTrue();
-    prove(1);
-    detector.heartbeat();
-    assertThat(detector.isAvailable()).isFalse();
-  }
-
-  @Test
-  void theDetectorOfAProcessStartedAnewKnowsNothingOfTheDeadOne() {
-    prove(1);
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    assertThat(detector.isAvailable()).isTrue();
-    prove(2);
-    assertThat(detector.isAvailable()).isFalse();
-  }
-
-  @Test
-  void otherMembersStayAvailable() {
-    ProofAwareFailureDetector other = detector(new Address("akka", "ringo", "127.0.0.1", 25521));
-    prove(1);
-    assertThat(other.isAvailable()).isTrue();
-  }
-
-  @Test
-  void aProofIsAboutOneProcess() {
-    prove(1);
-    assertThat(DeathProofs.of(events).has(UniqueAddress.apply(ADDRESS, 1L))).isTrue();
-    assertThat(DeathProofs.of(events).has(UniqueAddress.apply(ADDRESS, 2L))).isFalse();
-  }
-
-  /** Whether a member is suspected after a silence, with heartbeats a second apart before. */
-  private static boolean isSuspected(ProofAwareFailureDetector detector, long silence) {
-    return detector.phi(silence, 6_000, 100) >= detector.threshold();
-  }
-
-  private static void heartbeats(ProofAwareFailureDetector detector, int count, long interval) {
+  private void heartbeats(int count, long interval) {
     for (int i = 0; i < count; i++) {
-      isSuspected(detector, interval);
-      isSuspected(detector, 0);
+      now += interval;
+      registry.heartbeat(ADDRESS);
     }
   }
 
   @Test
-  void aNewMemberMayBeSilentForLonger() {
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    assertThat(isSuspected(detector, 15_000)).isFalse();
-    assertThat(isSuspected(detector, 17_000)).isTrue();
-    heartbeats(detector, 20, 1_000);
-    assertThat(isSuspected(detector, 7_000)).isTrue();
+  void anExitedProcessIsUnavailableDespiteHeartbeats() {
+    assertThat(registry.isAvailable(ADDRESS)).isTrue();
+    markExited();
+    heartbeats(1, 1_000);
+    assertThat(registry.isAvailable(ADDRESS)).isFalse();
   }
 
   @Test
-  void aMemberThatWasLateMayBeLateAgain() {
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    heartbeats(detector, 20, 1_000);
-    heartbeats(detector, 1, 5_000);
-    assertThat(isSuspected(detector, 14_000)).isFalse();
-    heartbeats(detector, 20, 1_000);
-    assertThat(isSuspected(detector, 7_000)).isTrue();
+  void theNextProcessAtTheAddressIsAvailable() {
+    markExited();
+    registry.remove(ADDRESS);
+    heartbeats(1, 1_000);
+    assertThat(registry.isAvailable(ADDRESS)).isTrue();
+    markExited();
+    assertThat(registry.isAvailable(ADDRESS)).isFalse();
   }
 
   @Test
-  void everLaterHeartbeatsEarnNoMoreThanThePatienceWithANewMember() {
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    heartbeats(detector, 1, 14_000);
-    heartbeats(detector, 1, 15_000);
-    assertThat(isSuspected(detector, 17_000)).isTrue();
+  void otherMembersStayAvailable() {
+    Address other = new Address("akka", "ringo", "127.0.0.1", 25521);
+    registry.heartbeat(other);
+    markExited();
+    assertThat(registry.isAvailable(other)).isTrue();
+  }
+
+  @Test
+  void aProofIsAboutOneProcess() {
+    DeathProofs proofs = new DeathProofs();
+    proofs.add(UniqueAddress.apply(ADDRESS, 1L), 0);
+    assertThat(proofs.has(UniqueAddress.apply(ADDRESS, 1L))).isTrue();
+    assertThat(proofs.has(UniqueAddress.apply(ADDRESS, 2L))).isFalse();
+  }
+
+  @Test
+  void aNewMemberGetsAGracePeriod() {
+    assertThat(isSuspectedAfter(17_000)).isFalse();
+    assertThat(isSuspectedAfter(17_500)).isTrue();
+    heartbeats(20, 1_000);
+    assertThat(isSuspectedAfter(6_000)).isFalse();
+    assertThat(isSuspectedAfter(7_000)).isTrue();
+  }
+
+  @Test
+  void aLateHeartbeatRenewsTheGracePeriod() {
+    heartbeats(1_000, 1_000);
+    heartbeats(1, 5_000);
+    assertThat(isSuspectedAfter(14_000)).isFalse();
+    heartbeats(20, 1_000);
+    assertThat(isSuspectedAfter(7_000)).isTrue();
+  }
+
+  @Test
+  void theGracePeriodIsLimited() {
+    heartbeats(1_000, 1_000);
+    heartbeats(1, 6_000);
+    assertThat(isSuspectedAfter(16_000)).isFalse();
+    assertThat(isSuspectedAfter(17_000)).isTrue();
   }
 
   @Test
   void aMemberWithIrregularHeartbeatsIsSuspectedTwentySecondsAfterThePause() {
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    long limit = detector.acceptableHeartbeatPause().toMillis() + 20_000;
-    assertThat(detector.phi(limit, 9_000, 5_000)).isLessThan(detector.threshold());
-    assertThat(detector.phi(limit + 1, 9_000, 5_000)).isGreaterThan(detector.threshold());
+    heartbeats(2, 14_000);
+    assertThat(isSuspectedAfter(25_000)).isFalse();
+    assertThat(isSuspectedAfter(25_001)).isTrue();
   }
 
   @Test
-  void aMemberThatWasLostMayNotBeSilentForLongerAfterwards() {
-    ProofAwareFailureDetector detector = detector(ADDRESS);
-    heartbeats(detector, 20, 1_000);
-    heartbeats(detector, 1, 60_000);
-    assertThat(isSuspected(detector, 7_000)).isTrue();
+  void anOutageEarnsNoTolerance() {
+    heartbeats(20, 1_000);
+    heartbeats(1, 60_000);
+    assertThat(isSuspectedAfter(7_000)).isTrue();
+    heartbeats(1, 10_000);
+    assertThat(isSuspectedAfter(7_000)).isTrue();
   }
 }

@@ -2,15 +2,9 @@ package dev.ringo.testkit;
 
 import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
-import akka.remote.RemoteActorRefProvider;
-import akka.remote.testkit.Direction;
-import akka.remote.testkit.SetThrottle;
-import akka.remote.testkit.ThrottleMode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
@@ -133,12 +127,7 @@ public final class LocalNode {
 
   /** Drops all messages to and from another node, or stops doing so. */
   void cutFrom(LocalNode other, boolean cut) {
-    ThrottleMode mode =
-        cut ? ThrottleMode.blackholeThrottleMode() : ThrottleMode.unthrottledThrottleMode();
-    ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-    ((RemoteActorRefProvider) classic.provider())
-        .transport()
-        .managementCommand(new SetThrottle(other.address(), Direction.bothDirection(), mode));
+    Blackhole.set(system, other.address(), cut);
   }
 
   @Override

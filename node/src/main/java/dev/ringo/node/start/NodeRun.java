@@ -94,6 +94,7 @@ final class NodeRun {
     this.kept = kept;
     this.system = system;
     this.waiting = new StartWaits(system, options, END_LIMIT);
+    RemotingShutdownTimeout.install(system);
   }
 
   /** Runs the node until it ends, and returns the exit code. */

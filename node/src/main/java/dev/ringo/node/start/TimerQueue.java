@@ -3,7 +3,6 @@ package dev.ringo.node.start;
 import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
 import akka.actor.Scheduler.TaskRunOnClose;
-import akka.actor.SchedulerException;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import java.io.Closeable;
@@ -67,7 +66,7 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
       }
       return new Scheduled(future);
     } catch (RejectedExecutionException e) {
-      throw closed();
+      throw new ClosedException();
     }
   }
 
@@ -76,7 +75,9 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
   public Cancellable scheduleWithFixedDelay(
       FiniteDuration initialDelay, FiniteDuration delay, Runnable task, ExecutionContext executor) {
     FiniteDuration next = Duration.fromNanos(repeated(delay.toNanos()));
-    return super.scheduleWithFixedDelay(initialDelay, next, task, executor);
+    ExecutionContext repeating =
+        ExecutionContext.fromExecutor(run -> executor.execute(() -> runUnlessClosed(run)));
+    return super.scheduleWithFixedDelay(initialDelay, next, task, repeating);
   }
 
   @SuppressWarnings("deprecation")
@@ -94,7 +95,7 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
               interval.toNanos(),
               TimeUnit.NANOSECONDS));
     } catch (RejectedExecutionException e) {
-      throw closed();
+      throw new ClosedException();
     }
   }
 
@@ -112,10 +113,21 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
     return delay + Math.floorMod(-(now + delay), step);
   }
 
-  /** Returns the exception that Akka expects from a closed scheduler. */
-  private static IllegalStateException closed() {
-    SchedulerException cause = new SchedulerException("cannot enqueue after timer shutdown");
-    return new IllegalStateException(cause.getMessage(), cause);
+  /** Akka's contract for a closed scheduler is an {@link IllegalStateException}. */
+  private static final class ClosedException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    ClosedException() {
+      super("cannot enqueue after timer shutdown");
+    }
+  }
+
+  private static void runUnlessClosed(Runnable repetition) {
+    try {
+      repetition.run();
+    } catch (ClosedException e) {
+      // The next repetition cannot be scheduled, which is how a periodic task stops at shutdown.
+    }
   }
 
   @Override

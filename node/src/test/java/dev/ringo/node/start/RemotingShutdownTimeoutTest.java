@@ -1,4 +1,4 @@
-package dev.ringo.cluster;
+package dev.ringo.node.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,22 +15,28 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.client.LocalCluster;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 import scala.jdk.javaapi.FutureConverters;
 
-final class RemotingEndTest {
+final class RemotingShutdownTimeoutTest {
 
   private static final int UNUSED_STREAM = 99;
+
+  private static final String CONFIG =
+      """
+      include "ringo-cluster"
+      akka.loglevel = OFF
+      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      """;
 
   @Test
   void anActorSystemStopsAlthoughAStreamOfItsRemotingStaysOpen() throws Exception {
     ActorSystem<Void> system =
-        ActorSystem.create(Behaviors.empty(), "ringo", LocalCluster.config(ConfigFactory.empty()));
-    ClusterView.get(system);
+        ActorSystem.create(Behaviors.empty(), "ringo", ConfigFactory.parseString(CONFIG));
+    RemotingShutdownTimeout.install(system);
     ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
     ArteryTransport remoting =
         (ArteryTransport) ((RemoteActorRefProvider) classic.provider()).transport();
