@@ -74,7 +74,7 @@ export class Ringo {
    */
   create(
     domain: Name,
-    options?: Timeout & { /** Copies of each value, 3 by default. */ copies?: number },
+    options?: Timeout & { /** Total number of replicas, 3 by default. */ replicas?: number },
   ): Promise<void>;
 
   /**
@@ -176,7 +176,7 @@ export type Change =
 export class Table {
   private constructor();
 
-  create(options?: Timeout & { partitions?: number; copies?: number; onAllNodes?: boolean }): Promise<void>;
+  create(options?: Timeout & { partitions?: number; replicas?: number; onAllNodes?: boolean }): Promise<void>;
 
   /** Deletes the table, for good. It fails as `Ringo.delete` does. */
   drop(options?: Timeout): Promise<void>;

@@ -26,8 +26,8 @@ export class Ringo {
     this.#timeout = timeout;
   }
 
-  async create(domain, { copies, timeout } = {}) {
-    const query = { create: true, nrepl: copies === undefined ? undefined : copies - 1 };
+  async create(domain, { replicas, timeout } = {}) {
+    const query = { create: true, replicas };
     await this.#acknowledged('POST', data(domain), query, { timeout });
   }
 

@@ -11,9 +11,8 @@ export class Table {
     this.#path = `/mon/table/${segment(name)}`;
   }
 
-  async create({ partitions, copies, onAllNodes = false, timeout } = {}) {
-    const nrepl = copies === undefined ? undefined : copies - 1;
-    const query = { create: true, partitions, nrepl, replicas: onAllNodes ? 'all' : undefined };
+  async create({ partitions, replicas, onAllNodes = false, timeout } = {}) {
+    const query = { create: true, partitions, replicas: onAllNodes ? 'all' : replicas };
     await this.#ringo.json('POST', this.#path, query, { timeout });
   }
 

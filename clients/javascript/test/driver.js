@@ -8,7 +8,7 @@ const calls = {
   connect: ({ addresses, token, timeout }) => {
     ringo = new Ringo(addresses, { token, timeout });
   },
-  create: ({ domain }) => ringo.create(domain),
+  create: ({ domain, replicas }) => ringo.create(domain, { replicas }),
   delete: ({ domain }) => ringo.delete(domain),
   put: ({ domain, key, value, idempotency_key: idempotencyKey }) => ringo.put(domain, key, value, { idempotencyKey }),
   put_stream: ({ domain, key, value }) => ringo.put(domain, key, pieces(value)),
@@ -21,7 +21,7 @@ const calls = {
     const entries = await all(ringo.entries(domain, { ...options, ...reads(options) }));
     return { result: entries.map(({ key, value }) => [key, value]), next: entries.at(-1)?.next };
   },
-  create_table: ({ table }) => ringo.table(table).create(),
+  create_table: ({ table, replicas }) => ringo.table(table).create({ replicas }),
   delete_table: ({ table }) => ringo.table(table).drop(),
   get_key: async ({ table, key, ...options }) => {
     const found = await ringo.table(table).fetch(key, reads(options));

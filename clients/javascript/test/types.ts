@@ -4,7 +4,7 @@ import { Ringo, RingoError, type Change, type Entry } from 'ringo-client';
 const ringo = new Ringo(['https://10.0.0.1:15000'], { token: 'a.b', timeout: 5 });
 
 export async function domains(): Promise<Entry[]> {
-  await ringo.create('archive', { copies: 2 });
+  await ringo.create('archive', { replicas: 2 });
   const id: string = await ringo.put('archive', new Uint8Array([1]), new Blob(['text']), { idempotencyKey: 'k' });
   const count: number = await ringo.putMany('archive', [
     ['key', 'value'],

@@ -107,6 +107,7 @@ paths:
         - $ref: '#/components/parameters/batch'
         - $ref: '#/components/parameters/restore'
         - $ref: '#/components/parameters/summary'
+        - $ref: '#/components/parameters/replicas'
         - $ref: '#/components/parameters/nrepl'
         - $ref: '#/components/parameters/keycache'
         - $ref: '#/components/parameters/noindex'
@@ -302,7 +303,7 @@ paths:
         - $ref: '#/components/parameters/create'
         - $ref: '#/components/parameters/partitions'
         - $ref: '#/components/parameters/nrepl'
-        - $ref: '#/components/parameters/replicas'
+        - $ref: '#/components/parameters/tableReplicas'
         - $ref: '#/components/parameters/timeout'
       responses:
         '201':
@@ -788,10 +789,18 @@ components:
     replicas:
       in: query
       name: replicas
-      description: 'all has a copy on every node, instead of nrepl'
+      description: 'Total number of replicas. The default is ringo.domain.replicas'
+      schema:
+        type: integer
+        minimum: 1
+        maximum: 100
+    tableReplicas:
+      in: query
+      name: replicas
+      description: 'Total number of replicas, 1 to 100, or all for a replica on every node'
       schema:
         type: string
-        enum: [all]
+        pattern: '^(all|100|[1-9][0-9]?)$'
     ifMatch:
       in: header
       name: If-Match
@@ -932,7 +941,7 @@ components:
     nrepl:
       in: query
       name: nrepl
-      description: 'Copies besides the first, 0 to 99'
+      description: 'For clients of the original Ringo: the number of replicas minus one, 0 to 99. Cannot be combined with replicas'
       schema:
         type: integer
     keycache:

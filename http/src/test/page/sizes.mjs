@@ -28,7 +28,7 @@ test('a thousand domains and fifty nodes are shown at once', async (t) => {
     ...one, node: `ringo-${(i * 83886080).toString(16).padStart(8, '0')}${'0'.repeat(24)}@10.0.0.${i}`, ok: i !== 42, disk_growth: 1e9, disk_full_in: 12,
   }));
   const domains = Array.from({ length: 1000 }, (_, i) =>
-    JSON.stringify({ domain: `tenant-${i}`, path: `tenant-${i}`, id: '0', nrepl: 2, keycache: false, noindex: false, chunks: 1, entries: i, size: i * 1000 }));
+    JSON.stringify({ domain: `tenant-${i}`, path: `tenant-${i}`, id: '0', replicas: 3, keycache: false, noindex: false, chunks: 1, entries: i, size: i * 1000 }));
   for (const options of [DESK, PHONE]) {
     const page = await open(t, options);
     await page.route(/mon\/ring\/nodes/, (route) => route.fulfill({ json: nodes }));

@@ -63,7 +63,7 @@ final class DataTest {
   @Test
   void aCreateTakesItsParameters() {
     gateway.post("/mon/data/D?create=1&nrepl=7&keycache&noindex=&timeout=1234", "");
-    assertThat(gateway.ringo.createOptions.replicas()).isEqualTo(OptionalInt.of(7));
+    assertThat(gateway.ringo.createOptions.replicas()).isEqualTo(OptionalInt.of(8));
     assertThat(gateway.ringo.createOptions.keycache()).isTrue();
     assertThat(gateway.ringo.createOptions.noindex()).isTrue();
     assertThat(gateway.ringo.createOptions.timeout()).isEqualTo(Duration.ofMillis(1234));

@@ -181,10 +181,10 @@ final class MonitoringTest {
         gateway.get("/mon/data"),
         200,
         "{'domain':'D','path':'D','id':'%s',".formatted(ChunkId.of(0, DomainName.of("D")))
-            + "'creation':'0','nrepl':2,'keycache':false,'noindex':true,'chunks':1}\n"
+            + "'creation':'0','replicas':3,'keycache':false,'noindex':true,'chunks':1}\n"
             + "{'domain':'b/c','path':'b%2Fc','id':'"
             + ChunkId.of(0, DomainName.of("b/c"))
-            + "','creation':'0','nrepl':2,'keycache':false,'noindex':true,'chunks':1}\n"
+            + "','creation':'0','replicas':3,'keycache':false,'noindex':true,'chunks':1}\n"
             + "{'end':true,'domains':2}\n");
   }
 

@@ -182,7 +182,20 @@ final class RequestsTest {
   @ValueSource(ints = {0, 1, 99})
   void aRightNumberOfCopiesIsTaken(int nrepl) {
     assertThat(gateway.post("/mon/data/E?create&nrepl=" + nrepl, "").status()).isEqualTo(200);
-    assertThat(gateway.ringo.createOptions.replicas()).hasValue(nrepl);
+    assertThat(gateway.ringo.createOptions.replicas()).hasValue(nrepl + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 100})
+  void replicasIsTheTotalNumberOfReplicas(int replicas) {
+    assertThat(gateway.post("/mon/data/E?create&replicas=" + replicas, "").status()).isEqualTo(200);
+    assertThat(gateway.ringo.createOptions.replicas()).hasValue(replicas);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "101", "all", "", "3&nrepl=2"})
+  void anInvalidNumberOfReplicasIsRejected(String replicas) {
+    isError(gateway.post("/mon/data/E?create&replicas=" + replicas, ""), 400, "bad-parameter");
   }
 
   @ParameterizedTest

@@ -97,7 +97,8 @@ final class TableRoutesTest {
   void aCreateAnswersWhatWasMade() {
     Reply made = post("/mon/table/made?create&partitions=2&nrepl=1");
     assertThat(made.status()).isEqualTo(201);
-    assertThat(made.text()).isEqualTo("{\"table\":\"made\",\"partitions\":2,\"nrepl\":1}");
+    assertThat(made.text()).isEqualTo("{\"table\":\"made\",\"partitions\":2,\"replicas\":2}");
+    assertThat(post("/mon/table/three?create&replicas=3").text()).endsWith("\"replicas\":3}");
     assertThat(made.header("content-type")).contains("application/json");
     Reply everywhere = post("/mon/table/everywhere?create&replicas=all");
     assertThat(everywhere.text())

@@ -43,7 +43,7 @@ public final class BucketSerializer extends SerializerWithStringManifest {
         byte[] name = entry.domain().bytes();
         out.writeShort(name.length);
         out.write(name);
-        out.writeShort(entry.replicas());
+        out.writeShort(entry.nrepl());
         out.writeByte(
             (entry.keycache() ? KEYCACHE : 0)
                 | (entry.noindex() ? NOINDEX : 0)
@@ -80,11 +80,11 @@ public final class BucketSerializer extends SerializerWithStringManifest {
 
   private static CatalogEntry entry(DataInputStream in) throws IOException {
     DomainName domain = DomainName.of(in.readNBytes(in.readUnsignedShort()));
-    int replicas = in.readUnsignedShort();
+    int nrepl = in.readUnsignedShort();
     int flags = in.readUnsignedByte();
     return new CatalogEntry(
         domain,
-        replicas,
+        nrepl,
         (flags & KEYCACHE) != 0,
         (flags & NOINDEX) != 0,
         in.readLong(),

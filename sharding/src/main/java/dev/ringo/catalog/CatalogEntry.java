@@ -10,13 +10,13 @@ import java.util.stream.LongStream;
 /**
  * A domain or table in the catalog.
  *
- * @param replicas wanted copies besides the first
+ * @param nrepl the stored encoding of the {@link #replicationFactor()}
  * @param creation the number of its creation, see {@link ChunkInfo}
  * @param chunks number of its chunks or partitions, which only grows
  */
 public record CatalogEntry(
     DomainName domain,
-    int replicas,
+    int nrepl,
     boolean keycache,
     boolean noindex,
     long creation,
@@ -26,14 +26,14 @@ public record CatalogEntry(
   private static final Comparator<CatalogEntry> BY_KIND_AND_CREATION =
       Comparator.comparing(CatalogEntry::table)
           .thenComparingLong(CatalogEntry::creation)
-          .thenComparingInt(CatalogEntry::replicas)
+          .thenComparingInt(CatalogEntry::nrepl)
           .thenComparing(CatalogEntry::keycache)
           .thenComparing(CatalogEntry::noindex);
 
   static CatalogEntry of(ChunkInfo info, long chunks) {
     return new CatalogEntry(
         info.domain(),
-        info.replicas(),
+        info.nrepl(),
         info.keycache(),
         info.noindex(),
         info.creation(),
@@ -41,9 +41,14 @@ public record CatalogEntry(
         info.isTable());
   }
 
+  /** Returns the total number of replicas of each chunk, or {@link ChunkInfo#ALL}. */
+  public int replicationFactor() {
+    return firstChunk().replicationFactor();
+  }
+
   public ChunkInfo firstChunk() {
     int partitions = table ? Math.toIntExact(chunks) : 0;
-    return new ChunkInfo(domain, 0, replicas, keycache, noindex, creation, partitions);
+    return new ChunkInfo(domain, 0, nrepl, keycache, noindex, creation, partitions);
   }
 
   /** Returns the chunk or partition with an id. Hashes the name once for each chunk. */
@@ -70,7 +75,7 @@ public record CatalogEntry(
         ? first
         : new CatalogEntry(
             domain,
-            first.replicas,
+            first.nrepl,
             first.keycache,
             first.noindex,
             first.creation,

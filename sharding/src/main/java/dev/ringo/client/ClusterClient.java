@@ -22,6 +22,7 @@ import dev.ringo.log.CopyLog;
 import dev.ringo.log.Selection;
 import dev.ringo.owner.CreateChunk.CreateReply;
 import dev.ringo.owner.CreateChunk.CreateStatus;
+import dev.ringo.owner.OwnerSettings;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
@@ -88,7 +89,7 @@ final class ClusterClient extends StatusClient implements Extension {
     super(system);
     Config ringo = system.settings().config().getConfig("ringo");
     local = LocalCopies.get(system);
-    replicas = ringo.getInt("domain.replicas");
+    replicas = OwnerSettings.defaultReplicas(ringo);
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
     mostOfOneGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
@@ -144,7 +145,7 @@ final class ClusterClient extends StatusClient implements Extension {
         new ChunkInfo(
             domain,
             0,
-            options.replicas().orElse(replicas),
+            ChunkInfo.nreplOf(options.replicas().orElse(replicas)),
             options.keycache(),
             options.noindex(),
             ThreadLocalRandom.current().nextLong());
@@ -157,7 +158,7 @@ final class ClusterClient extends StatusClient implements Extension {
     }
     CreateReply reply = answer.get();
     if (reply.status() == CreateStatus.CREATED) {
-      return new Created(reply.owner(), info.id(), reply.copies(), info.replicas() + 1);
+      return new Created(reply.owner(), info.id(), reply.copies(), info.replicationFactor());
     }
     return reply.existing().filter(ChunkInfo::isTable).isPresent()
         ? new CreateFailed(new Failure(Reason.OTHER_KIND, "a table has this name"))

@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 /**
  * The options of a new domain.
  *
- * @param replicas copies besides the first, 0 to {@link #MAX_REPLICAS}; empty takes {@code
+ * @param replicas total number of replicas, 1 to {@link #MAX_REPLICAS}; empty takes {@code
  *     ringo.domain.replicas}
  * @param timeout longest time for the request, retries included
  */
@@ -17,9 +17,9 @@ public record CreateOptions(
   public static final int MAX_REPLICAS = ChunkInfo.MAX_REPLICAS;
 
   public CreateOptions {
-    if (replicas.isPresent() && (replicas.getAsInt() < 0 || replicas.getAsInt() > MAX_REPLICAS)) {
+    if (replicas.isPresent() && (replicas.getAsInt() < 1 || replicas.getAsInt() > MAX_REPLICAS)) {
       throw new IllegalArgumentException(
-          "nrepl is a whole number from 0 to " + MAX_REPLICAS + ", not " + replicas.getAsInt());
+          "replicas is a whole number from 1 to " + MAX_REPLICAS + ", not " + replicas.getAsInt());
     }
   }
 

@@ -68,7 +68,7 @@ public final class Domain<K, V> {
     return new Domain<>(reader.skipping(report), puts);
   }
 
-  /** Creates the domain, with {@code ringo.domain.replicas} copies besides the first. */
+  /** Creates the domain, with {@code ringo.domain.replicas} replicas. */
   public CompletionStage<CreateResult> create() {
     return create(CreateOptions.within(puts.timeout()));
   }

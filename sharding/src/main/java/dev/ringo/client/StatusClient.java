@@ -225,7 +225,7 @@ abstract class StatusClient extends RingoClient {
   private ChunkStatus describe(NodeId node, CopyList.Copy copy) {
     Ring ring = view.membership().ring();
     ChunkId chunk = copy.info().id();
-    List<NodeId> placement = ring.placement(chunk, copy.info().replicas() + 1);
+    List<NodeId> placement = ring.placement(chunk, copy.info().replicationFactor());
     return new ChunkStatus(
         view.nameOf(node),
         copy,

@@ -44,12 +44,12 @@ public final class WireReader extends FieldReader {
   ChunkInfo chunkInfo() {
     DomainName domain = DomainName.of(bytes());
     long number = int64();
-    int replicas = int32();
+    int nrepl = int32();
     int flags = int8();
     boolean keycache = (flags & WireWriter.KEYCACHE) != 0;
     boolean noindex = flag();
     long creation = int64();
     int partitions = (flags & WireWriter.TABLE) != 0 ? int32() : 0;
-    return new ChunkInfo(domain, number, replicas, keycache, noindex, creation, partitions);
+    return new ChunkInfo(domain, number, nrepl, keycache, noindex, creation, partitions);
   }
 }

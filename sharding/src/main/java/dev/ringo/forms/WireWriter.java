@@ -55,7 +55,7 @@ public final class WireWriter extends FieldWriter {
   void chunkInfo(ChunkInfo info) {
     bytes(info.domain().bytes());
     int64(info.number());
-    int32(info.replicas());
+    int32(info.nrepl());
     int8((info.keycache() ? KEYCACHE : 0) | (info.isTable() ? TABLE : 0));
     flag(info.noindex());
     int64(info.creation());

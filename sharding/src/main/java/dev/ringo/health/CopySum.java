@@ -73,7 +73,7 @@ final class CopySum {
 
   void add(PublishedCopy copy) {
     ChunkId chunk = copy.info().id();
-    boolean wanted = ring.placement(chunk, copy.info().replicas() + 1).contains(self);
+    boolean wanted = ring.placement(chunk, copy.info().replicationFactor()).contains(self);
     boolean counts = copy.copies().contains(copy.replica());
     if (speaks(copy, isThere)) {
       speak(copy);
@@ -118,8 +118,8 @@ final class CopySum {
 
   private void speak(PublishedCopy copy) {
     Copies copies = copy.copies();
-    boolean isEverywhere = copy.info().replicas() == ChunkInfo.ALL;
-    int wanted = isEverywhere ? ring.nodes().size() : copy.info().replicas() + 1;
+    boolean isEverywhere = copy.info().replicationFactor() == ChunkInfo.ALL;
+    int wanted = isEverywhere ? ring.nodes().size() : copy.info().replicationFactor();
     long there = copies.members().stream().filter(isThere).count();
     chunks++;
     copiesWanted = Math.max(copiesWanted, wanted);

@@ -44,7 +44,7 @@ final class CopyPlacement implements CopyKeeper.Nodes {
     this.settings = chunk.settings().keeping();
     this.permits = chunk.limits().moves();
     this.keeper =
-        new CopyKeeper(ownership, info.replicas(), settings.stragglerAfter().toNanos(), this);
+        new CopyKeeper(ownership, info.nrepl(), settings.stragglerAfter().toNanos(), this);
   }
 
   void tick() {
@@ -99,7 +99,7 @@ final class CopyPlacement implements CopyKeeper.Nodes {
 
   @Override
   public List<NodeId> wanted() {
-    return view.membership().ring().placement(info.id(), info.replicas() + 1);
+    return view.membership().ring().placement(info.id(), info.replicationFactor());
   }
 
   @Override

@@ -43,13 +43,22 @@ public record OwnerSettings(
       Duration stragglerAfter,
       boolean onDisk) {}
 
+  /** Reads and validates {@code domain.replicas} in the section {@code ringo}. */
+  public static int defaultReplicas(Config ringo) {
+    int replicas = ringo.getInt("domain.replicas");
+    int max = ChunkInfo.MAX_REPLICAS;
+    new ConfigSection(ringo, "ringo")
+        .require(replicas >= 1 && replicas <= max, "domain.replicas", "1 to " + max);
+    return replicas;
+  }
+
   /** Reads the settings from the section {@code ringo}. */
   public static OwnerSettings from(Config ringo) {
     ConfigSection section = new ConfigSection(ringo, "ringo");
     Config domain = ringo.getConfig("domain");
     Config replication = ringo.getConfig("replication");
     return new OwnerSettings(
-        domain.getInt("replicas"),
+        defaultReplicas(ringo),
         domain.getBytes("chunk-size"),
         domain.getBytes("max-uncommitted-bytes"),
         domain.getBytes("max-uncommitted-bytes-per-node"),

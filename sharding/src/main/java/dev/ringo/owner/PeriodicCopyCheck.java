@@ -138,7 +138,7 @@ final class PeriodicCopyCheck {
             copy.copies(),
             Map.of(),
             copy.committed(),
-            membership.ring().placement(copy.info().id(), copy.info().replicas() + 1),
+            membership.ring().placement(copy.info().id(), copy.info().replicationFactor()),
             membership.stores(),
             Set.of(),
             Set.of());

@@ -46,7 +46,7 @@ final class SurveyedNodes implements Takeover.Nodes {
 
   @Override
   public List<NodeId> placement(ChunkInfo info) {
-    return view.membership().ring().placement(chunk, info.replicas() + 1);
+    return view.membership().ring().placement(chunk, info.replicationFactor());
   }
 
   @Override

@@ -103,7 +103,7 @@ final class WaitingRequests {
       return false;
     }
     // The values of a domain on absent nodes would seem not to exist beside a new one.
-    boolean mayExist = listed.isEmpty() && view.mayLackDomains(create.info().replicas() + 1);
+    boolean mayExist = listed.isEmpty() && view.mayLackDomains(create.info().replicationFactor());
     if (!sure || mayExist) {
       create.refuse(ReadStatus.UNAVAILABLE, self);
       return false;

@@ -7,8 +7,8 @@ import dev.ringo.ring.DomainName;
  * The properties of a chunk, which never change.
  *
  * @param number of the chunk in its domain, or of the partition in its table, from 0
- * @param replicas wanted number of copies besides the first ({@code nrepl}); {@link #ALL} for a
- *     copy on every node
+ * @param nrepl the replication factor minus one, as the original Ringo counts and as it is stored;
+ *     {@link #ALL} for a replica on every node
  * @param creation the creator's number for its request, which identifies a repetition of the
  *     request
  * @param partitions number of partitions of the chunk's table; 0 for a domain
@@ -16,14 +16,14 @@ import dev.ringo.ring.DomainName;
 public record ChunkInfo(
     DomainName domain,
     long number,
-    int replicas,
+    int nrepl,
     boolean keycache,
     boolean noindex,
     long creation,
     int partitions) {
 
-  /** The highest number of copies besides the first, unless {@link #ALL} are wanted. */
-  public static final int MAX_REPLICAS = 99;
+  /** The maximum replication factor, other than {@link #ALL}. */
+  public static final int MAX_REPLICAS = 100;
 
   /** A copy on every node: this is more than any cluster has nodes. */
   public static final int ALL = 0xffff;
@@ -32,22 +32,32 @@ public record ChunkInfo(
   public ChunkInfo(
       DomainName domain,
       long number,
-      int replicas,
+      int nrepl,
       boolean keycache,
       boolean noindex,
       long creation) {
-    this(domain, number, replicas, keycache, noindex, creation, 0);
+    this(domain, number, nrepl, keycache, noindex, creation, 0);
   }
 
   /** Returns the properties of a table's partition. {@code creation} encodes the parameters. */
-  public static ChunkInfo ofTable(DomainName table, int partition, int replicas, int partitions) {
-    long creation = ((long) partitions << Short.SIZE) | replicas;
-    return new ChunkInfo(table, partition, replicas, false, false, creation, partitions);
+  public static ChunkInfo ofTable(DomainName table, int partition, int nrepl, int partitions) {
+    long creation = ((long) partitions << Short.SIZE) | nrepl;
+    return new ChunkInfo(table, partition, nrepl, false, false, creation, partitions);
   }
 
   /** Returns the properties of the chunk or partition with another number. */
   public ChunkInfo at(long other) {
-    return new ChunkInfo(domain, other, replicas, keycache, noindex, creation, partitions);
+    return new ChunkInfo(domain, other, nrepl, keycache, noindex, creation, partitions);
+  }
+
+  /** Converts a replication factor, or {@link #ALL}, to the stored {@code nrepl}. */
+  public static int nreplOf(int replicationFactor) {
+    return replicationFactor == ALL ? ALL : replicationFactor - 1;
+  }
+
+  /** Returns the total number of replicas that the chunk should have, or {@link #ALL}. */
+  public int replicationFactor() {
+    return nrepl == ALL ? ALL : nrepl + 1;
   }
 
   public boolean isTable() {

@@ -67,7 +67,7 @@ public final class CopyKeeper {
   private record Owed(long index, long since) {}
 
   private final Ownership ownership;
-  private final int replicas;
+  private final int nrepl;
   private final long stragglerAfter;
   private final Nodes nodes;
   private final Map<ReplicaId, Owed> owed = new HashMap<>();
@@ -78,12 +78,12 @@ public final class CopyKeeper {
   /**
    * Creates the keeper of an ownership.
    *
-   * @param replicas wanted number of copies besides the first
+   * @param nrepl the replication factor minus one
    * @param stragglerAfter the time after which a copy that still lacks an entry counts as slow
    */
-  public CopyKeeper(Ownership ownership, int replicas, long stragglerAfter, Nodes nodes) {
+  public CopyKeeper(Ownership ownership, int nrepl, long stragglerAfter, Nodes nodes) {
     this.ownership = ownership;
-    this.replicas = replicas;
+    this.nrepl = nrepl;
     this.stragglerAfter = stragglerAfter;
     this.nodes = nodes;
   }
@@ -200,7 +200,7 @@ public final class CopyKeeper {
             .filter(copy -> Long.valueOf(copy.store()).equals(stores.get(copy.node())))
             .filter(copy -> !ownership.isGone(copy))
             .count();
-    return there <= replicas;
+    return there <= nrepl;
   }
 
   private void act(Step step) {

@@ -12,6 +12,7 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.log.CopyLog;
 import dev.ringo.log.Selection;
 import dev.ringo.log.TablePlace;
+import dev.ringo.owner.OwnerSettings;
 import dev.ringo.owner.TableWrite;
 import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.ReadReply;
@@ -94,7 +95,7 @@ public final class TableClient implements Extension {
         requests.gets(
             true, found -> found instanceof Present<byte[]> some ? some.value().length : 0);
     maxValue = ValueLimits.from(ringo).inline();
-    replicas = ringo.getInt("domain.replicas");
+    replicas = OwnerSettings.defaultReplicas(ringo);
     partitions = ringo.getInt("table.partitions");
   }
 

@@ -105,7 +105,7 @@ record TableCreation(
   }
 
   private ChunkInfo info(int partition) {
-    return ChunkInfo.ofTable(name, partition, replicas, partitions);
+    return ChunkInfo.ofTable(name, partition, ChunkInfo.nreplOf(replicas), partitions);
   }
 
   private boolean isOurs(Found found) {
@@ -124,7 +124,7 @@ record TableCreation(
     if (!there.isTable()) {
       return failed(Reason.OTHER_KIND, "a domain has this name: " + there.domain());
     }
-    return new TableExists(there.partitions(), there.replicas());
+    return new TableExists(there.partitions(), there.replicationFactor());
   }
 
   private static CreateTableResult failed(Reason reason, String message) {

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  *
  * @param partitions by default one for each node with copies, at least {@code
  *     ringo.table.partitions}
- * @param replicas copies besides the first, or {@link #ALL_NODES}; by default {@code
+ * @param replicas total number of replicas, or {@link #ALL_NODES}; by default {@code
  *     ringo.domain.replicas}
  */
 public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duration timeout) {
@@ -26,10 +26,10 @@ public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duratio
     boolean isWrong =
         replicas.isPresent()
             && replicas.getAsInt() != ALL_NODES
-            && !isWithin(replicas.getAsInt(), 0, ChunkInfo.MAX_REPLICAS);
+            && !isWithin(replicas.getAsInt(), 1, ChunkInfo.MAX_REPLICAS);
     if (isWrong) {
       throw new IllegalArgumentException(
-          "replicas is a whole number from 0 to %s, or all nodes, not %s"
+          "replicas is a whole number from 1 to %s, or all nodes, not %s"
               .formatted(ChunkInfo.MAX_REPLICAS, replicas.getAsInt()));
     }
   }

@@ -49,7 +49,7 @@ final class CatalogTest {
   void everyMemberListsTheDomainsAlsoOneThatJoinsLater() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
       await(cluster.client(0).create(DomainName.of("b"), CREATE));
-      await(cluster.client(1).create(DomainName.of("a"), CREATE.withReplicas(0)));
+      await(cluster.client(1).create(DomainName.of("a"), CREATE.withReplicas(1)));
       for (int i = 0; i < 3; i++) {
         awaitList(cluster.client(i), "a", "b");
       }
@@ -73,7 +73,7 @@ final class CatalogTest {
   @Test
   void aDomainWithoutCopiesIsUnavailableAndNeverCreatedAnew() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 1, Map.of())) {
-      await(cluster.client(0).create(DOMAIN, CREATE.withReplicas(0)));
+      await(cluster.client(0).create(DOMAIN, CREATE.withReplicas(1)));
       for (int i = 0; i < 4; i++) {
         Catalog catalog = Catalog.get(cluster.system(i));
         Awaitility.await().atMost(PATIENCE).until(() -> catalog.find(DOMAIN).isPresent());

@@ -55,7 +55,7 @@ final class DamagedDomainTest {
     otherData = ChunkFile.of(other.path(), NAME, 0).resolve("data");
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     member = cluster.join(node);
-    cluster.create(NAME.toString(), CreateOptions.within(PATIENCE).withReplicas(1));
+    cluster.create(NAME.toString(), CreateOptions.within(PATIENCE).withReplicas(2));
     PutOptions options = PutOptions.within(PATIENCE);
     assertThat(await(cluster.client(0).put(NAME, bytes("secret"), bytes("v"), options)))
         .isInstanceOf(Stored.class);

@@ -34,7 +34,7 @@ final class DamagedTableTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      TableOptions options = TableOptions.within(PATIENCE).withReplicas(0).withPartitions(1);
+      TableOptions options = TableOptions.within(PATIENCE).withReplicas(1).withPartitions(1);
       Table<String, String> table =
           client
               .table("t", Codec.utf8(), Codec.utf8())

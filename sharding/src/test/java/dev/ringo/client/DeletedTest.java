@@ -51,7 +51,7 @@ final class DeletedTest {
 
   private static final DomainName NAME = DomainName.of("letters");
   private static final DomainName TABLE = DomainName.of("pairs");
-  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE).withReplicas(2);
+  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE).withReplicas(3);
   private static final String OLD = "an old and secret value";
 
   @TempDir private Path root;

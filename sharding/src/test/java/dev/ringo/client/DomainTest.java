@@ -85,7 +85,7 @@ final class DomainTest {
   void valuesOfAnApplicationsTypesComeBack() throws Exception {
     Domain<String, Reading> domain =
         client().domain("readings", Codec.utf8(), Codec.json(Reading.class));
-    assertThat(await(domain.create(CreateOptions.within(Duration.ofSeconds(20)).withReplicas(1))))
+    assertThat(await(domain.create(CreateOptions.within(Duration.ofSeconds(20)).withReplicas(2))))
         .isInstanceOf(Created.class);
     assertThat(await(domain.create())).isInstanceOf(AlreadyExists.class);
     assertThat(await(domain.getOne("cellar"))).isEqualTo(new ValueResult.Missing<>());

@@ -62,7 +62,7 @@ final class ErasedValuesTest {
   void erasedValuesThatACopyStillHasAreNotReadInAnyWay() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);
       long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
@@ -105,7 +105,7 @@ final class ErasedValuesTest {
   void aKeyIsErasedThoughTheFirstChunkOfItsDomainHasExpired() throws Exception {
     Map<String, Object> small = Map.of("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(1, 1, small)) {
-      await(cluster.client(0).create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(cluster.client(0).create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       for (int i = 0; i < 10; i++) {
         PutOptions options = PutOptions.within(PATIENCE);
         assertThat(await(cluster.client(0).put(NAME, bytes("k"), new byte[5_000], options)))
@@ -127,7 +127,7 @@ final class ErasedValuesTest {
   void aCopyInMemoryIsErasedAlsoWhileItIsNotPublished() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE)));
       await(client.erase(NAME, bytes("j"), PATIENCE));
       LocalCopies local = LocalCopies.get(cluster.system(0));
@@ -154,7 +154,7 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       assertThat(
               await(client.put(NAME, bytes("k"), new byte[300_000], PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);
@@ -179,7 +179,7 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2)));
       assertThat(await(client.erase(NAME, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
       cluster.crash(1);
       Path list = node.path().resolve("erased");
@@ -206,7 +206,7 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       for (String key : new String[] {"a", "b", "c"}) {
         assertThat(await(client.erase(NAME, bytes(key), PATIENCE))).isInstanceOf(Erased.class);
       }
@@ -235,7 +235,7 @@ final class ErasedValuesTest {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
       for (long second : new long[] {100, 101}) {
         PutOptions options = PutOptions.within(PATIENCE).withId(EntryId.at(second));
@@ -270,7 +270,7 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);
       assertThat(await(client.erase(NAME, bytes("k"), PATIENCE)))
@@ -286,7 +286,7 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       assertThat(await(client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);
       Path data = node.path().resolve(ChunkId.of(0, NAME).directoryName()).resolve("data");

@@ -86,7 +86,7 @@ final class ExpiryTest {
   }
 
   private static DomainName create(String name, RuleChange... rules) throws Exception {
-    DomainName domain = cluster.create(name, CreateOptions.within(PATIENCE).withReplicas(2));
+    DomainName domain = cluster.create(name, CreateOptions.within(PATIENCE).withReplicas(3));
     change(domain, rules);
     return domain;
   }
@@ -264,7 +264,7 @@ final class ExpiryTest {
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aHeldKeyStaysInADomainWithoutAnIndex() throws Exception {
-    CreateOptions withoutIndex = new CreateOptions(OptionalInt.of(2), false, true, PATIENCE);
+    CreateOptions withoutIndex = new CreateOptions(OptionalInt.of(3), false, true, PATIENCE);
     DomainName domain = cluster.create("unindexed", withoutIndex);
     change(domain, RuleChange.hold(bytes("evidence"), true), RuleChange.keep(SHORT));
     put(1, domain, "evidence", "exhibit C");
@@ -313,7 +313,7 @@ final class ExpiryTest {
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aChunkWithoutAnyCopyHoldsNothingBack() throws Exception {
-    DomainName domain = cluster.create("gap", CreateOptions.within(PATIENCE).withReplicas(0));
+    DomainName domain = cluster.create("gap", CreateOptions.within(PATIENCE).withReplicas(1));
     for (int i = 0; i < 5; i++) {
       put(1, domain, "key" + i, "x".repeat(60_000));
     }

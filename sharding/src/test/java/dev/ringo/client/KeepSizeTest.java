@@ -72,7 +72,7 @@ final class KeepSizeTest {
       cluster.join(NodeDirectory.create(root, ids.get(1)));
       cluster.join(NodeDirectory.create(root, ids.get(2)));
       RingoClient client = cluster.client(0);
-      DomainName domain = cluster.create("fits", CreateOptions.within(PATIENCE).withReplicas(2));
+      DomainName domain = cluster.create("fits", CreateOptions.within(PATIENCE).withReplicas(3));
       await(client.changeRules(domain, List.of(RuleChange.keepSize(KEPT)), PATIENCE));
       for (int i = 0; i < VALUES; i++) {
         put(client, domain, i, VALUE_BYTES);
@@ -92,7 +92,7 @@ final class KeepSizeTest {
   void theNewestValuesStayInASmallDomain() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      DomainName domain = cluster.create("small", CreateOptions.within(PATIENCE).withReplicas(0));
+      DomainName domain = cluster.create("small", CreateOptions.within(PATIENCE).withReplicas(1));
       await(client.changeRules(domain, List.of(RuleChange.keepSize(10 * MEGABYTE)), PATIENCE));
       for (int i = 0; i < 17; i++) {
         put(client, domain, i, MEGABYTE);

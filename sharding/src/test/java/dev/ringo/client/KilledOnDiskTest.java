@@ -47,7 +47,7 @@ final class KilledOnDiskTest {
               NodeDirectory.create(root, NodeId.random()));
       directories.forEach(cluster::join);
       RingoClient client = cluster.client(0);
-      CreateOptions two = new CreateOptions(OptionalInt.of(1), false, false, PATIENCE);
+      CreateOptions two = new CreateOptions(OptionalInt.of(2), false, false, PATIENCE);
       Created created = (Created) await(client.create(DOMAIN, two));
       assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);

@@ -186,7 +186,7 @@ final class LongValuesTest {
   void aNodeThatHasJustJoinedPutsALongValueIntoADomainThatWasCreatedAnew() throws Exception {
     try (LocalCluster young = LocalCluster.start(0, 1, Map.of())) {
       young.join(NodeDirectory.create(root, NodeId.random()));
-      CreateOptions one = CreateOptions.within(PATIENCE).withReplicas(0);
+      CreateOptions one = CreateOptions.within(PATIENCE).withReplicas(1);
       DomainName name = young.create("anew", one);
       await(young.client(0).delete(name, PATIENCE));
       young.create("anew", one);

@@ -194,7 +194,7 @@ final class MissingNodesTest {
   @Test
   void aReadThatNobodyCanAnswerNamesTheMissingNode() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
-      CreateOptions single = new CreateOptions(OptionalInt.of(0), false, false, PATIENCE);
+      CreateOptions single = new CreateOptions(OptionalInt.of(1), false, false, PATIENCE);
       assertThat(await(cluster.client(0).create(DOMAIN, single))).isInstanceOf(Created.class);
       assertThat(
               await(

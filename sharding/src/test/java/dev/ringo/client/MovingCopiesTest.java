@@ -187,7 +187,7 @@ final class MovingCopiesTest {
       cluster.join(NodeDirectory.create(root, NodeId.random()));
       cluster.join(NodeDirectory.create(root, NodeId.random()));
       RingoClient client = cluster.client(0);
-      assertThat(await(client.create(domain(0), CreateOptions.within(PATIENCE).withReplicas(2))))
+      assertThat(await(client.create(domain(0), CreateOptions.within(PATIENCE).withReplicas(3))))
           .isInstanceOf(Created.class);
       Awaitility.await("twenty closed chunks")
           .atMost(PATIENCE)
@@ -222,7 +222,7 @@ final class MovingCopiesTest {
       cluster.join(NodeDirectory.create(root, NodeId.random()));
       cluster.join(behind);
       RingoClient client = cluster.client(0);
-      assertThat(await(client.create(domain(0), CreateOptions.within(PATIENCE).withReplicas(2))))
+      assertThat(await(client.create(domain(0), CreateOptions.within(PATIENCE).withReplicas(3))))
           .isInstanceOf(Created.class);
       Awaitility.await("three copies")
           .atMost(PATIENCE)

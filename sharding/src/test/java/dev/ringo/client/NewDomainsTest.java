@@ -18,7 +18,7 @@ final class NewDomainsTest {
     try (LocalCluster cluster = LocalCluster.start(2, 0, late)) {
       // The other node owns some of them.
       for (int i = 0; i < 20; i++) {
-        DomainName name = cluster.create("d" + i, CreateOptions.within(PATIENCE).withReplicas(0));
+        DomainName name = cluster.create("d" + i, CreateOptions.within(PATIENCE).withReplicas(1));
 
         assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
             .extracting(CatalogEntry::domain)

@@ -82,7 +82,7 @@ final class RingoClientTest {
   @Test
   void aDomainForMoreCopiesThanNodesHasAsManyAsThereAre() throws Exception {
     Created created =
-        (Created) await(cluster.client(0).create(DomainName.of("wide"), CREATE.withReplicas(7)));
+        (Created) await(cluster.client(0).create(DomainName.of("wide"), CREATE.withReplicas(8)));
     assertThat(created.copies()).isEqualTo(3);
     assertThat(created.wanted()).isEqualTo(8);
   }

@@ -60,7 +60,7 @@ final class SkippedEntriesTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(1);
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0))))
+      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1))))
           .isInstanceOf(Created.class);
       for (String value : List.of("1", "two", "3", "4".repeat(17 << 20), "5", "66666666", "7")) {
         byte[] bytes = value.getBytes(StandardCharsets.US_ASCII);
@@ -109,7 +109,7 @@ final class SkippedEntriesTest {
               .withPuts(PutOptions.within(PATIENCE))
               .withGets(GetOptions.within(Duration.ofSeconds(10)))
               .skipping(failure -> {});
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2))))
+      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(3))))
           .isInstanceOf(Created.class);
       for (long value : List.of(1L, 66666666L)) {
         assertThat(await(numbers.put(new byte[1], value))).isInstanceOf(Stored.class);

@@ -36,13 +36,13 @@ import dev.ringo.table.TableChange;
 import dev.ringo.table.TableCursor;
 import dev.ringo.table.TableItem;
 import dev.ringo.table.TableOptions;
-import dev.ringo.table.UpdateResult;
 import dev.ringo.table.UpdateResult.NotUpdated;
 import dev.ringo.table.UpdateResult.Updated;
-import dev.ringo.table.WriteResult;
+import dev.ringo.table.UpdateResult;
 import dev.ringo.table.WriteResult.Conflict;
 import dev.ringo.table.WriteResult.NotWritten;
 import dev.ringo.table.WriteResult.Written;
+import dev.ringo.table.WriteResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -77,7 +77,7 @@ final class TablesTest {
     DomainName domain = DomainName.of(name);
     TableOptions options = TableOptions.within(PATIENCE).withPartitions(4);
     assertThat(await(cluster.client(3).table(domain).create(options)))
-        .isEqualTo(new TableCreated(4, 2));
+        .isEqualTo(new TableCreated(4, 3));
     return cluster.table(3, domain);
   }
 
@@ -334,7 +334,7 @@ final class TablesTest {
     assertThat(await(cluster.client(0).create(table.name(), CreateOptions.within(PATIENCE))))
         .isInstanceOf(CreateResult.CreateFailed.class);
     assertThat(await(cluster.client(0).table(table.name()).create(options)))
-        .isEqualTo(new TableExists(4, 2));
+        .isEqualTo(new TableExists(4, 3));
     WriteResult put = await(cluster.table(3, domain).put(bytes("k"), bytes("v")));
     assertThat(((NotWritten) put).failure().reason()).isEqualTo(Reason.OTHER_KIND);
     PutResult toTable =

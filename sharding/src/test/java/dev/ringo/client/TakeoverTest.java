@@ -206,7 +206,7 @@ final class TakeoverTest {
   private static void putOnOneOfTwoCopies(LocalCluster cluster, int bytes) throws Exception {
     cluster.join(Map.of("ringo.memory.max-bytes", "80 kB"));
     RingoClient client = cluster.client(0);
-    await(client.create(DOMAIN, CreateOptions.within(PATIENCE).withReplicas(1)));
+    await(client.create(DOMAIN, CreateOptions.within(PATIENCE).withReplicas(2)));
     Awaitility.await("two copies")
         .atMost(PATIENCE)
         .ignoreExceptions()

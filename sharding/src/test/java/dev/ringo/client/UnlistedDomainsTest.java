@@ -49,7 +49,7 @@ final class UnlistedDomainsTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
           .isInstanceOf(Stored.class);
       cluster.crash(1);
@@ -65,7 +65,7 @@ final class UnlistedDomainsTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       for (int i = 0; i < 50; i++) {
         await(client.put(NAME, bytes("k"), new byte[100], PutOptions.within(PATIENCE)));
       }
@@ -116,14 +116,14 @@ final class UnlistedDomainsTest {
       ClusterView view = ClusterView.get(cluster.system(0));
       view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
       RingoClient client = cluster.client(0);
-      assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(1))))
+      assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(2))))
           .isInstanceOf(CreateFailed.class)
           .asString()
           .contains("missing nodes: 127.0.0.1:1");
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2))))
+      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(3))))
           .isInstanceOf(Created.class);
       Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
-      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(2))))
+      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(3))))
           .isInstanceOf(TableNotCreated.class)
           .asString()
           .contains("missing nodes: 127.0.0.1:1");

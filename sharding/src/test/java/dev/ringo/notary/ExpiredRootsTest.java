@@ -40,7 +40,7 @@ final class ExpiredRootsTest {
     try (LocalCluster cluster = LocalCluster.start(1, 0, small)) {
       ActorSystem<Void> system = cluster.system(0);
       RingoClient client = RingoClient.get(system);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(0)));
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
       fill(client);
       Catalog catalog = Catalog.get(system);
       String created = Proofs.createdOf(catalog.find(NAME).orElseThrow().creation());

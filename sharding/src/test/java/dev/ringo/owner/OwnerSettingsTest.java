@@ -1,6 +1,7 @@
 package dev.ringo.owner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.replication.ChunkInfo;
@@ -8,6 +9,13 @@ import dev.ringo.ring.DomainName;
 import org.junit.jupiter.api.Test;
 
 final class OwnerSettingsTest {
+
+  @Test
+  void zeroReplicasAreRejected() {
+    assertThatThrownBy(
+            () -> OwnerSettings.defaultReplicas(ConfigFactory.parseString("domain.replicas = 0")))
+        .hasMessageContainingAll("ringo.domain.replicas", "1 to 100");
+  }
 
   /** The partitions of all tables are open at the same time, and share this limit. */
   @Test

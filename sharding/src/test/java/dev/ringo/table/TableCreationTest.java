@@ -28,13 +28,13 @@ final class TableCreationTest {
 
   private static final DomainName NAME = DomainName.of("half");
   private static final TableOptions FIVE =
-      TableOptions.within(PATIENCE).withPartitions(5).withReplicas(0);
+      TableOptions.within(PATIENCE).withPartitions(5).withReplicas(1);
 
   @Test
   void eachNodeCanOwnAPartitionByDefault() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.table.partitions", 2))) {
-      TableOptions usual = TableOptions.within(PATIENCE).withReplicas(1);
-      assertThat(create(cluster, usual)).isEqualTo(new TableCreated(3, 1));
+      TableOptions usual = TableOptions.within(PATIENCE).withReplicas(2);
+      assertThat(create(cluster, usual)).isEqualTo(new TableCreated(3, 2));
     }
   }
 
@@ -42,8 +42,8 @@ final class TableCreationTest {
   void oneThatBrokeOffIsFinishedByWhoeverWantsTheSame() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       breakOff(cluster);
-      assertThat(create(cluster, FIVE)).isEqualTo(new TableCreated(5, 0));
-      assertThat(create(cluster, FIVE.withReplicas(1))).isEqualTo(new TableExists(5, 0));
+      assertThat(create(cluster, FIVE)).isEqualTo(new TableCreated(5, 1));
+      assertThat(create(cluster, FIVE.withReplicas(2))).isEqualTo(new TableExists(5, 1));
     }
   }
 
@@ -51,8 +51,8 @@ final class TableCreationTest {
   void oneThatBrokeOffIsInTheWayOfNoOtherTable() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       breakOff(cluster);
-      assertThat(create(cluster, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 0));
-      assertThat(create(cluster, FIVE)).isEqualTo(new TableExists(3, 0));
+      assertThat(create(cluster, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 1));
+      assertThat(create(cluster, FIVE)).isEqualTo(new TableExists(3, 1));
     }
   }
 
@@ -78,8 +78,8 @@ final class TableCreationTest {
     Set<Long> numbers = new HashSet<>();
     int tables = 0;
     for (int partitions = 1; partitions <= TableOptions.MAX_PARTITIONS; partitions++) {
-      for (int replicas = 0; replicas < 100; replicas++, tables++) {
-        numbers.add(ChunkInfo.ofTable(NAME, 0, replicas, partitions).creation());
+      for (int nrepl = 0; nrepl < 100; nrepl++, tables++) {
+        numbers.add(ChunkInfo.ofTable(NAME, 0, nrepl, partitions).creation());
       }
       tables++;
       numbers.add(ChunkInfo.ofTable(NAME, 0, ChunkInfo.ALL, partitions).creation());

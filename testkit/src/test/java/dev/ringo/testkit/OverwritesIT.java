@@ -8,8 +8,8 @@ import dev.ringo.table.CreateTableResult.TableCreated;
 import dev.ringo.table.FetchResult.Present;
 import dev.ringo.table.Table;
 import dev.ringo.table.TableOptions;
-import dev.ringo.table.WriteResult;
 import dev.ringo.table.WriteResult.Written;
+import dev.ringo.table.WriteResult;
 import dev.ringo.testkit.harness.LiveHeap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,7 +72,7 @@ final class OverwritesIT {
   private static Table<byte[], byte[]> create(RingoClient client) {
     Table<byte[], byte[]> table =
         client.table("overwritten").withWriteTimeout(TIMEOUT).withGets(GetOptions.within(TIMEOUT));
-    TableOptions options = TableOptions.within(TIMEOUT).withPartitions(1).withReplicas(2);
+    TableOptions options = TableOptions.within(TIMEOUT).withPartitions(1).withReplicas(3);
     assertThat(client.table(table.name()).create(options).toCompletableFuture().join())
         .isInstanceOf(TableCreated.class);
     return table;

@@ -66,7 +66,7 @@ final class RingoClusterIT {
 
   @Test
   void anApplicationJoinsWithoutCopies() throws Exception {
-    try (RingoCluster cluster = RingoCluster.start(1, "ringo.domain.replicas=0")) {
+    try (RingoCluster cluster = RingoCluster.start(1, "ringo.domain.replicas=1")) {
       assertThat(await(archive(cluster.client(0)).create())).isInstanceOf(Created.class);
       try (ApplicationMember application = ApplicationMember.join(cluster.joining())) {
         Domain<String, String> archive = archive(application.client());
@@ -105,7 +105,7 @@ final class RingoClusterIT {
   void onDiskAllNodesMayCrashAndLongValuesAreReadThroughHandlesToo() throws Exception {
     Path directory;
     String text = "x".repeat(700_000);
-    try (RingoCluster cluster = RingoCluster.startOnDisk(2, "ringo.domain.replicas=1")) {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(2, "ringo.domain.replicas=2")) {
       Domain<String, String> archive = archive(cluster.client(0));
       assertThat(await(archive.create())).isInstanceOf(Created.class);
       List<Pair<String, String>> pairs =

@@ -106,9 +106,23 @@ public final class Domain<K, V> {
     return request;
   }
 
+  /** Creates the domain with the cluster's default number of replicas. */
   public CreateResult create() {
+    return create(Request.of("POST", path).with("create", ""));
+  }
+
+  /**
+   * Creates the domain.
+   *
+   * @param replicas the total number of replicas, 1 to 100
+   */
+  public CreateResult create(int replicas) {
+    return create(Request.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
+  }
+
+  private CreateResult create(Request request) {
     try {
-      acknowledged(Request.of("POST", path).with("create", ""), Duration.ZERO);
+      acknowledged(request, Duration.ZERO);
       return new Created();
     } catch (ReadException failed) {
       return failed.failure().code().equals("domain-exists")

@@ -40,9 +40,22 @@ public final class Table<K, V> {
     path = "/mon/table/" + Request.segment(name);
   }
 
+  /** Creates the table with the cluster's default number of replicas. */
   public CreateResult create() {
+    return create(Request.of("POST", path).with("create", ""));
+  }
+
+  /**
+   * Creates the table.
+   *
+   * @param replicas the total number of replicas, 1 to 100
+   */
+  public CreateResult create(int replicas) {
+    return create(Request.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
+  }
+
+  private CreateResult create(Request request) {
     try {
-      Request request = Request.of("POST", path).with("create", "");
       gateways.call(request, settings.writeTimeout(), Reply::readAllBytes);
       return new Created();
     } catch (ReadException failed) {

@@ -110,7 +110,7 @@ final class Driver {
     byte[] key = given("key");
     byte[] value = given("value");
     switch ((String) call.get("call")) {
-      case "create" -> created(domain.create(), "domain-exists");
+      case "create" -> created(call.get("replicas") instanceof Long n ? domain.create(n.intValue()) : domain.create(), "domain-exists");
       case "delete" -> deleted(domain.delete());
       case "put" ->
           put(
@@ -170,7 +170,7 @@ final class Driver {
     byte[] value = given("value");
     Object version = call.get("version");
     switch ((String) call.get("call")) {
-      case "create_table" -> created(table.create(), "table-exists");
+      case "create_table" -> created(call.get("replicas") instanceof Long n ? table.create(n.intValue()) : table.create(), "table-exists");
       case "delete_table" -> deleted(table.drop());
       case "get_key" ->
           value(call.containsKey("any_copy") ? table.getFromAnyCopy(key) : table.get(key), true);

@@ -82,7 +82,7 @@ record DomainList(RingoClient client, Caller caller, boolean withSizes, Duration
             "path", PercentEncoding.encode(domain.domain().given().bytes()),
             "id", ChunkId.of(0, domain.domain()).toString(),
             "creation", Long.toHexString(domain.creation()));
-    line.putAll(TableReplies.replicas(domain.replicas()));
+    line.putAll(TableReplies.replicas(domain.replicationFactor()));
     line.put("keycache", domain.keycache());
     line.put("noindex", domain.noindex());
     line.put("chunks", domain.chunks());

@@ -7,23 +7,23 @@ import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Replies;
-import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.Failure;
 import dev.ringo.ring.DomainName;
-import dev.ringo.table.CreateTableResult;
 import dev.ringo.table.CreateTableResult.TableCreated;
 import dev.ringo.table.CreateTableResult.TableExists;
 import dev.ringo.table.CreateTableResult.TableNotCreated;
-import dev.ringo.table.SizeResult;
+import dev.ringo.table.CreateTableResult;
 import dev.ringo.table.SizeResult.NotCounted;
 import dev.ringo.table.SizeResult.Size;
+import dev.ringo.table.SizeResult;
 import dev.ringo.table.TableItem;
 import dev.ringo.table.TableOptions;
-import dev.ringo.table.WriteResult;
 import dev.ringo.table.WriteResult.Conflict;
 import dev.ringo.table.WriteResult.NotWritten;
 import dev.ringo.table.WriteResult.UnknownWrite;
 import dev.ringo.table.WriteResult.Written;
+import dev.ringo.table.WriteResult;
 import java.util.Map;
 
 final class TableReplies {
@@ -89,9 +89,7 @@ final class TableReplies {
   }
 
   static Map<String, Object> replicas(int replicas) {
-    return replicas == TableOptions.ALL_NODES
-        ? Map.of("replicas", "all")
-        : Map.of("nrepl", replicas);
+    return Map.of("replicas", replicas == TableOptions.ALL_NODES ? "all" : replicas);
   }
 
   static Map<String, Object> entry(TableItem<byte[], byte[]> item) {

@@ -107,21 +107,35 @@ public final class Parameters {
         .orElse(otherwise);
   }
 
+  /**
+   * Returns the total number of replicas, from {@code replicas} or from the original gateway's
+   * {@code nrepl}, which does not count the first replica.
+   */
   public OptionalInt replicas() {
-    return number("nrepl", 0, CreateOptions.MAX_REPLICAS);
+    return replicas(false);
+  }
+
+  private OptionalInt replicas(boolean allowAll) {
+    int max = CreateOptions.MAX_REPLICAS;
+    OptionalInt nrepl = number("nrepl", 0, max - 1);
+    if (nrepl.isPresent()) {
+      read("replicas", text -> Optional.empty(), "omitted if nrepl is given");
+      return OptionalInt.of(nrepl.getAsInt() + 1);
+    }
+    return read(
+            "replicas",
+            text ->
+                allowAll && text.equals("all")
+                    ? Optional.of(TableOptions.ALL_NODES)
+                    : number(text).filter(n -> n >= 1 && n <= max).map(Long::intValue),
+            "an integer from 1 to " + max + (allowAll ? ", or 'all'" : ""))
+        .map(OptionalInt::of)
+        .orElse(OptionalInt.empty());
   }
 
   /** Returns the number of replicas of a table, which may be {@link TableOptions#ALL_NODES}. */
   public OptionalInt replicasOfTable() {
-    Optional<Integer> all =
-        read(
-            "replicas",
-            text ->
-                text.equals("all") && !flag("nrepl")
-                    ? Optional.of(TableOptions.ALL_NODES)
-                    : Optional.empty(),
-            "'all', and cannot be combined with nrepl");
-    return all.isPresent() ? OptionalInt.of(all.get()) : replicas();
+    return replicas(true);
   }
 
   public OptionalInt partitions() {

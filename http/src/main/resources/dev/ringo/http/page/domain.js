@@ -145,7 +145,7 @@ export function Domain({ domain, path }) {
       <nav aria-label="Place"><a href="#/">Domains and tables</a></nav>
       <h2 id="domain" tabindex="-1" ref=${heading}><bdi>${name}</bdi>${path && html` <span class="dim">/</span> <bdi>${nameIn(path)}</bdi>`}</h2>
       <p class="dim">${domain.table ? 'Table' : 'Domain'}${domain.size !== undefined && `, ${counted(domain.entries, domain.table ? 'key' : 'entry', domain.table ? 'keys' : 'entries')}, ${bytes(domain.size)}`},
-        ${domain.replicas === 'all' ? ' a copy on every node' : ` ${counted(domain.nrepl + 1, 'copy', 'copies')}`}</p>
+        ${domain.replicas === 'all' ? ' a copy on every node' : ` ${counted(domain.replicas, 'copy', 'copies')}`}</p>
       <div class="split">
         <${Keys} domain=${domain} chosen=${path} changes=${changes} />
         <div>

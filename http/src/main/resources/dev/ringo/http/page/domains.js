@@ -13,7 +13,7 @@ const ORDERS = {
   entries: (one, other) => (other.entries ?? -1) - (one.entries ?? -1),
 };
 
-const copiesOf = (domain) => (domain.replicas === 'all' ? 'every node' : count(domain.nrepl + 1));
+const copiesOf = (domain) => (domain.replicas === 'all' ? 'every node' : count(domain.replicas));
 
 export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? '' : `/${key}`}`;
 
@@ -21,7 +21,7 @@ async function create({ name, kind, copies, partitions, everywhere, keycache, no
   const path = api.pathOf(name.value, encoded.checked);
   const isTable = kind.value === 'table';
   const options = [
-    copies.value && !(isTable && everywhere.checked) && `nrepl=${copies.value - 1}`,
+    copies.value && !(isTable && everywhere.checked) && `replicas=${copies.value}`,
     isTable && everywhere.checked && 'replicas=all',
     isTable && partitions.value && `partitions=${partitions.value}`,
     !isTable && keycache.checked && 'keycache',

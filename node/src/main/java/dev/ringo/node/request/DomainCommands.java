@@ -30,16 +30,16 @@ public final class DomainCommands {
       name = "create",
       description = "Creates a domain.",
       footer = {
-        "  ringo create archive              as many copies as the nodes are set to",
-        "  ringo create archive --nrepl 4    five copies in all",
-        "  ringo create archive --keep 90d   values expire after 90 days"
+        "  ringo create archive                the default number of replicas",
+        "  ringo create archive --replicas 5   five replicas",
+        "  ringo create archive --keep 90d     values expire after 90 days"
       })
   static void create(
       @Parameters(paramLabel = "DOMAIN", description = "Its name.") String domain,
       @Option(
-              names = "--nrepl",
+              names = "--replicas",
               paramLabel = "N",
-              description = "The copies besides the first; by default what the nodes are set to.")
+              description = "Total number of replicas (default: ringo.domain.replicas).")
           Integer replicas,
       @Option(
               names = "--keycache",
@@ -56,7 +56,7 @@ public final class DomainCommands {
         gateway.post(
             Paths.domain(domain)
                 + "?create"
-                + (replicas == null ? "" : "&nrepl=" + replicas)
+                + (replicas == null ? "" : "&replicas=" + replicas)
                 + (keycache ? "&keycache" : "")
                 + (noindex ? "&noindex" : ""));
     List<?> created = Reply.list(Reply.ok(request.text()).get(0));
@@ -279,7 +279,7 @@ public final class DomainCommands {
       name = "ls",
       description =
           "Prints the names of all domains. Those that are not printable are percent-encoded.",
-      footer = {"  ringo ls", "  ringo ls --json | jq -r 'select(.nrepl < 2).domain'"})
+      footer = {"  ringo ls", "  ringo ls --json | jq -r 'select(.replicas < 3).domain'"})
   static void ls(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
     print(gateway, false, json);
   }

@@ -35,7 +35,7 @@ public final class AddressOptions {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "A file of settings, in HOCON or JSON, such as ringo.domain.replicas = 1.")
+      description = "A file of settings, in HOCON or JSON, such as ringo.domain.replicas = 5.")
   private Optional<Path> configFile = Optional.empty();
 
   @Option(

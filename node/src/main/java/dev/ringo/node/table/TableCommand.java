@@ -45,9 +45,9 @@ public final class TableCommand {
   private static final class Copies {
 
     @Option(
-        names = "--nrepl",
+        names = "--replicas",
         paramLabel = "N",
-        description = "The copies besides the first; by default what the nodes are set to.")
+        description = "Total number of replicas (default: ringo.domain.replicas).")
     private Integer replicas;
 
     @Option(
@@ -77,13 +77,13 @@ public final class TableCommand {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     String of =
-        copies == null ? "" : copies.allNodes ? "&replicas=all" : "&nrepl=" + copies.replicas;
+        copies == null ? "" : copies.allNodes ? "&replicas=all" : "&replicas=" + copies.replicas;
     String over = partitions == null ? "" : "&partitions=" + partitions;
     Map<?, ?> made = gateway.post(Paths.table(table) + "?create" + over + of).map();
     String each =
-        made.containsKey("nrepl")
-            ? "replicas " + (Reply.number(made, "nrepl") + 1)
-            : "a replica on every node";
+        "all".equals(made.get("replicas"))
+            ? "a replica on every node"
+            : "replicas " + Reply.number(made, "replicas");
     json.say("created: partitions " + made.get("partitions") + ", " + each, made);
   }
 

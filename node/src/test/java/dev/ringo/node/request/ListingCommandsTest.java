@@ -18,8 +18,8 @@ final class ListingCommandsTest {
           + "{\"node\":\"ringo-bb@h\",\"ok\":false,\"disk\":[],\"neighbors\":[],\"on_ring\":true,\"shards\":3}]";
   private static final String DOMAINS =
       """
-        {"domain":"a\\u001b[2J","path":"a%1B%5B2J","id":"AA","nrepl":2,"chunks":1}
-        {"domain":"ä","path":"%C3%A4","id":"BB","nrepl":2,"chunks":1}
+        {"domain":"a\\u001b[2J","path":"a%1B%5B2J","id":"AA","replicas":3,"chunks":1}
+        {"domain":"ä","path":"%C3%A4","id":"BB","replicas":3,"chunks":1}
         """;
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
@@ -78,7 +78,7 @@ final class ListingCommandsTest {
   void lsPrintsNamesThatATerminalCanShow() {
     gateway.on("GET /mon/data", 200, DOMAINS + "{\"end\":true,\"domains\":2}\n");
     assertThat(run("ls").out()).isEqualTo("a%1B%5B2J\nä\n");
-    assertThat(run("ls --json").out()).hasLineCount(2).contains("\"nrepl\":2", "\\u001B[2J");
+    assertThat(run("ls --json").out()).hasLineCount(2).contains("\"replicas\":3", "\\u001B[2J");
   }
 
   @Test

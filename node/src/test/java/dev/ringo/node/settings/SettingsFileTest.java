@@ -59,7 +59,7 @@ final class SettingsFileTest {
         "akak.loglevel = DEBUG | did you mean akka.loglevel?",
         "akka.clustr.gossip-interval = 1 s | did you mean akka.cluster.gossip-interval?",
         "ringo.replicas = 1 | did you mean ringo.domain.replicas?",
-        "ringo.domain.replicas = many | ringo.domain.replicas=many: must be a number (default: 2)",
+        "ringo.domain.replicas = many | ringo.domain.replicas=many: must be a number (default: 3)",
         "ringo.domain.replicas = null | must be a number",
         "ringo.domain.replicas = [1] | must be a number",
         "ringo.domain = 3 | this is a group of settings: chunk-size",

@@ -36,13 +36,13 @@ final class ConfigCommandTest {
         ringo.value.max = 2 KiB
         ringo.domain.replicas = 1
         """);
-    assertThat(lines("config", "--config=" + file, "--port=7", "--set", "ringo.domain.replicas=3"))
+    assertThat(lines("config", "--config=" + file, "--port=7", "--set", "ringo.domain.replicas=4"))
         .contains(
             "ringo.node.host 10.0.0.1 " + file + ": 1",
             "ringo.node.port 7 --port",
             "ringo.node.join 10.0.0.1:1,10.0.0.2:1 " + file + ": 2",
             "ringo.value.max 2 KiB " + file + ": 3",
-            "ringo.domain.replicas 3 --set",
+            "ringo.domain.replicas 4 --set",
             "ringo.http.port 15000 default")
         .noneMatch(line -> line.startsWith("ringo.client.retry-backoff"));
     assertThat(lines("config", "--all")).contains("ringo.client.retry-backoff 100 ms default");

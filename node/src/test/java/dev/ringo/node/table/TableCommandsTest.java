@@ -51,20 +51,20 @@ final class TableCommandsTest {
   @Test
   void aCreateTellsWhatWasMade() {
     gateway.on(
-        "POST /mon/table/t?create&partitions=4&nrepl=1",
+        "POST /mon/table/t?create&partitions=4&replicas=2",
         201,
-        "{\"table\":\"t\",\"partitions\":4,\"nrepl\":1}");
+        "{\"table\":\"t\",\"partitions\":4,\"replicas\":2}");
     gateway.on(
         "POST /mon/table/t?create&replicas=all",
         201,
         "{\"table\":\"t\",\"partitions\":16,\"replicas\":\"all\"}");
-    assertThat(run("create", "t", "--partitions", "4", "--nrepl", "1").out())
+    assertThat(run("create", "t", "--partitions", "4", "--replicas", "2").out())
         .isEqualTo("created: partitions 4, replicas 2\n");
     assertThat(run("create", "t", "--all-nodes").out())
         .isEqualTo("created: partitions 16, a replica on every node\n");
     assertThat(run("create", "t", "--all-nodes", "--json").out())
         .isEqualTo("{\"table\":\"t\",\"partitions\":16,\"replicas\":\"all\"}\n");
-    assertThat(run("create", "t", "--all-nodes", "--nrepl", "1").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("create", "t", "--all-nodes", "--replicas", "2").code()).isEqualTo(ExitCode.USAGE);
   }
 
   @Test
@@ -218,8 +218,8 @@ final class TableCommandsTest {
         "GET /mon/data",
         200,
         """
-        {"domain":"d","path":"d","id":"AA","nrepl":2,"chunks":1}
-        {"domain":"t","path":"t","id":"BB","nrepl":2,"chunks":16,"table":true}
+        {"domain":"d","path":"d","id":"AA","replicas":3,"chunks":1}
+        {"domain":"t","path":"t","id":"BB","replicas":3,"chunks":16,"table":true}
         {"end":true,"domains":2}
         """);
     assertThat(run("ls").out()).isEqualTo("t\n");

@@ -95,9 +95,9 @@ final class SimulatedSurvey implements Takeover.Nodes {
   @Override
   public List<NodeId> placement(ChunkInfo info) {
     List<NodeId> candidates = List.copyOf(members().keySet());
-    return chunk.isKnown() || candidates.size() <= info.replicas()
+    return chunk.isKnown() || candidates.size() < info.replicationFactor()
         ? List.of()
-        : world.pick(candidates, info.replicas() + 1);
+        : world.pick(candidates, info.replicationFactor());
   }
 
   @Override

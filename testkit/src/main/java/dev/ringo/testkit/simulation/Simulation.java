@@ -44,11 +44,11 @@ public final class Simulation {
     }
     for (int i = 0; i < scenario.chunks(); i++) {
       DomainName name = DomainName.of("d");
-      int replicas = scenario.copies() - 1;
+      int nrepl = scenario.copies() - 1;
       ChunkInfo info =
           scenario.ofTables()
-              ? ChunkInfo.ofTable(name, i, replicas, scenario.chunks())
-              : new ChunkInfo(name, i, replicas, false, false, 1);
+              ? ChunkInfo.ofTable(name, i, nrepl, scenario.chunks())
+              : new ChunkInfo(name, i, nrepl, false, false, 1);
       Chunk chunk = new Chunk(world, info);
       world.chunks.add(chunk);
       chunk.rebalance();

@@ -15,10 +15,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,14 +186,14 @@ final class LostNodesIT {
   }
 
   /** Creates a domain. Retries, as on a busy machine a new node may have to join again. */
-  private void create(ProcessNode node, int replicas) {
+  private void create(ProcessNode node, int nrepl) {
     Awaitility.await("a domain")
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(
             () -> {
               HttpResponse<String> answer =
-                  post(node, "/mon/data/f?create&timeout=60000&nrepl=" + replicas, "");
+                  post(node, "/mon/data/f?create&timeout=60000&nrepl=" + nrepl, "");
               assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
             });
   }

@@ -90,8 +90,8 @@ final class ClockIT {
     return URI.create(gateway.group(1) + "/mon/data/" + name);
   }
 
-  private void create(URI domain, int replicas) throws Exception {
-    post(URI.create(domain + "?create&nrepl=" + replicas));
+  private void create(URI domain, int nrepl) throws Exception {
+    post(URI.create(domain + "?create&nrepl=" + nrepl));
   }
 
   private void post(URI target) throws Exception {
