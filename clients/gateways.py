@@ -20,9 +20,9 @@ from pathlib import Path
 from typing import Any, Callable, Dict, Iterator, List, Union
 
 CLIENTS = Path(__file__).resolve().parent
-sys.path.insert(0, str(CLIENTS.parent / "http/python"))
+sys.path.insert(0, str(CLIENTS.parent / "clients/python/tests"))
 
-from gateway_stub import CLOSE, GatewayStub, Request, chunked, whole  # noqa: E402
+from gateway_stub import CLOSE, GatewayStub, Request, chunked, response  # noqa: E402
 
 LIMIT = 120
 """Seconds that a call may take."""
@@ -121,13 +121,13 @@ class Gateway(GatewayStub):
         if word in REFUSALS:
             status, code, *headers = REFUSALS[word]
             failure = {"code": code, "message": "This is refused: wait a little."}
-            return whole(json.dumps(failure).encode(), status, "Ringo-Result: not-stored", *headers)
+            return response(json.dumps(failure).encode(), status, "Ringo-Result: not-stored", *headers)
         if word == "unknown":
             failure = {"code": "outcome-unknown", "message": "The write may be done, now or later."}
-            return whole(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
+            return response(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
         if word == "redirect":
             place = f"Location: http://{self.scenario.address(other)}{request.target}"
-            return whole(b"", "307 Temporary Redirect", place)
+            return response(b"", "307 Temporary Redirect", place)
         if word == "silent":
             self.scenario.over.wait(LIMIT)
         if word == "quiet":
@@ -246,8 +246,8 @@ class Page(Gateway):
             self.result.put(request.body.decode())
         if request.target == "/":
             token = json.dumps(self.scenario.node.tokens["admin"])
-            return whole(PAGE.replace("TOKEN", token).encode(), "200 OK", "Content-Type: text/html")
+            return response(PAGE.replace("TOKEN", token).encode(), "200 OK", "Content-Type: text/html")
         file = CLIENTS / "javascript/src" / Path(request.target).name
         if not file.is_file():
-            return whole(b"", "404 Not Found")
-        return whole(file.read_bytes(), "200 OK", "Content-Type: text/javascript")
+            return response(b"", "404 Not Found")
+        return response(file.read_bytes(), "200 OK", "Content-Type: text/javascript")

@@ -34,8 +34,8 @@ DRIVERS = {
 FIRST_PROGRAMS = {
     "javascript": ("clients/javascript/README.md", "import { Ringo }", "first.mjs", ["node"]),
     "java": ("clients/java/README.md", "import dev.ringo", "First.java", JAVA),
-    "python": ("http/python/README.md", "from ringo import", "first.py", [sys.executable, "-B"]),
-    "asyncio": ("http/python/README.md", "import asyncio", "first_async.py", [sys.executable, "-B"]),
+    "python": ("clients/python/README.md", "from ringo import", "first.py", [sys.executable, "-B"]),
+    "asyncio": ("clients/python/README.md", "import asyncio", "first_async.py", [sys.executable, "-B"]),
 }
 """The program that a newcomer copies from each README: the first one with these words, its name, and how it is run."""
 

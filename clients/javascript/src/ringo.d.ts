@@ -14,7 +14,7 @@ export interface Timeout {
 
 export interface Reading extends Timeout {
   /** Asks the nearest copy alone: quicker, but the newest values may be missing. */
-  anyCopy?: boolean;
+  anyReplica?: boolean;
 }
 
 export interface Span {

@@ -78,8 +78,8 @@ export class Ringo {
     return stored;
   }
 
-  async get(domain, key, { since, until, anyCopy, timeout } = {}) {
-    const query = { ...times(since, until), read: anyCopy ? 'any' : undefined };
+  async get(domain, key, { since, until, anyReplica, timeout } = {}) {
+    const query = { ...times(since, until), read: anyReplica ? 'any' : undefined };
     const headers = { Accept: 'application/json' };
     const read = async (reply) => {
       const found = [];
@@ -93,8 +93,8 @@ export class Ringo {
     );
   }
 
-  async getOne(domain, key, { since, until, anyCopy, timeout } = {}) {
-    const query = { single: true, ...times(since, until), read: anyCopy ? 'any' : undefined };
+  async getOne(domain, key, { since, until, anyReplica, timeout } = {}) {
+    const query = { single: true, ...times(since, until), read: anyReplica ? 'any' : undefined };
     return this.call('GET', pathOfKey(domain, key), query, { timeout }, (reply) => reply.bytes()).catch(undefinedIfMissing);
   }
 

@@ -24,8 +24,8 @@ export class Table {
     return (await this.fetch(key, options))?.value;
   }
 
-  async fetch(key, { anyCopy, timeout } = {}) {
-    const query = { read: anyCopy ? 'any' : undefined };
+  async fetch(key, { anyReplica, timeout } = {}) {
+    const query = { read: anyReplica ? 'any' : undefined };
     const read = async (reply) => ({
       value: await reply.bytes(),
       version: Number(reply.headers.get('etag').slice(1, -1)),

@@ -44,8 +44,8 @@ const calls = {
 };
 
 /** The scenarios have seconds, JavaScript has milliseconds. */
-function reads({ since, until, any_copy: anyCopy }) {
-  return { since: since && since * 1000, until: until && until * 1000, anyCopy };
+function reads({ since, until, any_replica: anyReplica }) {
+  return { since: since && since * 1000, until: until && until * 1000, anyReplica };
 }
 
 async function all(source, most = Infinity) {

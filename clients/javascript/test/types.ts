@@ -10,7 +10,7 @@ export async function domains(): Promise<Entry[]> {
     ['key', 'value'],
     [id, new Uint8Array(3)],
   ]);
-  const all: Uint8Array[] = await ringo.get('archive', 'key', { since: new Date(), anyCopy: true });
+  const all: Uint8Array[] = await ringo.get('archive', 'key', { since: new Date(), anyReplica: true });
   // @ts-expect-error: a key may have no value
   const one: Uint8Array = await ringo.getOne('archive', 'key');
   for await (const part of ringo.getStream('archive', 'key')) {

@@ -97,7 +97,7 @@ final class Driver {
   }
 
   private Domain<byte[], byte[]> chosen(Domain<byte[], byte[]> domain) {
-    Domain<byte[], byte[]> chosen = call.containsKey("any_copy") ? domain.fromAnyCopy() : domain;
+    Domain<byte[], byte[]> chosen = call.containsKey("any_replica") ? domain.fromAnyCopy() : domain;
     if (call.get("since") instanceof Long since) {
       chosen = chosen.since(Instant.ofEpochSecond(since));
     }
@@ -173,7 +173,7 @@ final class Driver {
       case "create_table" -> created(call.get("replicas") instanceof Long n ? table.create(n.intValue()) : table.create(), "table-exists");
       case "delete_table" -> deleted(table.drop());
       case "get_key" ->
-          value(call.containsKey("any_copy") ? table.getFromAnyCopy(key) : table.get(key), true);
+          value(call.containsKey("any_replica") ? table.getFromAnyCopy(key) : table.get(key), true);
       case "put_key" ->
           written(
               version == null ? table.put(key, value) : table.putIf((Long) version, key, value));

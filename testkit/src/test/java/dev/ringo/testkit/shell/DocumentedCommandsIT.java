@@ -116,7 +116,7 @@ final class DocumentedCommandsIT {
       firstPorts.put(documented, PortRange.firstOf(NODES));
     }
     Files.createSymbolicLink(directory.resolve("ringo"), Launcher.SCRIPT);
-    Files.createSymbolicLink(directory.resolve("http"), ROOT.resolve("http"));
+    Files.createSymbolicLink(directory.resolve("clients"), ROOT.resolve("clients"));
   }
 
   @AfterEach
@@ -141,6 +141,7 @@ final class DocumentedCommandsIT {
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(Stream.of(ROOT.resolve("README.md")), files.sorted())
           .filter(file -> file.toString().endsWith(".md"))
+          .filter(file -> !file.startsWith(ROOT.resolve("docs/site")))
           .filter(file -> !examplesOf(file).isEmpty())
           .sorted(Comparator.comparing(DocumentedCommandsIT::turn))
           .map(file -> ROOT.relativize(file).toString())

@@ -1,4 +1,4 @@
-"""Frames in the format on disk, made for tests."""
+"""Builds frames in the on-disk format."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ def frame(key: bytes, value: bytes, flags: int = 0, time: int = 0x6B01286C, rand
 
 
 def position(text: bytes) -> bytes:
-    """Where an HTTP stream of entries is."""
+    """A cursor frame of an HTTP stream of entries."""
     return frame(b"ringo-position", text, SKIP, 0, 0)
 
 
 def event(data: bytes, *entries: bytes) -> bytes:
-    """A journal's file with an event more."""
+    """Appends an event to the contents of a journal file."""
     whole = data + b"".join(entries)
     rest = struct.pack("<QQQII", len(whole), 1, 0, len(whole) - len(data), 0)
     return whole + frame(b"", rest, SKIP | TRAILER, 0, 0)

@@ -1,4 +1,4 @@
-"""The reader of data files, on files that are made here and on those of a node that runs."""
+"""The data file reader, on synthetic files and on those of a running node."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class FileTest(unittest.TestCase):
             file.write(content)
 
     def read(self) -> Tuple[List[bytes], int]:
-        """The keys that it gives, and how many places it tells."""
+        """Returns the keys read and the number of corrupt regions reported."""
         told: List[str] = []
         return [entry.key for entry in ringo_reader(self.data, damaged=told.append)], len(told)
 
@@ -53,9 +53,9 @@ class FileTest(unittest.TestCase):
                     self.assertEqual(([b"a", b"c"], 1), self.read())
                     with self.assertRaises(Damaged) as raised:
                         list(ringo_reader(self.data))
-                    self.assertEqual(1, len(raised.exception.places))
+                    self.assertEqual(1, len(raised.exception.locations))
 
-    def test_frames_in_the_value_of_a_damaged_entry_are_no_entries(self) -> None:
+    def test_frames_in_the_value_of_a_damaged_entry_are_not_entries(self) -> None:
         inner = frame(b"inner", b"") + frame(b"inner", b"x")
         for value in (inner, b"before" + inner, inner + b"behind", inner + frame(b"", bytes(900))[:40]):
             content = event(event(journal(), frame(b"a", b"1")), frame(b"outer", value), frame(b"c", b"3"))
@@ -78,7 +78,7 @@ class FileTest(unittest.TestCase):
         self.write(content[: begin + 20] + bytes(300_000) + content[begin + 300_020 :])
         return self.read()
 
-    def test_an_end_that_is_being_written_is_no_damage(self) -> None:
+    def test_a_partial_last_frame_is_not_corruption(self) -> None:
         content = event(journal(), frame(b"a", b"1"))
         last = event(content, frame(b"b", b"22"))
         for end in range(len(content), len(last) + 1):
@@ -100,7 +100,7 @@ class FileTest(unittest.TestCase):
     def external(self, value: bytes, name: str) -> bytes:
         return frame(b"long", hashlib.md5(value).digest() + name.encode(), 1)
 
-    def test_values_in_files_of_their_own(self) -> None:
+    def test_blobs(self) -> None:
         value = os.urandom(300_000)
         name = f"value-6B01286C0186C71C-{zlib.crc32(value):08X}"
         content = event(journal(), self.external(value, name), frame(b"b", b"2"))

@@ -1,4 +1,4 @@
-"""Makes the calls of the scenarios in clients/scenarios.json: a line of JSON for each call and each answer."""
+"""Executes the calls of clients/scenarios.json, with one line of JSON per call and per result."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from ringo.aio import AsyncRingo
 LOOP = asyncio.new_event_loop()
 
 
-class Waiting:
-    """A client for asyncio that is used like the other one."""
+class Blocking:
+    """Adapts the asyncio client to the blocking interface."""
 
     def __init__(self, client: Any) -> None:
         self.client = client
@@ -42,8 +42,8 @@ class Waiting:
         finally:
             LOOP.run_until_complete(source.aclose())
 
-    def table(self, name: bytes) -> Waiting:
-        return Waiting(self.client.table(name))
+    def table(self, name: bytes) -> Blocking:
+        return Blocking(self.client.table(name))
 
     def get_one(self, domain: bytes, key: bytes, **options: Any) -> bytes:
         found: bytes = LOOP.run_until_complete(self.client.get_one(domain, key, **options))
@@ -55,12 +55,12 @@ class Driver:
 
     def connect(self, addresses: List[str], token: str, timeout: float, ca: str) -> None:
         if "--asyncio" in sys.argv:
-            self.ringo = Waiting(AsyncRingo(*addresses, token=token, timeout=timeout, ca=ca))
+            self.ringo = Blocking(AsyncRingo(*addresses, token=token, timeout=timeout, ca=ca))
         else:
             self.ringo = Ringo(*addresses, token=token, timeout=timeout, ca=ca)
 
-    def create(self, domain: bytes) -> None:
-        self.ringo.create(domain)
+    def create(self, domain: bytes, replicas: Optional[int] = None) -> None:
+        self.ringo.create(domain, replicas=replicas)
 
     def delete(self, domain: bytes) -> None:
         self.ringo.delete(domain)
@@ -69,7 +69,7 @@ class Driver:
         return bytes(self.ringo.put(domain, key, value, idempotency_key=idempotency_key).id, "ascii")
 
     def put_stream(self, domain: bytes, key: bytes, value: bytes) -> None:
-        self.ringo.put(domain, key, (value[place : place + 100_000] for place in range(0, len(value), 100_000)))
+        self.ringo.put(domain, key, (value[offset : offset + 100_000] for offset in range(0, len(value), 100_000)))
 
     def put_many(self, domain: bytes, items: List[Any], idempotency_key: Optional[str] = None) -> int:
         return int(self.ringo.put_many(domain, items, idempotency_key=idempotency_key))
@@ -79,7 +79,7 @@ class Driver:
 
     def get_one(self, domain: bytes, key: bytes, **options: Any) -> Optional[bytes]:
         try:
-            if isinstance(self.ringo, Waiting):
+            if isinstance(self.ringo, Blocking):
                 return self.ringo.get_one(domain, key, **options)
             return bytes(self.ringo.get(domain, key, single=True, **options))
         except NotFound as missing:
@@ -99,8 +99,8 @@ class Driver:
         entries = list(self.ringo.entries(domain, start=options.pop("from", None), **options))
         return {"result": [entry[:2] for entry in entries], "next": entries[-1].next if entries else None}
 
-    def create_table(self, table: bytes) -> None:
-        self.ringo.table(table).create()
+    def create_table(self, table: bytes, replicas: Optional[int] = None) -> None:
+        self.ringo.table(table).create(replicas=replicas)
 
     def delete_table(self, table: bytes) -> None:
         self.ringo.table(table).drop()

@@ -1,4 +1,4 @@
-"""A gateway for tests, which answers with given bytes, and closes connections where it is told to."""
+"""A stub gateway that sends scripted responses and closes connections at scripted points."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple, 
 
 
 class Request(NamedTuple):
-    """A request as it came, its body put together."""
+    """A received request with its complete body."""
 
     method: str
     target: str
@@ -17,7 +17,7 @@ class Request(NamedTuple):
 
 
 Reply = Union[bytes, None, Iterable[bytes]]
-"""The bytes to send, at once or in parts. The connection is closed behind :data:`CLOSE`, and for None."""
+"""The bytes to send, in one piece or in parts. :data:`CLOSE` or None closes the connection."""
 
 Answer = Union[Reply, Callable[[Request], Reply]]
 """A reply, or the function that makes it."""
@@ -25,25 +25,25 @@ Answer = Union[Reply, Callable[[Request], Reply]]
 CLOSE = b"\0CLOSE\0"
 
 
-def whole(body: bytes, status: str = "200 OK", *headers: str) -> bytes:
-    """A reply with a length."""
+def response(body: bytes, status: str = "200 OK", *headers: str) -> bytes:
+    """A response with Content-Length."""
     lines = [f"HTTP/1.1 {status}", *headers, f"Content-Length: {len(body)}", "", ""]
     return "\r\n".join(lines).encode("ascii") + body
 
 
 def chunked(*parts: bytes, ends: bool = True, headers: str = "") -> bytes:
-    """A reply in chunks, whose connection is closed before its end if it does not end."""
+    """A chunked response, which is truncated unless ``ends`` is true."""
     head = f"HTTP/1.1 200 OK\r\n{headers}Transfer-Encoding: chunked\r\n\r\n".encode("ascii")
     chunks = b"".join(b"%x\r\n%b\r\n" % (len(part), part) for part in parts)
     return head + chunks + (b"0\r\n\r\n" if ends else CLOSE)
 
 
 NODES = "/mon/ring/nodes"
-"""Clients ask for it in the background. It does not count as a request."""
+"""Clients request this path in the background for discovery. These requests are not recorded."""
 
 
 class GatewayStub(socketserver.ThreadingTCPServer):
-    """Answers request after request, the last answer again and again."""
+    """Sends the given responses in order and repeats the last one."""
 
     daemon_threads = True
     request_queue_size = 128
@@ -59,7 +59,7 @@ class GatewayStub(socketserver.ThreadingTCPServer):
         self._thread.start()
 
     def nodes(self) -> bytes:
-        """The nodes that clients are told, as JSON."""
+        """The JSON response to node discovery."""
         return b"[]"
 
     def answer(self, request: Request) -> Reply:
@@ -85,8 +85,8 @@ class _Connection(socketserver.StreamRequestHandler):
             while True:
                 request = self._request()
                 if request and request.target.startswith(NODES):
-                    # A client that is not told may send its next request just when the connection is closed.
-                    self.wfile.write(whole(self.server.nodes(), "200 OK", "Connection: close"))
+                    # Without this header, the client could reuse the connection just as it closes.
+                    self.wfile.write(response(self.server.nodes(), "200 OK", "Connection: close"))
                     return
                 if request and not is_counted:
                     is_counted = True

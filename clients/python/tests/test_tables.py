@@ -6,7 +6,7 @@ import os
 import unittest
 import uuid
 
-from gateway_stub import CLOSE, GatewayStub, whole
+from gateway_stub import CLOSE, GatewayStub, response
 from ringo import (
     Conflict,
     ConnectionLost,
@@ -20,9 +20,9 @@ from ringo import (
     Versioned,
 )
 
-WRITTEN = whole(b'{"version":7}')
-BUSY = whole(b'{"code":"busy","message":"Later."}', "503 Service Unavailable", "Ringo-Result: not-stored")
-UNKNOWN = whole(b'{"code":"outcome-unknown","message":"Who knows."}', "504 Gateway Timeout", "Ringo-Result: unknown")
+WRITTEN = response(b'{"version":7}')
+BUSY = response(b'{"code":"busy","message":"Later."}', "503 Service Unavailable", "Ringo-Result: not-stored")
+UNKNOWN = response(b'{"code":"outcome-unknown","message":"Who knows."}', "504 Gateway Timeout", "Ringo-Result: unknown")
 
 
 class TableTest(unittest.TestCase):
@@ -33,9 +33,9 @@ class TableTest(unittest.TestCase):
         self.addCleanup(self.ringo.close)
         self.name = "table" + uuid.uuid4().hex
         self.table = self.ringo.table(self.name)
-        self.table.create(partitions=2, nrepl=0)
+        self.table.create(partitions=2, replicas=1)
 
-    def test_the_last_value_counts(self) -> None:
+    def test_the_last_write_wins(self) -> None:
         self.assertIsNone(self.table.get("key"))
         first = self.table.put("key", b"1")
         second = self.table.put("key", b"2")
@@ -90,7 +90,7 @@ class TableTest(unittest.TestCase):
 class FailingGatewayTest(unittest.TestCase):
     """With gateways that fail."""
 
-    def test_a_write_is_made_again_only_if_it_was_surely_not_done(self) -> None:
+    def test_a_write_is_retried_only_if_it_had_no_effect(self) -> None:
         with GatewayStub(BUSY, WRITTEN) as stub, Ringo(stub.host) as ringo:
             self.assertEqual(7, ringo.table("t").put("k", b"v", version=3))
             self.assertEqual(['"3"', '"3"'], [request.headers["if-match"] for request in stub.requests])
@@ -102,10 +102,10 @@ class FailingGatewayTest(unittest.TestCase):
                 self.assertIsNone(raised.exception.stored)
                 self.assertEqual(1, len(stub.requests))
 
-    def test_a_list_that_broke_off_is_not_taken_for_whole(self) -> None:
+    def test_a_truncated_list_is_detected(self) -> None:
         line = b'{"key":"k","path":"k","version":1,"size":1,"value":"dg=="}\n'
         for end in (b"", b'{"end":true,"entries":2}\n', b'{"end":false,"code":"unavailable","message":"Begin again"}\n'):
-            with self.subTest(end), GatewayStub(whole(line + end)) as stub, Ringo(stub.host) as ringo:
+            with self.subTest(end), GatewayStub(response(line + end)) as stub, Ringo(stub.host) as ringo:
                 items = ringo.table("t").items()
                 self.assertEqual(TableItem(b"k", b"v", 1), next(items))
                 with self.assertRaises(Exception) as raised:

@@ -1,4 +1,4 @@
-"""What the Python client of the Erlang Ringo asks, made with http.client alone, gets the bytes that it relies on.
+"""Replays the requests of the original Python client with http.client, and checks the responses byte for byte.
 
 It runs on a cluster of one node, at RINGO_HOST: see ``scripts/test-python``.
 """

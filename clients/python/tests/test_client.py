@@ -38,14 +38,14 @@ class NodeTest(unittest.TestCase):
         self.domain = "python" + uuid.uuid4().hex
 
     def test_values_of_a_key(self) -> None:
-        created = self.ringo.create(self.domain, nrepl=0)
+        created = self.ringo.create(self.domain, replicas=1)
         stored = self.ringo.put(self.domain, "key", b"testvalue")
         self.assertEqual((created.node, created.chunk), (stored.node, stored.chunk))
         self.ringo.put(self.domain, "key", bytearray(b"second value"))
         self.ringo.put(self.domain, "key", b"")
         values = [b"testvalue", b"second value", b""]
         self.assertEqual(values, self.ringo.get(self.domain, "key"))
-        from_any = self.ringo.get(self.domain, "key", any_copy=True)
+        from_any = self.ringo.get(self.domain, "key", any_replica=True)
         self.assertEqual(values[: len(from_any)], from_any, "it may miss the newest")
         self.assertEqual(values, list(self.ringo.get(self.domain, "key", stream=True)))
         seen: List[bytes] = []
@@ -108,7 +108,7 @@ class NodeTest(unittest.TestCase):
             self.ringo.put(self.domain, "key", Shrunk(b"0123456789"))
         self.assertEqual([], self.ringo.get(self.domain, "key"))
 
-    def test_puts_with_one_idempotency_key_are_one(self) -> None:
+    def test_puts_with_one_idempotency_key_are_deduplicated(self) -> None:
         self.ringo.create(self.domain)
         first = self.ringo.put(self.domain, "key", b"value", idempotency_key="once")
         self.assertEqual(first, self.ringo.put(self.domain, "key", b"value", idempotency_key="once"))
@@ -127,7 +127,7 @@ class NodeTest(unittest.TestCase):
             (NotFound, "no-such-key", lambda: self.ringo.get(self.domain, "missing", single=True)),
             (Refused, "bad-key", lambda: self.ringo.get(self.domain, "k" * 4097)),
             (Refused, "domain-too-long", lambda: self.ringo.get("d" * 1025, "key")),
-            (Refused, "bad-parameter", lambda: self.ringo.create("other", nrepl=100)),
+            (Refused, "bad-parameter", lambda: self.ringo.create("other", replicas=101)),
             (Refused, "bad-idempotency-key", lambda: self.ringo.put(self.domain, "k", b"", idempotency_key="k" * 129)),
         ]
         for kind, code, call in cases:
@@ -136,10 +136,10 @@ class NodeTest(unittest.TestCase):
             self.assertEqual(code, raised.exception.code)
             self.assertTrue(raised.exception.message)
 
-    def test_what_makes_no_request(self) -> None:
+    def test_invalid_arguments(self) -> None:
         values: List[object] = ["text", 7, io.StringIO("text"), None, {b"a": 1}, ["text"]]
         for value in values:
-            with self.subTest(value), self.assertRaisesRegex(TypeError, "a .*value is bytes|opened for bytes"):
+            with self.subTest(value), self.assertRaisesRegex(TypeError, "a .*value must be bytes|opened in binary mode"):
                 self.ringo.put(self.domain, "key", value)  # type: ignore[arg-type]
         for items in ({"key": b"1"}, [1]):
             with self.subTest(items), self.assertRaisesRegex(TypeError, "takes pairs of key and value"):

@@ -1,4 +1,4 @@
-"""The client for asyncio with a gateway that says nothing more. The scenarios in ``clients`` test the rest."""
+"""The asyncio client against an idle gateway. The shared scenarios in ``clients`` cover the rest."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import threading
 import unittest
 from typing import Iterator
 
-from gateway_stub import GatewayStub, Request, whole
+from gateway_stub import GatewayStub, Request, response
 from ringo import Change
 from ringo.aio import AsyncRingo
 
@@ -22,7 +22,7 @@ class EndlessWatchTest(unittest.TestCase):
 
     def answer(self, request: Request) -> Iterator[bytes]:
         if request.target.startswith("/mon/ring/health"):
-            yield whole(b"{}")
+            yield response(b"{}")
             return
         yield HEAD + b"%x\r\n%b\r\n" % (len(EVENT), EVENT)
         self.over.wait(60)
@@ -36,7 +36,7 @@ class EndlessWatchTest(unittest.TestCase):
                 waiting = asyncio.ensure_future(changes.__anext__())
                 with self.assertRaises(asyncio.TimeoutError):
                     await asyncio.wait_for(waiting, 0.1)
-            # Without an end of the wait, this would take as long as the gateway is silent.
+            # Unless the read is interrupted, this blocks for as long as the gateway is idle.
             await asyncio.wait_for(asyncio.to_thread(thread.join), 20)
 
         with GatewayStub(self.answer) as stub:

@@ -20,7 +20,7 @@ class DomainsTest(unittest.TestCase):
         self.ringo = Ringo(os.environ["RINGO_HOST"], timeout=60)
         self.addCleanup(self.ringo.close)
         self.domain = "domains" + uuid.uuid4().hex
-        self.chunk = self.ringo.create(self.domain, nrepl=0).chunk
+        self.chunk = self.ringo.create(self.domain, replicas=1).chunk
 
     def ask(self, path: str) -> Tuple[int, Any]:
         connection = http.client.HTTPConnection(os.environ["RINGO_HOST"], timeout=70)
@@ -29,7 +29,7 @@ class DomainsTest(unittest.TestCase):
         reply = connection.getresponse()
         return reply.status, json.loads(reply.read())
 
-    def test_what_is_put_at_once_is_read_at_once(self) -> None:
+    def test_a_batch_is_read_back_by_a_scan(self) -> None:
         self.assertEqual(len(ITEMS), self.ringo.put_many(self.domain, ITEMS))
         entries = list(self.ringo.entries(self.domain))
         self.assertEqual(ITEMS, [(entry.key, entry.value) for entry in entries])
@@ -43,7 +43,7 @@ class DomainsTest(unittest.TestCase):
         rest = list(self.ringo.entries(self.domain, start=entries[499].next, limit=3))
         self.assertEqual(entries[500:503], rest)
 
-    def test_a_domain_has_rules(self) -> None:
+    def test_a_domain_has_a_retention_policy(self) -> None:
         rules = self.ringo.rules(self.domain, keep="90d", hold=b"a/b")
         self.assertEqual(("90d", ["a%2Fb"]), (rules["keep"], rules["holds"]))
         self.assertEqual(rules, self.ringo.rules(self.domain))

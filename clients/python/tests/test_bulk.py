@@ -1,4 +1,4 @@
-"""Whole domains and batches, with a gateway that answers as ``docs/http-api.md`` says."""
+"""Scans and batches against a stub gateway that follows ``docs/http-api.md``."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import urllib.request
 from typing import List, Tuple, Union
 
 from frames import frame, position
-from gateway_stub import CLOSE, Answer, GatewayStub, Request, chunked, whole
+from gateway_stub import CLOSE, Answer, GatewayStub, Request, chunked, response
 from ringo import (
     CutOff,
     Damaged,
@@ -36,8 +36,8 @@ OTHER = (
 )
 END = b'{"end":true,"entries":2,"next":"0:3"}\n'
 END_OF_REST = b'{"end":true,"entries":1,"next":"0:3"}\n'
-FAILED = b'{"end":false,"code":"timeout","message":"No copy answers.","next":"0:2"}\n'
-MISSING = whole(b'{"code":"no-such-domain","message":"Create it."}', "404 Not Found")
+FAILED = b'{"end":false,"code":"timeout","message":"No replica answers.","next":"0:2"}\n'
+MISSING = response(b'{"code":"no-such-domain","message":"Create it."}', "404 Not Found")
 ENTRY = StreamedEntry(b"bash", b"testvalue", "6B01286C0186C71C", 1795237996, "0:2")
 OTHER_ENTRY = StreamedEntry(b"\xff/", b"", "6B01286C5A82BE4E", 1795237996, "0:3")
 WHOLE = [
@@ -56,7 +56,7 @@ class EntriesTest(unittest.TestCase):
             self.assertTrue(request.target.startswith("/mon/data/packages?from=0%3A1&limit=2&"), request.target)
             self.assertEqual("application/x-ndjson", request.headers["accept"])
 
-    def test_it_goes_on_where_it_was_cut_off(self) -> None:
+    def test_a_truncated_scan_resumes(self) -> None:
         rest = chunked(OTHER, END_OF_REST)
         for beginning in (chunked(LINE), chunked(LINE, OTHER[:30]), chunked(LINE, ends=False), chunked(LINE, FAILED)):
             with self.subTest(beginning):
@@ -64,7 +64,7 @@ class EntriesTest(unittest.TestCase):
                     self.assertEqual([ENTRY, OTHER_ENTRY], list(ringo.entries("packages", limit=5)))
                     self.assertTrue(stub.requests[1].target.startswith("/mon/data/packages?from=0%3A2&limit=4&"))
 
-    def test_it_is_never_taken_for_whole(self) -> None:
+    def test_truncation_is_detected(self) -> None:
         cases = [(chunked(LINE), CutOff), (chunked(FAILED), TimedOut), (chunked(LINE, END), CutOff)]
         for reply, kind in cases:
             answers = (chunked(LINE, ends=False), reply)
@@ -74,15 +74,15 @@ class EntriesTest(unittest.TestCase):
                     list(ringo.entries("packages"))
                 self.assertEqual("0:2", raised.exception.next)
 
-    def test_an_entry_that_no_copy_can_read(self) -> None:
-        last = b'{"end":false,"code":"damaged","message":"no copy can read 0:4","next":"0:4"}\n'
+    def test_an_entry_that_no_replica_can_read(self) -> None:
+        last = b'{"end":false,"code":"damaged","message":"no replica can read 0:4","next":"0:4"}\n'
         with GatewayStub(chunked(LINE, last)) as stub, Ringo(stub.host) as ringo:
             entries = ringo.entries("packages")
             self.assertEqual(ENTRY, next(entries))
             with self.assertRaises(Damaged) as raised:
                 next(entries)
             self.assertEqual("0:4", raised.exception.next)
-            self.assertEqual(["no copy can read 0:4"], raised.exception.places)
+            self.assertEqual(["no replica can read 0:4"], raised.exception.locations)
 
     def test_a_missing_domain(self) -> None:
         with GatewayStub(MISSING) as stub, Ringo(stub.host) as ringo:
@@ -97,7 +97,7 @@ class EntriesTest(unittest.TestCase):
                 with self.assertRaises(Fault):
                     list(ringo.entries("packages"))
 
-    def test_follow_goes_on_over_lost_connections(self) -> None:
+    def test_follow_resumes_after_lost_connections(self) -> None:
         answers = (chunked(LINE, ends=False), chunked(b'{"next":"0:2"}\n', ends=False), chunked(OTHER, ends=False))
         with GatewayStub(*answers) as stub, Ringo(stub.host) as ringo:
             entries = ringo.entries("packages", follow=True)
@@ -105,7 +105,7 @@ class EntriesTest(unittest.TestCase):
             entries.close()  # type: ignore[attr-defined]
             self.assertIn("follow&from=0%3A2", stub.requests[2].target)
 
-    def test_keys_go_on_over_lost_connections(self) -> None:
+    def test_keys_resume_after_lost_connections(self) -> None:
         first = chunked(b'{"key":"a/1","path":"a%2F1"}\n', ends=False)
         rest = chunked(b'{"key":"a/2","path":"a%2F2"}\n', b'{"end":true,"keys":1}\n')
         with GatewayStub(first, rest) as stub, Ringo(stub.host) as ringo:
@@ -130,7 +130,7 @@ class OctetsTest(unittest.TestCase):
             with urllib.request.urlopen(f"http://{stub.host}/mon/data/packages") as reply:
                 self.assertEqual(self.ENTRIES, list(ringo_reader(reply)))
 
-    def test_it_is_never_taken_for_whole(self) -> None:
+    def test_truncation_is_detected(self) -> None:
         body = b"".join(WHOLE)
         for end in range(len(body)):
             with self.assertRaises(CutOff):
@@ -143,7 +143,7 @@ class OctetsTest(unittest.TestCase):
         for last in (b'{"end":true,"entries":3,"next":"0:3"}', b'{"end":true,"next":"0:3"}'):
             with self.assertRaises(CutOff):
                 list(ringo_reader(io.BytesIO(b"".join(WHOLE[:-1]) + position(last))))
-        failed = position(b'{"end":false,"code":"timeout","message":"No copy answers.","next":"0:2"}')
+        failed = position(b'{"end":false,"code":"timeout","message":"No replica answers.","next":"0:2"}')
         for ends in (True, False):
             reply = chunked(*WHOLE[:2], *([failed] if ends else []), ends=ends)
             with GatewayStub(reply) as stub, Ringo(stub.host) as ringo:
@@ -151,7 +151,7 @@ class OctetsTest(unittest.TestCase):
                     list(ringo_reader(stream))
                 self.assertEqual("0:2", raised.exception.next)
 
-    def test_frames_in_values_are_no_entries(self) -> None:
+    def test_frames_in_values_are_not_entries(self) -> None:
         inner = frame(b"inner", b"")
         body = frame(b"outer", inner) + position(b'{"end":true,"entries":1,"next":"0:2"}')
         self.assertEqual([(b"outer", inner)], [(e.key, e.value) for e in ringo_reader(io.BytesIO(body))])
@@ -185,12 +185,12 @@ class BatchTest(unittest.TestCase):
             self.assertEqual("application/octet-stream", stub.requests[0].headers["content-type"])
 
     def test_a_batch_that_fails_as_a_whole_names_its_first_item(self) -> None:
-        full = whole(b'{"code":"full","message":"Full."}', "507 Insufficient Storage", "Ringo-Result: not-stored")
+        full = response(b'{"code":"full","message":"Full."}', "507 Insufficient Storage", "Ringo-Result: not-stored")
         with GatewayStub(answers_for, full) as stub, Ringo(stub.host) as ringo, self.assertRaises(Full) as raised:
             ringo.put_many("packages", [(f"key{i}", b"value") for i in range(501)])
         self.assertEqual(500, raised.exception.item)
 
-    def test_a_batch_is_put_again_with_the_same_idempotency_key(self) -> None:
+    def test_a_batch_is_retried_with_the_same_idempotency_key(self) -> None:
         busy = chunked(b'["ok","n","c","1"]\n["error","busy","Later."]\n{"end":true,"items":2,"stored":1}\n')
         cut = chunked(b'["ok","n","c","1"]\n')
         lost: List[Answer] = [busy, cut, lambda request: answers_for(request)[:-9] + CLOSE, None, answers_for]
@@ -199,7 +199,7 @@ class BatchTest(unittest.TestCase):
             self.assertEqual(5, len(stub.requests))
             self.assertEqual(1, len({(r.headers["idempotency-key"], r.body) for r in stub.requests}))
 
-    def test_items_that_failed_are_put_again_with_the_key_of_the_error(self) -> None:
+    def test_items_that_failed_are_retried_with_the_key_of_the_error(self) -> None:
         failed = chunked(b'["ok","n","c","1"]\n["error","full","Full."]\n{"end":true,"items":2,"stored":1}\n')
         items = [("a", b"1"), ("b", b"2")]
         for lost in (failed, None):
@@ -218,7 +218,7 @@ class BatchTest(unittest.TestCase):
                     ringo.put_many("packages", [("a", b"1")])
                 self.assertIs(stored, raised.exception.stored)
 
-    def test_items_after_a_cut_are_sent_anew_only_if_no_earlier_attempt_may_have_stored_them(self) -> None:
+    def test_items_after_a_truncation_are_resent_only_if_no_earlier_attempt_may_have_stored_them(self) -> None:
         cut = chunked(b'["error","body-cut-off","Cut off."]\n{"end":false,"items":1,"stored":0}\n')
         items = [("a", b"1"), ("b", b"2")]
         with GatewayStub(cut, answers_for) as stub, Ringo(stub.host) as ringo:
@@ -238,7 +238,7 @@ class BatchTest(unittest.TestCase):
             assert isinstance(seen[1], RingoError)
             self.assertEqual(stub.requests[0].headers["idempotency-key"] + "/1", seen[1].idempotency_key)
 
-    def test_each_item_has_an_answer(self) -> None:
+    def test_each_item_has_a_result(self) -> None:
         first = chunked(
             b'["ok","n","c","1"]\n["error","value-too-large","Too large."]\n',
             b'{"end":false,"code":"bad-item","message":"Too large."}\n',
@@ -261,6 +261,6 @@ class BatchTest(unittest.TestCase):
             ringo.put_many("packages", [("a", b"1")])
 
     def test_health(self) -> None:
-        health = whole(b'{"state":"ok","summary":"All is well."}')
+        health = response(b'{"state":"ok","summary":"All is well."}')
         with GatewayStub(health) as stub, Ringo(stub.host) as ringo:
             self.assertEqual("ok", ringo.health()["state"])

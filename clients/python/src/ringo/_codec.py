@@ -1,0 +1,133 @@
+"""Codecs for the gateway's streams and batches."""
+
+from __future__ import annotations
+
+import json
+import struct
+from typing import Any, Dict, Iterable, Iterator, List, Tuple, Union
+
+from ._connection import Reply
+from ._request import name_bytes
+from .errors import CutOff, Fault, RingoError, Unavailable, error_from_code
+from .models import Name, Stored
+
+_MAX_LINE_BYTES = 512 * 1024 * 1024
+_MAX_VALUE_BYTES = 0xFFFFFFFF
+_BATCH_ITEMS = 500
+_BATCH_BYTES = 1024 * 1024
+
+
+def parse_json(line: bytes) -> Any:
+    try:
+        return json.loads(line)
+    except ValueError as problem:
+        raise Fault("unexpected-reply", f"not JSON: {line[:200]!r}") from problem
+
+
+def decode_values(reply: Reply) -> Iterator[bytes]:
+    """Decodes a sequence of ``<length> ok <bytes>``."""
+    while True:
+        length = reply.read_until(b" ", 20)
+        if length is None:
+            return
+        what = reply.read_until(b" ", 20)
+        if what == b"timeout":
+            raise CutOff("timeout", "timed out reading the remaining values", reply.status)
+        if what == b"error":
+            raise CutOff("error", "the remaining values cannot be read", reply.status)
+        if what != b"ok" or not length.isdigit() or int(length) > _MAX_VALUE_BYTES:
+            reply.close()
+            raise Fault("unexpected-reply", f"malformed value header: {length!r} {what!r}", reply.status)
+        yield reply.read_exactly(int(length))
+
+
+def decode_lines(reply: Reply, what: str) -> Iterator[Dict[str, Any]]:
+    """Decodes NDJSON and verifies the end marker, which carries the item count or an error."""
+    count = 0
+    while True:
+        text = reply.read_until(b"\n", _MAX_LINE_BYTES)
+        if text is None:
+            raise CutOff("cut-off", "the response has no end marker", reply.status)
+        line = parse_json(text)
+        if "end" not in line:
+            count += "path" in line
+            yield line
+            continue
+        if line["end"] is not True:
+            error = error_from_code(str(line.get("code", "error")), str(line.get("message", "")))
+            error.next = line.get("next")
+            raise error
+        if line.get(what) != count:
+            raise CutOff("cut-off", f"received {count} of {line.get(what)} {what}", reply.status)
+        reply.read()
+        return
+
+
+def decode_entries(reply: Reply) -> Iterator[Dict[str, Any]]:
+    return decode_lines(reply, "entries")
+
+
+def decode_events(reply: Reply) -> Iterator[Dict[str, Any]]:
+    """Decodes server-sent events, with their type as ``event`` and id as ``next``. A heartbeat yields ``{}``."""
+    while True:
+        text = reply.read_until(b"\n\n", _MAX_LINE_BYTES)
+        if text is None:
+            raise CutOff("cut-off", "the watch was disconnected", reply.status)
+        fields = dict(line.partition(b": ")[::2] for line in text.split(b"\n"))
+        if b"event" not in fields:
+            yield {}
+            continue
+        event = fields[b"event"].decode("ascii")
+        data = parse_json(fields[b"data"])
+        if event == "failed":
+            raise error_from_code(data["code"], data["message"])
+        yield {**data, "event": event, "next": fields[b"id"].decode("ascii")}
+
+
+def encode_batches(items: Iterable[Tuple[Name, bytes]]) -> Iterator[List[bytes]]:
+    batch: List[bytes] = []
+    size = 0
+    for pair in items:
+        try:
+            key, value = pair
+        except (TypeError, ValueError):
+            raise TypeError(f"put_many takes pairs of key and value, such as dict.items(), not {pair!r:.80}") from None
+        name = name_bytes(key, "key")
+        if not isinstance(value, (bytes, bytearray, memoryview)):
+            raise TypeError(f"a value of put_many must be bytes, not {type(value).__name__}")
+        item = b"%b%b%b" % (struct.pack("<II", len(name), len(value)), name, value)
+        if batch and (len(batch) == _BATCH_ITEMS or size + len(item) > _BATCH_BYTES):
+            yield batch
+            batch, size = [], 0
+        batch.append(item)
+        size += len(item)
+    if batch:
+        yield batch
+
+
+def decode_batch_results(reply: Reply, dedup_key: str, count: int) -> List[Union[Stored, RingoError]]:
+    """Decodes the results of a batch. They end early at an item that the gateway could not parse."""
+    results: List[Union[Stored, RingoError]] = []
+    while True:
+        text = reply.read_until(b"\n", _MAX_LINE_BYTES)
+        if text is None:
+            raise CutOff("cut-off", "the batch response has no end marker", reply.status)
+        line = parse_json(text)
+        if isinstance(line, dict):
+            break
+        if line[0] == "ok":
+            results.append(Stored(line[1], line[2], line[3]))
+        else:
+            error = error_from_code(line[1], line[2])
+            error.stored = None if isinstance(error, (Unavailable, Fault)) else False
+            error.idempotency_key = f"{dedup_key}/{len(results)}"
+            results.append(error)
+    reply.read()
+    stopped_at_item = line.get("end") is False and results and isinstance(results[-1], RingoError)
+    if not stopped_at_item and line.get("end") is False:
+        raise error_from_code(
+            str(line.get("code", "error")), str(line.get("message", "the batch was not read to its end"))
+        )
+    if not stopped_at_item and (len(results) != count or line.get("items") != count):
+        raise CutOff("cut-off", f"received {len(results)} results for {count} items", reply.status)
+    return results

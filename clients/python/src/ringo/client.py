@@ -1,0 +1,602 @@
+"""The blocking client."""
+
+from __future__ import annotations
+
+import base64
+import copy
+import os
+import urllib.parse
+import uuid
+from typing import Any, BinaryIO, Callable, Dict, Iterable, Iterator, List, Literal, Optional, Tuple, Union, overload
+
+from ._codec import decode_batch_results, decode_entries, decode_lines, decode_values, encode_batches, parse_json
+from ._connection import BLOCK_SIZE, Reply
+from ._request import MAX_PART_SIZE, Body, domain_path, key_path, rules_path, time_range, with_query
+from ._transport import (
+    FOLLOW_TIMEOUT,
+    MONITORING_TIMEOUT,
+    READ_TIMEOUT,
+    WRITE_TIMEOUT,
+    Deadline,
+    Transport,
+    WriteOutcome,
+)
+from .errors import Fault, RingoError, Unavailable, error_from_code
+from .models import Created, Domain, Name, Stored, StreamedEntry, Time, Value
+from .table import Table
+
+_MIN_UPLOAD_RATE = 1024 * 1024
+"""The timeout of a put grows by one second per this many bytes."""
+
+
+class Ringo:
+    """A client for one Ringo cluster.
+
+    The client is thread-safe and pools its connections. The iterators and responses that it returns are not
+    thread-safe. ``close``, or leaving a ``with`` block, closes the idle connections.
+
+    A call's ``timeout`` defaults to the client's. If neither is set, it is 10 s for writes (plus 1 s per MiB of a put),
+    30 s for reads and ``erase``, and 5 s for ``domains``, ``nodes``, ``health`` and a table's ``size``. For streams, it
+    applies to each read.
+
+    Until the timeout, calls are retried on the next gateway after a lost connection or status 408 or 503. A put keeps
+    its idempotency key. Deletions and table writes are retried only if they definitely had no effect.
+
+    Every call may raise a :class:`RingoError`, and ValueError or TypeError for invalid arguments.
+    """
+
+    def __init__(
+        self,
+        host: str = "127.0.0.1:15000",
+        *more_hosts: str,
+        timeout: Optional[float] = None,
+        token: Optional[str] = None,
+        ca: Optional[str] = None,
+    ) -> None:
+        """Creates a client. Connections are opened on demand.
+
+        :param host: a gateway as ``HOST``, ``HOST:PORT`` or ``https://HOST:PORT``; more may follow
+        :param timeout: default timeout of all calls, in seconds
+        :param token: the access token; defaults to the environment variable RINGO_TOKEN
+        :param ca: path of the cluster's CA certificate, ``ca.crt``; defaults to RINGO_CA, then to the system's trust
+            store. If it is set, addresses without a scheme use HTTPS.
+        """
+        self._transport = Transport([host, *more_hosts], timeout, token, ca)
+
+    def __enter__(self) -> Ringo:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Closes the idle connections. Idempotent."""
+        self._transport.close()
+
+    def copy(self) -> Ringo:
+        """Returns a client with the same settings and its own connection pool."""
+        other = copy.copy(self)
+        other._transport = self._transport.copy()
+        return other
+
+    def interrupt(self) -> None:
+        """Closes all connections, which aborts calls and iterators that are reading a response in other threads."""
+        self._transport.interrupt()
+
+    # Domains
+
+    def create(
+        self,
+        domain: Name,
+        *,
+        replicas: Optional[int] = None,
+        keycache: bool = False,
+        noindex: bool = False,
+        timeout: Optional[float] = None,
+    ) -> Created:
+        """Creates a domain.
+
+        :param replicas: total number of replicas, 1 to 100; defaults to the cluster's setting
+        :raises DomainExists: it already exists, possibly because an earlier attempt's response was lost
+        """
+        flags = [flag for flag, is_set in (("keycache", keycache), ("noindex", noindex)) if is_set]
+        deadline = self._transport.deadline(timeout, WRITE_TIMEOUT)
+
+        def attempt() -> Created:
+            target = with_query(
+                domain_path(domain), "create", *flags, replicas=replicas, timeout=deadline.server_timeout_ms()
+            )
+            # A pooled connection could be closed with the request in flight, leaving the outcome unknown.
+            owner = self._transport.request_ok("POST", target, deadline, fresh=True)[0]
+            return Created(owner[0], owner[1])
+
+        return self._transport.retry(deadline, attempt)
+
+    def delete(self, domain: Name, *, timeout: Optional[float] = None) -> None:
+        """Permanently deletes a domain and all its values.
+
+        :raises NotFound: there is no such domain
+        :raises RingoError: if ``stored`` is None, the outcome is unknown. Check before retrying: another client may
+            have recreated the domain, and a retry would delete the new one.
+        """
+        self._transport.write("DELETE", domain_path(domain), timeout, fresh=True)
+
+    def rules(
+        self,
+        domain: Name,
+        *,
+        keep: Optional[str] = None,
+        keep_size: Optional[str] = None,
+        lock: Optional[str] = None,
+        compliance: Optional[str] = None,
+        hold: Optional[Name] = None,
+        release: Optional[Name] = None,
+        timeout: Optional[float] = None,
+    ) -> Dict[str, Any]:
+        """Returns the retention policy of a domain, after applying any given changes.
+
+        :param keep: age at which values expire, such as ``90d``, or ``off``
+        :param keep_size: size above which the oldest values expire, such as ``500GB``, or ``off``
+        :param lock: date before which nothing can be removed, such as ``2030-12-31``, or ``off``
+        :param compliance: like ``lock``, but not even an administrator can shorten it
+        :param hold: a key to place under legal hold
+        :param release: a key to release from legal hold
+        """
+        deadline = self._transport.deadline(timeout, WRITE_TIMEOUT)
+        changes: Dict[str, object] = {
+            "keep": keep,
+            "keep-size": keep_size,
+            "lock": lock,
+            "compliance": compliance,
+            "hold": hold,
+            "release": release,
+        }
+        method = "GET" if all(change is None for change in changes.values()) else "POST"
+
+        def attempt() -> Dict[str, Any]:
+            target = with_query(rules_path(domain), **changes, timeout=deadline.server_timeout_ms())
+            with self._transport.open(method, target, deadline.socket_timeout) as reply:
+                return dict(parse_json(reply.read()))
+
+        return self._transport.retry(deadline, attempt)
+
+    def domains(self, *, timeout: Optional[float] = None) -> Iterator[Domain]:
+        """Lists the domains and tables known to the gateway, in byte order of their names.
+
+        :raises CutOff: the list is incomplete
+        """
+        seconds = self._transport.timeout(timeout, MONITORING_TIMEOUT)
+        with self._transport.stream("/mon/data", {}, Deadline(seconds), seconds) as reply:
+            for line in decode_lines(reply, "domains"):
+                yield Domain(
+                    urllib.parse.unquote_to_bytes(line["path"]),
+                    line["id"],
+                    None if line["replicas"] == "all" else line["replicas"],
+                    line["keycache"],
+                    line["noindex"],
+                    line["chunks"],
+                    line.get("table", False),
+                )
+
+    # Put
+
+    def put(
+        self,
+        domain: Name,
+        key: Name,
+        value: Value,
+        *,
+        timeout: Optional[float] = None,
+        idempotency_key: Optional[str] = None,
+    ) -> Stored:
+        """Appends a value to a key. On return, at least a majority of the replicas has stored it.
+
+        :param value: bytes, a binary file (read from its current position) or an iterable of byte strings. Files and
+            iterables are streamed. Pipes and iterables that are not sequences cannot be retried automatically; retry
+            with the error's ``idempotency_key``.
+        :param idempotency_key: 1 to 128 ASCII characters, random by default. Puts with the same key are deduplicated
+            for 10 minutes.
+        :raises RingoError: with ``stored`` and ``idempotency_key``
+        """
+        body = Body(value)
+        more = 50.0 if body.length is None else body.length / _MIN_UPLOAD_RATE
+        deadline = self._transport.deadline(timeout, WRITE_TIMEOUT + more)
+        dedup_key = uuid.uuid4().hex if idempotency_key is None else idempotency_key
+        path = key_path(domain, key)
+        outcome = WriteOutcome()
+
+        def attempt() -> Stored:
+            with outcome:
+                target = with_query(path, timeout=deadline.server_timeout_ms())
+                node, chunk, entry = self._transport.request_ok(
+                    "POST", target, deadline, {"Idempotency-Key": dedup_key}, body
+                )
+                return Stored(node, chunk, entry)
+
+        is_short = body.length is not None and body.length <= MAX_PART_SIZE
+        try:
+            return self._transport.retry(deadline, attempt, lambda: not body.is_consumed, is_short)
+        except RingoError as error:
+            error.idempotency_key = dedup_key
+            raise
+
+    def put_many(
+        self,
+        domain: Name,
+        items: Iterable[Tuple[Name, bytes]],
+        *,
+        result: Optional[Callable[[int, Union[Stored, RingoError]], object]] = None,
+        timeout: Optional[float] = None,
+        idempotency_key: Optional[str] = None,
+    ) -> int:
+        """Puts values in batches of up to 500 items and about 1 MiB, and returns how many were stored.
+
+        ``timeout`` applies to each batch, plus 1 s per MiB. Only one batch is held in memory.
+
+        :param items: key-value pairs
+        :param result: called in order with each item's index and its result or error. Without it, the first failed item
+            raises its error with ``item`` set; earlier items are stored, and later ones of its batch may be.
+        :param idempotency_key: up to 100 ASCII characters. Resending the same items with the same key within 10 minutes
+            stores them once.
+        """
+        dedup_key = uuid.uuid4().hex if idempotency_key is None else idempotency_key
+        seconds = self._transport.timeout(timeout, WRITE_TIMEOUT)
+        first = stored = 0
+        for batch in encode_batches(items):
+            while batch:
+                try:
+                    results = self._put_batch(domain_path(domain), batch, f"{dedup_key}-{first}", seconds)
+                except RingoError as error:
+                    error.idempotency_key = dedup_key
+                    error.item = first
+                    raise
+                for item, response in enumerate(results, first):
+                    if isinstance(response, RingoError):
+                        response.item = item
+                        if result is None:
+                            response.idempotency_key = dedup_key
+                            raise response
+                    else:
+                        stored += 1
+                    if result is not None:
+                        result(item, response)
+                first += len(results)
+                batch = batch[len(results) :]
+        return stored
+
+    def _put_batch(
+        self, path: str, batch: List[bytes], dedup_key: str, seconds: float
+    ) -> List[Union[Stored, RingoError]]:
+        """Sends a batch and returns its results, up to the first item that the gateway could not parse."""
+        body = Body(b"".join(batch))
+        deadline = Deadline(seconds + (body.length or 0) / _MIN_UPLOAD_RATE)
+        results: List[Union[Stored, RingoError]] = []
+        outcome = WriteOutcome()
+
+        def attempt() -> None:
+            headers = {"Idempotency-Key": dedup_key, "Content-Type": "application/octet-stream"}
+            target = with_query(path, "batch", timeout=deadline.server_timeout_ms())
+            with outcome:
+                with self._transport.open("POST", target, deadline.socket_timeout, headers, body) as reply:
+                    results[:] = decode_batch_results(reply, dedup_key, len(batch))
+                for response in results:
+                    if isinstance(response, Unavailable):
+                        raise response
+
+        try:
+            self._transport.retry(deadline, attempt)
+        except Unavailable:
+            if not results:
+                raise
+        last = results[-1]
+        if (
+            isinstance(last, RingoError)
+            and last.code in ("body-cut-off", "body-too-slow")
+            and not outcome.had_no_effect
+        ):
+            # Another attempt may have got further, so a new batch could store the rest twice.
+            for item in range(len(results), len(batch)):
+                unknown = error_from_code(last.code, last.message)
+                unknown.idempotency_key = f"{dedup_key}/{item}"
+                results.append(unknown)
+        for response in results:
+            if isinstance(response, RingoError) and not outcome.had_no_effect:
+                # Another attempt may have stored what this one could not.
+                response.stored = None
+        return results
+
+    # Get
+
+    @overload
+    def get(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        any_replica: bool = ...,
+        since: Optional[Time] = ...,
+        until: Optional[Time] = ...,
+        timeout: Optional[float] = ...,
+    ) -> List[bytes]: ...
+
+    @overload
+    def get(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        single: Literal[True],
+        any_replica: bool = ...,
+        since: Optional[Time] = ...,
+        until: Optional[Time] = ...,
+        timeout: Optional[float] = ...,
+    ) -> bytes: ...
+
+    @overload
+    def get(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        stream: Literal[True],
+        any_replica: bool = ...,
+        since: Optional[Time] = ...,
+        until: Optional[Time] = ...,
+        timeout: Optional[float] = ...,
+    ) -> Iterator[bytes]: ...
+
+    @overload
+    def get(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        callback: Callable[[bytes], object],
+        any_replica: bool = ...,
+        since: Optional[Time] = ...,
+        until: Optional[Time] = ...,
+        timeout: Optional[float] = ...,
+    ) -> int: ...
+
+    def get(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        single: bool = False,
+        stream: bool = False,
+        callback: Optional[Callable[[bytes], object]] = None,
+        any_replica: bool = False,
+        since: Optional[Time] = None,
+        until: Optional[Time] = None,
+        timeout: Optional[float] = None,
+    ) -> Union[List[bytes], bytes, Iterator[bytes], int]:
+        """Returns the values of a key in acknowledgement order, as a list that is empty for a missing key.
+
+        With ``stream`` or ``callback``, an error may be raised after some values have been delivered.
+
+        :param single: return only the first value
+        :param stream: return an iterator that holds one value in memory at a time
+        :param callback: call this with each value, and return the number of values
+        :param any_replica: read from the nearest replica, which is faster but may be stale
+        :param since: only values put at or after this time
+        :param until: only values put before this time
+        :raises NotFound: the domain does not exist or, with ``single``, the key does not
+        :raises CutOff: the response is incomplete
+        """
+        if single + stream + (callback is not None) > 1:
+            raise ValueError("single, stream and callback are mutually exclusive")
+        seconds = self._transport.timeout(timeout, READ_TIMEOUT)
+        path = key_path(domain, key)
+        read = "any" if any_replica else None
+        times = time_range(since, until)
+        if single:
+            return self._get_first(path, read, None, Deadline(seconds), *times)
+        if stream:
+            return self._stream_values(path, read, seconds, *times)
+        if callback is not None:
+            count = 0
+            for value in self._stream_values(path, read, seconds, *times):
+                callback(value)
+                count += 1
+            return count
+        deadline = Deadline(seconds)
+
+        def attempt() -> List[bytes]:
+            target = with_query(path, *times, read=read, timeout=deadline.server_timeout_ms())
+            with self._transport.open("GET", target, deadline.socket_timeout) as reply:
+                return list(decode_values(reply))
+
+        return self._transport.retry(deadline, attempt)
+
+    def _stream_values(self, path: str, read: Optional[str], seconds: float, *times: str) -> Iterator[bytes]:
+        with self._transport.stream(path, {"read": read}, Deadline(seconds), seconds, *times, is_get=True) as reply:
+            yield from decode_values(reply)
+
+    def _get_first(
+        self, path: str, read: Optional[str], byte_range: Optional[str], deadline: Deadline, *times: str
+    ) -> bytes:
+        headers = {"Range": byte_range} if byte_range else {}
+
+        def attempt() -> bytes:
+            target = with_query(path, "single", *times, read=read, timeout=deadline.server_timeout_ms())
+            with self._transport.open("GET", target, deadline.socket_timeout, headers) as reply:
+                if byte_range and reply.status != 206:
+                    raise Fault("unexpected-reply", "the gateway sent the whole value, not a part", reply.status)
+                return reply.read()
+
+        return self._transport.retry(deadline, attempt)
+
+    def get_range(
+        self, domain: Name, key: Name, start: int, length: Optional[int] = None, *, timeout: Optional[float] = None
+    ) -> bytes:
+        """Returns up to ``length`` bytes of a key's first value from offset ``start``, by default to its end.
+
+        :raises Refused: with the code ``range-not-satisfiable`` if ``start`` is beyond the last byte
+        :raises NotFound: there is no such domain or key
+        """
+        if start < 0 or (length is not None and length < 1):
+            raise ValueError(f"start {start}, length {length}: start must be at least 0 and length at least 1")
+        byte_range = f"bytes={start}-" + ("" if length is None else str(start + length - 1))
+        return self._get_first(key_path(domain, key), None, byte_range, self._transport.deadline(timeout, READ_TIMEOUT))
+
+    def get_to_file(
+        self,
+        domain: Name,
+        key: Name,
+        target: Union[str, os.PathLike[str], BinaryIO],
+        *,
+        timeout: Optional[float] = None,
+    ) -> int:
+        """Streams the first value of a key to a file and returns its size in bytes.
+
+        The download resumes after a lost connection. A path is replaced atomically, through a temporary file with the
+        suffix ``.part``.
+
+        :param target: a path, or a binary file opened for writing
+        :param timeout: maximum seconds without progress
+        :raises NotFound: there is no such domain or key
+        """
+        path = key_path(domain, key)
+        seconds = self._transport.timeout(timeout, READ_TIMEOUT)
+        if not isinstance(target, (str, os.PathLike)):
+            return self._download(path, target, seconds)
+        part = os.fspath(target) + ".part"
+        try:
+            with open(part, "wb") as file:
+                size = self._download(path, file, seconds)
+            os.replace(part, target)
+        except BaseException:
+            if os.path.exists(part):
+                os.remove(part)
+            raise
+        return size
+
+    def _download(self, path: str, file: BinaryIO, seconds: float) -> int:
+        done = 0
+        tag: Optional[str] = None
+        while True:
+            headers = {"Range": f"bytes={done}-", "If-Range": tag} if done and tag else {}
+            before = done
+            try:
+                with self._transport.stream(path, {}, Deadline(seconds), seconds, "single", headers=headers) as reply:
+                    if done and reply.status != 206:
+                        raise Fault("value-changed", "the value changed during the download", reply.status)
+                    tag = reply.headers.get("ETag")
+                    while True:
+                        block = reply.read(BLOCK_SIZE)
+                        if not block:
+                            return done
+                        file.write(block)
+                        done += len(block)
+            except Unavailable:
+                if done == before or not tag:
+                    raise
+
+    def erase(self, domain: Name, key: Name, *, timeout: Optional[float] = None) -> Dict[str, Any]:
+        """Irreversibly erases all values of a key from the files of all nodes.
+
+        :return: the number of ``values``, and the nodes that have finished (``done``), are still erasing (``working``),
+            or will erase when they are reachable again (``away``)
+        :raises NotFound: the domain does not exist
+        """
+        deadline = self._transport.deadline(timeout, READ_TIMEOUT)
+
+        def attempt() -> Dict[str, Any]:
+            target = with_query(key_path(domain, key), timeout=deadline.server_timeout_ms())
+            with self._transport.open("DELETE", target, deadline.socket_timeout) as reply:
+                return dict(parse_json(reply.read()))
+
+        return self._transport.retry(deadline, attempt)
+
+    # Scans
+
+    def keys(
+        self,
+        domain: Name,
+        prefix: Union[str, bytes] = b"",
+        *,
+        after: Optional[Name] = None,
+        limit: Optional[int] = None,
+        timeout: Optional[float] = None,
+    ) -> Iterator[bytes]:
+        """Lists the distinct keys of a domain in byte order. Resumes after a lost connection.
+
+        :param prefix: only keys with this prefix
+        :param after: only keys greater than this one
+        :param limit: maximum number of keys
+        :raises NotFound: there is no such domain
+        """
+        return self._transport.list_keys(domain_path(domain), prefix, after, limit, timeout)
+
+    def entries(
+        self,
+        domain: Name,
+        *,
+        start: Optional[str] = None,
+        limit: Optional[int] = None,
+        since: Optional[Time] = None,
+        until: Optional[Time] = None,
+        follow: bool = False,
+        timeout: Optional[float] = None,
+    ) -> Iterator[StreamedEntry]:
+        """Scans the entries of a domain in acknowledgement order. Resumes after a lost connection.
+
+        :param start: cursor to resume from, the ``next`` of an entry or error; defaults to the first entry
+        :param limit: maximum number of entries
+        :param since: only entries put at or after this time
+        :param until: only entries put before this time
+        :param follow: keep waiting for new entries until the iterator is closed
+        :raises NotFound: there is no such domain
+        :raises Unavailable: the scan could not resume within ``timeout`` seconds; with ``next``
+        """
+        flags = ["follow"] if follow else []
+        flags += time_range(since, until)
+        accept = "application/x-ndjson"
+        for line in self._transport.resumable(
+            domain_path(domain), decode_entries, start, limit, flags, accept, timeout
+        ):
+            value = base64.b64decode(line["value"], validate=True)
+            if len(value) != line["size"]:
+                raise Fault("unexpected-reply", f"a value of {len(value)} bytes, not {line['size']}")
+            key = urllib.parse.unquote_to_bytes(line["path"])
+            yield StreamedEntry(key, value, line["id"], line["time"], line["next"])
+
+    def open_entries(
+        self, domain: Name, *, start: Optional[str] = None, follow: bool = False, timeout: Optional[float] = None
+    ) -> Reply:
+        """Opens a stream of a domain's entries in the on-disk format, for :func:`ringo_reader`.
+
+        The caller must close it.
+
+        :raises NotFound: there is no such domain
+        """
+        seconds = self._transport.timeout(timeout, READ_TIMEOUT)
+        flags = ["follow"] if follow else []
+        read_timeout = max(seconds, FOLLOW_TIMEOUT) if follow else seconds
+        headers = {"Accept": "application/octet-stream"}
+        return self._transport.stream(
+            domain_path(domain), {"from": start}, Deadline(seconds), read_timeout, *flags, headers=headers
+        )
+
+    # Tables
+
+    def table(self, name: Name) -> Table:
+        """Returns a handle to a table, which need not exist yet. Sends no request."""
+        return Table(self._transport, name)
+
+    # The cluster
+
+    def nodes(self, *, detail: bool = False, timeout: Optional[float] = None) -> List[Dict[str, Any]]:
+        """Returns the nodes in ring order, with the fields described in ``docs/http-api.md``.
+
+        :param detail: include joining and leaving nodes, and more fields
+        """
+        flags = ["detail"] if detail else []
+        found: List[Dict[str, Any]] = self._transport.get_json("/mon/ring/nodes", flags, timeout)
+        return found
+
+    def health(self, *, timeout: Optional[float] = None) -> Dict[str, Any]:
+        """Returns the cluster's health: ``state``, a human-readable ``summary``, and counters."""
+        found: Dict[str, Any] = self._transport.get_json("/mon/ring/health", [], timeout)
+        return found

@@ -1,0 +1,107 @@
+"""Argument and result types."""
+
+from __future__ import annotations
+
+import datetime
+import zlib
+from typing import Iterable, NamedTuple, Optional, Protocol, Tuple, Union
+
+Name = Union[str, bytes]
+"""A domain name or key: bytes, or a string that is encoded as UTF-8."""
+
+Time = Union[float, datetime.datetime]
+"""Unix time in seconds, or a datetime."""
+
+
+class Readable(Protocol):
+    """A binary stream, such as a file or an HTTP response."""
+
+    def read(self, size: int = ..., /) -> bytes: ...
+
+
+Value = Union[bytes, bytearray, memoryview, Readable, Iterable[bytes]]
+"""A value to put: bytes, a binary file, or an iterable of byte strings."""
+
+
+class Created(NamedTuple):
+    """The owner of a new domain's first chunk, and that chunk's id."""
+
+    node: str
+    chunk: str
+
+
+class Stored(NamedTuple):
+    """The acknowledgement of a put: owner node, chunk id and entry id."""
+
+    node: str
+    chunk: str
+    id: str
+
+
+class Domain(NamedTuple):
+    """A domain or table: its name, the id of its first chunk, its options and its number of chunks.
+
+    ``replicas`` is the total number of replicas, or None if every node has one.
+    """
+
+    name: bytes
+    id: str
+    replicas: Optional[int]
+    keycache: bool
+    noindex: bool
+    chunks: int
+    table: bool = False
+
+
+class Entry(NamedTuple):
+    """A stored key-value pair. ``time`` is Unix time in seconds, by the writer's clock."""
+
+    key: bytes
+    value: bytes
+    id: str
+    time: int
+
+
+class Versioned(NamedTuple):
+    """A value of a table with its version."""
+
+    value: bytes
+    version: int
+
+
+class TableItem(NamedTuple):
+    """A key of a table with its value and version."""
+
+    key: bytes
+    value: bytes
+    version: int
+
+
+class Change(NamedTuple):
+    """A watch event. ``next`` is the cursor to resume after it.
+
+    ``event`` is ``put``, ``delete``, ``caught-up`` (all changes from before the watch started have been delivered) or
+    ``reset`` (the watch fell too far behind: discard the keys that it covers; their current values follow).
+    """
+
+    event: str
+    key: Optional[bytes]
+    value: Optional[bytes]
+    version: int
+    next: str
+    partition: Optional[Tuple[int, int]] = None
+    """For a ``reset``: the partition index and the number of partitions."""
+
+    def covers(self, key: bytes) -> bool:
+        """Whether a ``reset`` covers a key."""
+        return self.partition is not None and zlib.crc32(key) % self.partition[1] == self.partition[0]
+
+
+class StreamedEntry(NamedTuple):
+    """An :class:`Entry` of a stream, with the cursor to resume after it."""
+
+    key: bytes
+    value: bytes
+    id: str
+    time: int
+    next: str

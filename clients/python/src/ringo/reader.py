@@ -1,0 +1,307 @@
+"""A reader for Ringo's on-disk format."""
+
+from __future__ import annotations
+
+import hashlib
+import http.client
+import json
+import os
+import re
+import struct
+import zlib
+from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple, Union
+
+from ._codec import parse_json
+from ._connection import BLOCK_SIZE
+from ._request import name_bytes
+from .errors import CutOff, Damaged, RingoError
+from .models import Entry, Name, Readable
+
+_MAGIC = struct.pack("<I", 0x47DA66B5)
+_END = struct.pack("<I", 0xACC50F5D)
+_HEADER = struct.Struct("<9I")
+_BLOB, _SKIP, _TRAILER, _DELETION, _FIRST = 1, 2, 32, 64, 128
+_BLOB_FILE = re.compile(rb"value-[0-9A-F]{1,16}-([0-9A-F]{1,8})")
+_POSITION = b"ringo-position"
+_MAX_CHUNKS = 100_000
+
+
+class _Header(NamedTuple):
+    """A frame header; see ``docs/disk-format.md``."""
+
+    time: int
+    random: int
+    flags: int
+    key_crc: int
+    key_length: int
+    value_crc: int
+    value_length: int
+
+    @staticmethod
+    def parse(raw: bytes) -> Optional[_Header]:
+        """Returns None if the bytes are not a valid header."""
+        if len(raw) < _HEADER.size or raw[:4] != _MAGIC:
+            return None
+        _, crc, *fields = _HEADER.unpack_from(raw)
+        return _Header(*fields) if zlib.crc32(raw[8 : _HEADER.size]) == crc else None
+
+    @property
+    def body_size(self) -> int:
+        """Size of the frame after the header."""
+        return self.key_length + self.value_length + len(_END)
+
+    @property
+    def id(self) -> str:
+        return f"{self.time << 32 | self.random:X}"
+
+    def split(self, body: bytes) -> Tuple[bytes, bytes]:
+        return body[: self.key_length], body[self.key_length : -len(_END)]
+
+    def check(self, body: bytes) -> Optional[str]:
+        """Returns a description of the corruption in the frame's body, or None if it is intact."""
+        key, value = self.split(body)
+        if body[-len(_END) :] != _END:
+            return "no end magic"
+        if zlib.crc32(key) != self.key_crc:
+            return "key CRC mismatch"
+        return "value CRC mismatch" if zlib.crc32(value) != self.value_crc else None
+
+
+class _DataFile:
+    """Reads a data file and its blob files. A node may append to it concurrently."""
+
+    def __init__(self, path: str, report: Callable[[str], object]) -> None:
+        self._path = path
+        self._report = report
+        self._file = open(path, "rb", buffering=BLOCK_SIZE)
+
+    def close(self) -> None:
+        self._file.close()
+
+    def _read(self, offset: int, size: int) -> bytes:
+        if self._file.tell() != offset:
+            self._file.seek(offset)
+        return self._file.read(size)
+
+    def _header_at(self, offset: int) -> Optional[_Header]:
+        return _Header.parse(self._read(offset, _HEADER.size))
+
+    def _size(self) -> int:
+        return os.fstat(self._file.fileno()).st_size
+
+    def entries(self) -> Iterator[Entry]:
+        """Yields the user entries, and stops before a partially written last frame."""
+        offset = 0
+        size = self._size()
+        while True:
+            raw = self._read(offset, _HEADER.size)
+            if len(raw) < _HEADER.size:
+                return
+            header = _Header.parse(raw)
+            if header is None:
+                offset = self._skip_corruption(offset)
+                continue
+            end = offset + _HEADER.size + header.body_size
+            if end > size:
+                size = self._size()
+                if end > size:
+                    return
+            if header.flags & _SKIP:
+                offset = end
+                continue
+            body = self._read(offset + _HEADER.size, header.body_size)
+            problem = header.check(body)
+            if problem:
+                self._report_at(offset, problem)
+            else:
+                key, value = header.split(body)
+                content = self._read_blob(offset, value) if header.flags & _BLOB else value
+                if content is not None:
+                    yield Entry(key, content, header.id, header.time)
+            offset = end
+
+    def _report_at(self, offset: int, what: str) -> None:
+        self._report(f"{self._path}, byte {offset}: {what}")
+
+    def _read_blob(self, offset: int, value: bytes) -> Optional[bytes]:
+        """Reads a blob file. Reports it and returns None if it is corrupt or missing."""
+        name = _BLOB_FILE.fullmatch(value, 16)
+        if not name:
+            self._report_at(offset, "malformed blob reference")
+            return None
+        path = os.path.join(os.path.dirname(self._path), name.group(0).decode("ascii"))
+        try:
+            with open(path, "rb") as file:
+                content = file.read()
+        except OSError as error:
+            self._report_at(offset, f"the value's file cannot be read: {error}")
+            return None
+        digest = hashlib.md5(content, usedforsecurity=False).digest()
+        if digest != value[:16] or zlib.crc32(content) != int(name.group(1), 16):
+            self._report_at(offset, f"MD5 or CRC mismatch in {path}")
+            return None
+        return content
+
+    def _skip_corruption(self, offset: int) -> int:
+        """Returns the offset at which to resume after a corrupt header, or the end of the file.
+
+        The corrupt frame's value may itself contain frames, which must not be mistaken for entries. They are followed
+        by the outer frame's end magic, which is not a valid header, so reading resumes after the last invalid region
+        before the event's trailer. Files of the Erlang Ringo have no trailers and resume at the next valid header.
+        """
+        found = self._search(offset + 1)
+        resume = self._before_trailer(found)
+        if resume is None:
+            first = self._header_at(0)
+            is_journal = first is not None and first.flags & _FIRST
+            resume = self._size() if is_journal else found
+        self._report_at(offset, f"corrupt frame header; {resume - offset} bytes skipped")
+        return resume
+
+    def _before_trailer(self, offset: int) -> Optional[int]:
+        """Returns the start of the run of intact frames that ends in the next trailer, or None without a trailer."""
+        resume, size = offset, self._size()
+        while offset < size:
+            header = self._header_at(offset)
+            end = offset + _HEADER.size + header.body_size if header else size + 1
+            body = self._read(offset + _HEADER.size, header.body_size) if header and end <= size else b""
+            if header is None or not body or header.check(body):
+                offset = resume = self._search(offset + 1)
+                continue
+            _, value = header.split(body)
+            if (
+                header.flags & (_TRAILER | _DELETION)
+                and header.flags & _SKIP
+                and value[:8] == struct.pack("<Q", offset)
+            ):
+                return resume
+            offset = end
+        return None
+
+    def _search(self, offset: int) -> int:
+        """Returns the offset of the next valid header, or the end of the file."""
+        while True:
+            block = self._read(offset, BLOCK_SIZE)
+            if len(block) < _HEADER.size:
+                return offset + len(block)
+            found = block.find(_MAGIC)
+            while found >= 0:
+                if self._header_at(offset + found):
+                    return offset + found
+                found = block.find(_MAGIC, found + 1)
+            offset += len(block) - len(_MAGIC) + 1
+
+
+def _stored_name(directory: str, name: bytes) -> bytes:
+    """Returns the name under which a node stores a domain. It changes each time the domain is deleted."""
+    try:
+        with open(os.path.join(directory, "deleted"), encoding="utf-8") as file:
+            deleted = {each for names in json.load(file).values() for each in names}
+    except FileNotFoundError:
+        return name
+    stored, deletions = name, 0
+    while stored.decode("latin-1") in deleted:
+        deletions += 1
+        stored = b"%b\0#%d" % (name, deletions)
+    return stored
+
+
+def _data_files(directory: str, domain: Optional[Name]) -> List[str]:
+    """Returns the data files in a replica directory or a node directory."""
+    if os.path.exists(os.path.join(directory, "data")):
+        if domain is not None:
+            raise ValueError(f"{directory} is a replica directory; domain requires a node directory")
+        return [os.path.join(directory, "data")]
+    names = (name for name in os.listdir(directory) if name.startswith("rdomain-"))
+    replicas = {name for name in names if os.path.exists(os.path.join(directory, name, "data"))}
+    if domain is None:
+        names = sorted(replicas)
+    else:
+        name = _stored_name(directory, name_bytes(domain, "domain"))
+        ids = (hashlib.md5(b"%d %b" % (i, name), usedforsecurity=False) for i in range(_MAX_CHUNKS))
+        names = [replica for replica in (f"rdomain-{i.hexdigest().upper()}" for i in ids) if replica in replicas]
+    if not names:
+        raise FileNotFoundError(f"{directory} has no replica of {'a chunk' if domain is None else repr(domain)}")
+    return [os.path.join(directory, name, "data") for name in names]
+
+
+def ringo_reader(
+    source: Union[str, os.PathLike[str], Readable],
+    *,
+    domain: Optional[Name] = None,
+    damaged: Optional[Callable[[str], object]] = None,
+) -> Iterator[Entry]:
+    """Reads entries in Ringo's on-disk format (``docs/disk-format.md``) and verifies all checksums.
+
+    An entry is returned intact or not at all. The node may be running; a partially written last entry is ignored. A
+    replica's last entries may be uncommitted, and an entry may appear twice with the same id. One value is held in
+    memory at a time, up to 100 MiB with default settings.
+
+    :param source: a data file, a replica directory, a node directory, or an HTTP stream of entries
+        (:meth:`Ringo.open_entries`, ``urllib.request.urlopen``)
+    :param domain: in a node directory, read only this domain's chunks, in order (the first 100,000)
+    :param damaged: called with a description of each corrupt region that is skipped. Without it, :class:`Damaged` is
+        raised after all intact entries have been returned.
+    :raises CutOff: the stream is incomplete; with ``next`` to resume from
+    :raises Damaged: a file is corrupt (see ``damaged``), or a stream is (raised immediately)
+    :raises OSError: a file cannot be read
+    """
+    if not isinstance(source, (str, os.PathLike)):
+        if domain is not None:
+            raise ValueError("domain requires a node directory, not a stream")
+        yield from _read_stream(source)
+        return
+    path = os.fspath(source)
+    locations: List[str] = []
+    for name in _data_files(path, domain) if os.path.isdir(path) else [path]:
+        file = _DataFile(name, damaged or locations.append)
+        try:
+            yield from file.entries()
+        finally:
+            file.close()
+    if locations:
+        raise Damaged(locations)
+
+
+def _read_stream(source: Readable) -> Iterator[Entry]:
+    count = 0
+    position: Dict[str, Any] = {}
+
+    def cut_off(code: str, message: str) -> RingoError:
+        error = CutOff(code, message)
+        error.next = position.get("next")
+        return error
+
+    def read_exactly(size: int) -> bytes:
+        parts = bytearray()
+        while len(parts) < size:
+            try:
+                block = source.read(min(BLOCK_SIZE, size - len(parts)))
+            except http.client.IncompleteRead:
+                block = b""
+            except RingoError as error:
+                error.next = position.get("next")
+                raise
+            if not block:
+                raise cut_off("cut-off", f"the stream was truncated after {count} entries")
+            parts += block
+        return bytes(parts)
+
+    while "end" not in position:
+        header = _Header.parse(read_exactly(_HEADER.size))
+        if header is None:
+            raise Damaged([f"corrupt frame header after {count} entries of the stream"])
+        body = read_exactly(header.body_size)
+        problem = header.check(body)
+        if problem or (header.flags & _BLOB and not header.flags & _SKIP):
+            raise Damaged([f"{problem or 'unexpected blob reference'} after {count} entries of the stream"])
+        key, value = header.split(body)
+        if not header.flags & _SKIP:
+            count += 1
+            yield Entry(key, value, header.id, header.time)
+        elif key == _POSITION:
+            position = {**position, **parse_json(value)}
+    if position["end"] is not True:
+        raise cut_off(str(position.get("code", "error")), str(position.get("message", "the stream ended early")))
+    if position.get("entries") != count:
+        raise cut_off("cut-off", f"received {count} of {position.get('entries')} entries")
