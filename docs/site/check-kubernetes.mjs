@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { parseAllDocuments } from 'yaml'
 
-const file = new URL('../docs/kubernetes/ringo.yaml', import.meta.url)
+const file = new URL('../kubernetes/ringo.yaml', import.meta.url)
 for (const document of parseAllDocuments(readFileSync(file, 'utf8'))) {
   const object = document.toJS()
   const { [object.kind]: Kind } = await import(`kubernetes-models/${object.apiVersion}/${object.kind}`)

@@ -1,10 +1,10 @@
-// The site of the pages, which are written for the repository. scripts/site builds it.
+// Renders the repository's Markdown pages as a site. Built by scripts/site.
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitepress'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = fileURLToPath(new URL('../../..', import.meta.url))
 const read = file => readFileSync(resolve(root, file), 'utf8')
 const icon = 'data:image/svg+xml,' + encodeURIComponent(read('http/src/main/resources/dev/ringo/http/page/icon.svg'))
 
@@ -16,14 +16,14 @@ const page = name => ({
 const group = (text, pages, more = []) => ({ text, items: [...pages.map(page), ...more] })
 const decisions = readdirSync(resolve(root, 'docs/decisions')).map(file => 'docs/decisions/' + file.replace('.md', ''))
 
-/** Tells which language the text of an indented block is in. */
+/** Guesses the language of an indented code block. */
 function languageOf(text) {
   if (text.startsWith('$ ')) return 'shellsession'
   if (text.startsWith('<')) return 'xml'
   return /[;{]$/m.test(text) ? 'java' : 'txt'
 }
 
-function forTheSite(markdown) {
+function adaptForSite(markdown) {
   markdown.core.ruler.push('for-the-site', ({ tokens, env }) => {
     for (const token of tokens) {
       if (token.type === 'code_block') {
@@ -37,7 +37,7 @@ function forTheSite(markdown) {
   })
 }
 
-/** The site has no files of the repository besides pages: of links to them, only the text is left. */
+/** Rewrites a link. The site contains only pages, so links to other files become plain text. */
 function adapt(open, close, from) {
   const [path, ...anchor] = open.attrGet('href').split('#')
   if (!path || /^\w+:/.test(path)) return
@@ -71,16 +71,16 @@ export default defineConfig({
   title: 'Ringo',
   description: 'A replicated store for records that never change',
   lang: 'en',
-  srcDir: '..',
-  srcExclude: ['{bom,http/src,http/target,journal,node,sharding,site,target,testkit}/**'],
+  srcDir: '../..',
+  srcExclude: ['{bom,core,docs/site,http/src,http/target,journal,node,sharding,target,testkit}/**'],
   rewrites: page => page.replace(/README\.md$/, 'index.md'),
-  outDir: '../target/site',
-  cacheDir: '../target/site-cache',
+  outDir: '../../target/site',
+  cacheDir: '../../target/site-cache',
   cleanUrls: false,
   head: [['link', { rel: 'icon', href: icon }]],
   buildEnd: checkAnchors,
   vite: {
-    // The pages are outside of this directory, and do not find its packages by themselves.
+    // The pages are outside this directory, so they cannot resolve its packages.
     plugins: [{
       name: 'packages-of-the-site',
       enforce: 'pre',
@@ -88,9 +88,9 @@ export default defineConfig({
     }],
   },
   markdown: {
-    // As in the repository.
+    // Matches GitHub's anchors.
     anchor: { slugify: heading => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-') },
-    config: forTheSite,
+    config: adaptForSite,
     codeTransformers: [
       {
         // The button copies commands without their output.
@@ -107,7 +107,7 @@ export default defineConfig({
     search: {
       provider: 'local',
       options: {
-        // What users search for is not in these pages.
+        // Exclude contributor pages from the search index.
         _render: (text, env, markdown) =>
           /^(CHANGELOG|docs\/decisions)/.test(env.relativePath) ? '' : markdown.render(text, env),
       },
