@@ -14,7 +14,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} nodes take no values.'
+          summary: '{{ $value }} nodes reject writes.'
           runbook: docs/run/disk-full.md
       - alert: RingoNodeMissing
         expr: max(ringo_cluster_nodes_missing) > 0
@@ -35,7 +35,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} chunks have fewer copies than wanted.'
+          summary: '{{ $value }} chunks are under-replicated.'
           runbook: docs/run/index.md
       - alert: RingoDiskFillsUp
         expr: ringo_disk_size_bytes > 0 and predict_linear(ringo_disk_free_bytes[6h], 3 * 86400) < 0

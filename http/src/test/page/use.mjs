@@ -12,7 +12,7 @@ test('a cluster that is well says so, with its nodes, domains and load', async (
   const page = await open(t);
   await state(page, 'ok');
   assert.equal(await page.textContent('h1'), 'Everything is well.');
-  assert.match(await page.textContent('.lead'), /^All 3 nodes are up, and \d+ chunks have every copy wanted\.$/);
+  assert.match(await page.textContent('.lead'), /^All 3 nodes are up, and \d+ chunks are fully replicated\.$/);
   const nodes = page.locator('.nodes tbody tr');
   // A node says nothing of its load until it has counted for a while.
   await nodes.filter({ hasText: 'a second' }).nth(2).waitFor();

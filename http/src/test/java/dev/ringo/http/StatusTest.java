@@ -116,15 +116,15 @@ final class StatusTest {
     gateway.ringo.health = List.of(new Answer(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(
-            "{'state':'ok','sentence':'Data is moving: 1 copy is being filled, with 60 entries to go.',"
+            "{'state':'ok','summary':'Data is moving: 1 replica is catching up, with 60 entries to go.',"
                 + "'nodes':1,'away':[],'missing_nodes':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
-                + "'unavailable':0,'doubtful':0,'filling':1,'leaving':0,'owners_elsewhere':0,'behind_entries':60,"
-                + "'damaged':0,'mended':5,'differing':0,'quarantined':0,'troubles':[],"
+                + "'unavailable':0,'force_recovered':0,'catching_up':1,'leaving':0,'misplaced_owners':0,'behind_entries':60,"
+                + "'damaged':0,'repaired':5,'differing':0,'quarantined':0,'read_only_nodes':[],"
                 + "'moving':[{'id':'"
                 + info.id()
                 + "','domain':'a/b','path':'a%2Fb','chunk':3,'node':'"
                 + A
-                + "','has':40,'behind':60}]}");
+                + "','entries':40,'behind':60}]}");
     assertThat(gateway.post("/mon/ring/health", "").status()).isEqualTo(405);
   }
 

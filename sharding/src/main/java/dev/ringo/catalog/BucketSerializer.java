@@ -60,7 +60,7 @@ public final class BucketSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     if (!manifest.equals(MANIFEST)) {
-      throw new NotSerializableException("a bucket of form " + manifest);
+      throw new NotSerializableException("unknown bucket format " + manifest);
     }
     return decode(bytes);
   }

@@ -155,7 +155,7 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<List<CatalogEntry>> list(
       Optional<DomainName> after, int most, Duration timeout) {
     if (most < 0) {
-      throw new IllegalArgumentException("a page has at least 1 domain, not " + most);
+      throw new IllegalArgumentException("the page size must be at least 1, not " + most);
     }
     return isKept()
         ? completedFuture(page(after, most))

@@ -94,7 +94,8 @@ final class CatalogFiles extends AbstractActor {
         return JSON.readValue(CheckedFile.read(file), type);
       } catch (IOException e) {
         Path kept = file.resolveSibling(file.getFileName() + ".damaged");
-        String what = "{} cannot be read, and is kept as {}. Other nodes may know what it said: {}";
+        String what = "{} cannot be read, and is kept as {}. Its contents may be recovered from other"
+            + " nodes: {}";
         LOG.error(what, file, kept, e.toString());
         keep(file, kept);
       }
@@ -106,7 +107,7 @@ final class CatalogFiles extends AbstractActor {
     try {
       Files.copy(damaged, kept, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.error("{} cannot be kept: {}", damaged, e.toString());
+      LOG.error("{} cannot be quarantined: {}", damaged, e.toString());
     }
   }
 

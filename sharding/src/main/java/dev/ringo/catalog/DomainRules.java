@@ -187,9 +187,9 @@ public record DomainRules(SortedMap<String, Register> registers) {
               .filter(Instant.EPOCH::isBefore)
               .map(
                   complianceEnd().equals(lockEnd())
-                      ? "the domain is locked for compliance until %s, and nobody can end that"
+                      ? "the domain is locked for compliance until %s, and the lock cannot be lifted"
                           ::formatted
-                      : "the domain is locked until %s: 'ringo rules DOMAIN --lock off' ends that"
+                      : "the domain is locked until %s: 'ringo rules DOMAIN --lock off' lifts the lock"
                           ::formatted);
       case HELD -> {
         List<byte[]> held = key.map(List::of).orElseGet(this::holds);
@@ -199,7 +199,8 @@ public record DomainRules(SortedMap<String, Register> registers) {
             .map(first -> new String(first, StandardCharsets.UTF_8))
             .map(
                 first ->
-                    "the key '%s' is under a legal hold%s: 'ringo rules DOMAIN --release %s' ends that"
+                    ("the key '%s' is under a legal hold%s: 'ringo rules DOMAIN --release %s' releases"
+            + " it")
                         .formatted(first, others, first));
       }
       default -> Optional.empty();

@@ -24,8 +24,8 @@ import dev.ringo.owner.CreateChunk.CreateReply;
 import dev.ringo.owner.CreateChunk.CreateStatus;
 import dev.ringo.owner.OwnerSettings;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.Failure;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.NodesWithMore;
 import dev.ringo.request.ReadException;
@@ -245,7 +245,7 @@ final class ClusterClient extends StatusClient implements Extension {
               Reason.INVALID,
               "a value of "
                   + value.length()
-                  + " bytes is longer than ringo.client.max-reply-bytes: take RingoClient.stream"));
+                  + " bytes is longer than ringo.client.max-reply-bytes: use RingoClient.stream"));
     }
     int length = (int) value.length();
     ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, length, options.timeout());
@@ -266,8 +266,8 @@ final class ClusterClient extends StatusClient implements Extension {
                 return new ValueResult.Found<>(bytes.array());
               }
               return failure instanceof TimeoutException
-                  ? failed(Reason.TIMEOUT, "the value did not come in time")
-                  : failed(Reason.UNAVAILABLE, "no node that answers has the value: " + failure);
+                  ? failed(Reason.TIMEOUT, "timed out reading the value")
+                  : failed(Reason.UNAVAILABLE, "no reachable node has the value: " + failure);
             });
   }
 

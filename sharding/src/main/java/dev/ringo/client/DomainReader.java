@@ -340,7 +340,7 @@ record DomainReader<K, V>(
     return new ReadException(
         new Failure(
             why.reason(),
-            "the %s of entry %s: %s; %s is behind it"
+            "the %s of entry %s: %s; resume from %s to skip it"
                 .formatted(what, entry.value().entry(), why.message(), entry.next())));
   }
 }

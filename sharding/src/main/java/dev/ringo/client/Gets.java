@@ -49,7 +49,7 @@ record Gets(
   private static final ChunkRead NOTHING = new Some(List.of(), 0, 0, 0, false);
 
   private static final Failure KEYS_NOT_SURE =
-      new Failure(Reason.UNAVAILABLE, "nodes that are missing or just back may have more keys");
+      new Failure(Reason.UNAVAILABLE, "nodes that are missing or have just rejoined may have more keys");
 
   /** The request of a get to one chunk, and its outcome; empty if the chunk was not asked yet. */
   private record Read(ReadRequest request, Optional<ChunkRead> outcome) {}

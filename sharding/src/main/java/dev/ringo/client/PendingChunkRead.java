@@ -27,7 +27,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   private static final Failure UNSORTED =
       new Failure(
           Reason.BUSY,
-          "the keys are being sorted for their first search: try again a little later");
+          "the keys are being sorted for their first search: try again later");
 
   private final KnownChunks chunks;
   private final ReplyBudget budget;
@@ -204,13 +204,13 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       return new ChunkRead.Failed(
           new Failure(
               Reason.DAMAGED,
-              "no copy that answers can read the entry at %s: %s is behind it"
+              "no reachable replica can read the entry at %s: resume from %s to skip it"
                   .formatted(place, behind)));
     }
     return new ChunkRead.Failed(
         isWithoutCopies
             ? Failure.NO_COPY
             : new Failure(
-                Reason.TIMEOUT, "no answer from the owner and a majority of the copies in time"));
+                Reason.TIMEOUT, "timed out waiting for the owner and a majority of the replicas"));
   }
 }

@@ -112,7 +112,7 @@ final class Puts {
     if (deadlineNanos - System.nanoTime() <= 0) {
       return CompletableFuture.completedFuture(
           new NotStored(
-              new Failure(Reason.TIMEOUT, "this node's disk did not take the value in time")));
+              new Failure(Reason.TIMEOUT, "timed out writing the value to this node's disk")));
     }
     try {
       IncomingValue incoming = receive();
@@ -196,7 +196,7 @@ final class Puts {
   private static Failure failureOf(Optional<PutStatus> transfer) {
     if (transfer.isEmpty()) {
       return new Failure(
-          Reason.UNAVAILABLE, "this node failed, or stops, and did not put the entry");
+          Reason.UNAVAILABLE, "this node failed or is shutting down, and did not put the entry");
     }
     return switch (transfer.get()) {
       case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
@@ -204,8 +204,8 @@ final class Puts {
       case BUSY -> Failure.busy("domain");
       case FULL ->
           new Failure(
-              Reason.FULL, "most of the copies' nodes cannot write the value to their disks");
-      default -> new Failure(Reason.TIMEOUT, "the value did not get to most of its copies in time");
+              Reason.FULL, "the value cannot be written to disk on a majority of the replicas");
+      default -> new Failure(Reason.TIMEOUT, "timed out transferring the value to a majority of the replicas");
     };
   }
 
@@ -252,7 +252,7 @@ final class Puts {
                         text ->
                             new Failure(
                                 Reason.INVALID,
-                                "an idempotency key has 1 to %s bytes, not %s"
+                                "an idempotency key must have 1 to %s bytes, not %s"
                                     .formatted(
                                         PutOptions.MAX_IDEMPOTENCY_KEY_BYTES,
                                         text.getBytes(StandardCharsets.UTF_8).length))))
@@ -265,7 +265,7 @@ final class Puts {
         : Optional.of(
             new Failure(
                 Reason.INVALID,
-                "a value has at most %s bytes (ringo.value.max), not %s"
+                "a value may have at most %s bytes (ringo.value.max), not %s"
                     .formatted(limits.max(), value.length)));
   }
 }

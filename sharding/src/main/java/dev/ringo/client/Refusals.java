@@ -21,19 +21,19 @@ final class Refusals {
 
   static Failure of(Decision outcome) {
     return switch (outcome) {
-      case DONE -> throw new IllegalArgumentException("it did not fail");
+      case DONE -> throw new IllegalArgumentException("not a failure");
       case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
-      case OTHER_KIND -> new Failure(Reason.OTHER_KIND, "it is a domain and no table, or a table");
+      case OTHER_KIND -> new Failure(Reason.OTHER_KIND, "the name belongs to a table instead of a domain, or vice versa");
       case LOCKED, HELD ->
           new Failure(
-              Reason.LOCKED, "a lock or a legal hold forbids it: the domain's rules say more");
+              Reason.LOCKED, "a lock or a legal hold forbids it: see the domain's retention policy");
       case TOO_MANY_HOLDS ->
           new Failure(
               Reason.INVALID,
-              "the keys of a domain that are or were held have at most 64 KiB in all");
+              "a domain's current and former held keys are limited to 64 KiB in total");
       case UNAVAILABLE ->
-          new Failure(Reason.UNAVAILABLE, "most nodes have to answer, and nothing is done");
-      case UNKNOWN -> new Failure(Reason.TIMEOUT, "most nodes did not confirm it in time");
+          new Failure(Reason.UNAVAILABLE, "a majority of the nodes must be reachable; nothing was changed");
+      case UNKNOWN -> new Failure(Reason.TIMEOUT, "timed out waiting for a majority of the nodes to confirm the change");
     };
   }
 }

@@ -19,8 +19,8 @@ final class ReplyBudget {
   static final Failure EXHAUSTED =
       new Failure(
           Reason.BUSY,
-          "this client has as many bytes of values under way as ringo.client.max-reply-bytes"
-              + " allows: try again a little later");
+          "this client has reached its limit of reply bytes in flight"
+            + " (ringo.client.max-reply-bytes): try again later");
 
   private final AtomicLong all;
   private final long limit;

@@ -83,7 +83,8 @@ public final class RingoStore {
       throw new ConfigException.BadValue(
           config.getValue(path).origin(),
           path,
-          "it takes at least the longest value of a message, or a block of a longer one, + %s = %s bytes"
+          ("must be at least the largest inline value or block of a large value + %s = %s"
+            + " bytes")
               .formatted(AROUND_A_VALUE, needed));
     }
   }

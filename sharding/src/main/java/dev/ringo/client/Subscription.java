@@ -211,7 +211,7 @@ public final class Subscription<K, V> {
             () ->
                 failure(
                     Reason.INVALID,
-                    "has no place %s a state in the table %s: take another name"
+                    "has no offset %s a state in the table %s: use another name"
                         .formatted(hasState ? "with" : "without", places.name())));
   }
 
@@ -224,7 +224,7 @@ public final class Subscription<K, V> {
               if (FailedResult.succeeded(result) instanceof WriteResult.Written written) {
                 return new Saved(written.version(), before.domain(), next, state);
               }
-              throw failure(Reason.BUSY, "was continued by another stream: start this one again");
+              throw failure(Reason.BUSY, "was advanced by another stream: restart this one");
             });
   }
 

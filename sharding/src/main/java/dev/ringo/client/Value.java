@@ -51,7 +51,7 @@ public final class Value {
   public byte[] bytes() {
     if (bytes == null) {
       throw new IllegalStateException(
-          "a value of " + length() + " bytes is read with RingoClient.stream");
+          "a value of " + length() + " bytes must be read with RingoClient.stream");
     }
     return bytes;
   }

@@ -218,9 +218,9 @@ public final class ClusterClock implements Extension {
     if (isWrong == own.equals(correct)) {
       isWrong = !isWrong;
       if (isWrong) {
-        LOG.warn("This machine's clock says {}. Most nodes say {}, and this counts", own, correct);
+        LOG.warn("Clock skew: the local time is {}; using {}, the time of a majority of the nodes", own, correct);
       } else {
-        LOG.info("This machine's clock is right again");
+        LOG.info("The local clock is in sync again");
       }
     }
   }

@@ -229,7 +229,7 @@ public final class ClusterView implements Extension {
         .forEach(
             node -> {
               missingSince.remove(node);
-              log.info("{} is not missing any more", node);
+              log.info("{} is no longer missing", node);
             });
   }
 

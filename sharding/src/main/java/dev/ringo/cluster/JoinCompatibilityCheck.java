@@ -38,7 +38,7 @@ public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
         ? Valid.getInstance()
         : new Invalid(
             seq(
-                "these releases of Ringo do not work together: %s is %d, not %d"
+                "these releases of Ringo are incompatible: %s is %d, not %d"
                     .formatted(PROTOCOL, protocol(joining), protocol(members))));
   }
 

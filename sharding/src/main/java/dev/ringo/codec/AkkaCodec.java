@@ -18,7 +18,7 @@ record AkkaCodec<T>(Class<T> type, Serialization serialization) implements Codec
   @Override
   public byte[] encode(T value) {
     if (value == null) {
-      throw new CodecException("null is no " + type.getName());
+      throw new CodecException("cannot encode null as " + type.getName());
     }
     try {
       Serializer serializer = serialization.findSerializerFor(value);
@@ -32,7 +32,7 @@ record AkkaCodec<T>(Class<T> type, Serialization serialization) implements Codec
           .put(bytes)
           .array();
     } catch (Exception e) { // Serializers throw any exception, even undeclared checked ones.
-      throw new CodecException("Akka does not serialize " + type.getName() + ": " + e, e);
+      throw new CodecException("Akka cannot serialize " + type.getName() + ": " + e, e);
     }
   }
 
@@ -46,7 +46,7 @@ record AkkaCodec<T>(Class<T> type, Serialization serialization) implements Codec
       Object value = serialization.deserialize(rest, serializer, manifest).get();
       return type.cast(Objects.requireNonNull(value));
     } catch (Exception e) { // Serializers throw any exception, even undeclared checked ones.
-      throw new CodecException("Akka does not make " + type.getName() + " of this: " + e, e);
+      throw new CodecException("Akka cannot deserialize " + type.getName() + " from these bytes: " + e, e);
     }
   }
 

@@ -7,7 +7,7 @@ enum BytesCodec implements Codec<byte[]> {
   @Override
   public byte[] encode(byte[] value) {
     if (value == null) {
-      throw new CodecException("null is no array of bytes");
+      throw new CodecException("cannot encode null as bytes");
     }
     return value;
   }

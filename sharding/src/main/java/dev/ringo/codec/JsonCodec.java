@@ -32,12 +32,12 @@ record JsonCodec<T>(ObjectWriter writer, ObjectReader reader, String type) imple
   @Override
   public byte[] encode(T value) {
     if (value == null) {
-      throw new CodecException("null is no " + type);
+      throw new CodecException("cannot encode null as " + type);
     }
     try {
       return writer.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
-      throw new CodecException("no JSON of " + type + ": " + e.getOriginalMessage(), e);
+      throw new CodecException("cannot write JSON for " + type + ": " + e.getOriginalMessage(), e);
     }
   }
 
@@ -45,7 +45,7 @@ record JsonCodec<T>(ObjectWriter writer, ObjectReader reader, String type) imple
   public T decode(byte[] bytes) {
     T value = read(bytes);
     if (value == null) {
-      throw new CodecException("not JSON of " + type + ": null");
+      throw new CodecException("invalid JSON for " + type + ": null");
     }
     return value;
   }
@@ -54,9 +54,9 @@ record JsonCodec<T>(ObjectWriter writer, ObjectReader reader, String type) imple
     try {
       return reader.readValue(bytes);
     } catch (JsonProcessingException e) {
-      throw new CodecException("not JSON of " + type + ": " + e.getOriginalMessage(), e);
+      throw new CodecException("invalid JSON for " + type + ": " + e.getOriginalMessage(), e);
     } catch (IOException e) {
-      throw new CodecException("not JSON of " + type + ": " + e.getMessage(), e);
+      throw new CodecException("invalid JSON for " + type + ": " + e.getMessage(), e);
     }
   }
 }

@@ -12,7 +12,7 @@ enum Utf8Codec implements Codec<String> {
   @Override
   public byte[] encode(String value) {
     if (value == null) {
-      throw new CodecException("null is no text");
+      throw new CodecException("cannot encode null as text");
     }
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));
@@ -20,7 +20,7 @@ enum Utf8Codec implements Codec<String> {
       encoded.get(bytes);
       return bytes;
     } catch (CharacterCodingException e) {
-      throw new CodecException("the text has half of a surrogate pair, which is not Unicode", e);
+      throw new CodecException("the text has an unpaired surrogate, which is not valid Unicode", e);
     }
   }
 

@@ -152,7 +152,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   private Behavior<Object> onGivenUp(GivenUp lost) {
     members
         .giveUp(lost.node())
-        .forEach(member -> getContext().getLog().warn("{} was given up by an operator", member));
+        .forEach(member -> getContext().getLog().warn("{} was declared lost by an operator", member));
     return look();
   }
 
@@ -283,7 +283,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
         && now - withStoreAt.getAsLong() > StoreMembers.LOST.toNanos()) {
       getContext()
           .getLog()
-          .warn("No store of this cluster can be reached any more: this member ends");
+          .warn("No store of this cluster is reachable: shutting down this member");
       cluster.down(cluster.selfAddress());
     }
   }
@@ -306,7 +306,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   }
 
   private void leave() {
-    getContext().getLog().warn("Most stores are in another cluster: this one ends");
+    getContext().getLog().warn("A majority of the stores is in another cluster: leaving this one");
     // Members without copies would be left alone.
     members
         .all()
@@ -327,7 +327,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
         .filter(member -> !isOnItsWayOut(member))
         .forEach(
             member -> {
-              getContext().getLog().warn("Most stores voted to remove {}", member);
+              getContext().getLog().warn("A majority of the stores voted to remove {}", member);
               cluster.down(member.address());
             });
   }
@@ -379,8 +379,8 @@ final class MembershipVoter extends AbstractBehavior<Object> {
       getContext()
           .getLog()
           .warn(
-              "Most of the {} stores that vote have to agree before members can be removed, and too"
-                  + " few of them can be reached, or their disks are slow",
+              "Removing members requires a majority of the {} voting stores, but too few are"
+            + " reachable or their disks are slow",
               vote.roster().voters().size());
     }
   }

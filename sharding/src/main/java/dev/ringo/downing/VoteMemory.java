@@ -128,7 +128,7 @@ public final class VoteMemory extends Setup {
         byte[] bytes = Files.readAllBytes(file.get());
         state = SerializationExtension.get(system).deserialize(bytes, State.class).get();
       } catch (IOException | RuntimeException e) {
-        LOG.warn("{} cannot be read, and is written anew: {}", file.get(), e.toString());
+        LOG.warn("{} cannot be read and will be rewritten: {}", file.get(), e.toString());
       }
     }
     return state;
@@ -139,7 +139,7 @@ public final class VoteMemory extends Setup {
       // Any bytes are text in this encoding, so a damaged line spoils no other.
       formerVoters = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      LOG.warn("{} cannot be read, and is written anew: {}", file, e.toString());
+      LOG.warn("{} cannot be read and will be rewritten: {}", file, e.toString());
     }
   }
 

@@ -139,7 +139,7 @@ public final class Eraser {
       } catch (IOException | RuntimeException e) {
         rest = rest.compareTo(LONGEST_REST) < 0 ? rest : LONGEST_REST;
         restUntil = System.nanoTime() + rest.toNanos();
-        LOG.warn("An erasure is not complete, and is tried again in {}: {}", rest, e.toString());
+        LOG.warn("An erasure is incomplete and will be retried in {}: {}", rest, e.toString());
       }
     }
   }

@@ -275,7 +275,7 @@ final class ErasurePass {
       local.values().orElseThrow().files().keepNeeded(chunk, LocalCopies::namesIn);
     } catch (IOException e) {
       // The cleaner of leftovers deletes them later, as all values that no entry needs.
-      LOG.info("Values may be left over in {}: {}", chunk, e.toString());
+      LOG.info("Orphaned values may remain in {}: {}", chunk, e.toString());
     }
   }
 }

@@ -18,12 +18,12 @@ public record Advice(String works, String todo, String command, String page) {
   private static final String NOTHING = "Nothing can be read or written.";
 
   static final Advice WAIT =
-      new Advice(ALL, "Wait: the copies are being made.", "./ringo status", "run/monitor");
+      new Advice(ALL, "Wait: the replicas are being rebuilt.", "./ringo status", "run/monitor");
 
   static final Advice SCRUB =
       new Advice(
           ALL,
-          "Have the nodes compare their copies, which mends what another copy has intact.",
+          "Run a scrub, which compares the replicas and repairs damage from an intact one.",
           "./ringo scrub",
           "run/damaged-data");
 
@@ -45,9 +45,11 @@ public record Advice(String works, String todo, String command, String page) {
 
   static Advice room(ClusterHealth health) {
     return new Advice(
-        "Everything can be read. Values can be put where enough other nodes have room.",
+        "Everything can be read. Values can be put where enough other nodes have free"
+            + " space.",
         health.onDisk()
-            ? "Make room on the node's disk, or add nodes. If the disk is broken, replace it."
+            ? "Free up space on the node's disk, or add nodes. If the disk is broken, replace"
+            + " it."
             : "Add nodes, or raise ringo.memory.max-bytes.",
         "./ringo ring",
         "run/disk-full");
@@ -63,10 +65,10 @@ public record Advice(String works, String todo, String command, String page) {
     return new Advice(
         ALL,
         isOne
-            ? "Start the node again. If its disk is lost, make an empty directory of the same name"
-                + " first."
-            : "Start the missing nodes again. If a disk is lost, make an empty directory of the"
-                + " same name first.",
+            ? "Restart the node. If its disk is lost, first create an empty directory with the"
+            + " same name."
+            : "Restart the missing nodes. If a disk is lost, first create an empty directory"
+            + " with the same name.",
         start(health, directory) + " --join HOST:PORT",
         "run/replace-a-machine");
   }
@@ -82,10 +84,12 @@ public record Advice(String works, String todo, String command, String page) {
     List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
     return new Advice(
         working == 0
-            ? "Nothing can be written. A get with read=any finds what the nodes that answer have."
+            ? "Nothing can be written. A get with read=any returns the data on the reachable"
+            + " nodes."
             : "All other domains can be read and written.",
-        "Start the missing nodes again, and nothing is lost. Only if their disks are gone for good,"
-            + " go on without them: this command says what that gives up.",
+        "Restart the missing nodes to recover without data loss. Continue without them"
+            + " only if their disks are permanently lost: this command shows what would be"
+            + " lost.",
         missing.isEmpty()
             ? "./ringo ring"
             : missing.stream().collect(Collectors.joining(" ", "./ringo forget ", "")),

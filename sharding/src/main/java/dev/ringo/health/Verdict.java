@@ -39,25 +39,25 @@ record Verdict(State state, Optional<Advice> advice, String sentence) {
     State lost = isAll ? State.UNAVAILABLE : State.SOME_UNAVAILABLE;
     if (numbers.nodes() == 0) {
       return new Verdict(
-          State.UNAVAILABLE, Advice.moreNodes(numbers), "No node of the cluster holds copies.");
+          State.UNAVAILABLE, Advice.moreNodes(numbers), "The cluster has no storage nodes.");
     } else if (numbers.unavailable() > 0) {
       return new Verdict(
           lost,
           Advice.restartOrForget(numbers),
-          count(numbers.unavailable(), "chunk takes", "chunks take")
-              + " no values: most of the copies cannot be reached.");
+          count(numbers.unavailable(), "chunk rejects", "chunks reject")
+              + " writes: a majority of the replicas is unreachable.");
     } else if (numbers.missing() > 0) {
       return new Verdict(
           lost,
           Advice.restartOrForget(numbers),
           count(numbers.missing(), "chunk has", "chunks have")
-              + " no copy on any node that can be reached.");
+              + " no replica on any reachable node.");
     } else if (!numbers.troubles().isEmpty()) {
       return new Verdict(
           State.READS_ONLY,
           Advice.room(numbers),
-          count(numbers.troubles().size(), "node takes", "nodes take")
-              + " no values: "
+          count(numbers.troubles().size(), "node rejects", "nodes reject")
+              + " writes: "
               + names(numbers.troubles()));
     }
     return tooFew(numbers);
@@ -65,7 +65,7 @@ record Verdict(State state, Optional<Advice> advice, String sentence) {
 
   private static Verdict tooFew(ClusterHealth numbers) {
     String few =
-        count(numbers.incomplete(), "chunk has", "chunks have") + " fewer copies than wanted";
+        count(numbers.incomplete(), "chunk is", "chunks are") + " under-replicated";
     if (!numbers.away().isEmpty()) {
       String away =
           "%s of %s %s not answer"
@@ -80,23 +80,23 @@ record Verdict(State state, Optional<Advice> advice, String sentence) {
     } else if (numbers.incomplete() > 0) {
       String why =
           numbers.nodes() < numbers.copiesWanted()
-              ? ": it takes %s nodes, and there %s."
+              ? ": %s nodes are required, and there %s."
                   .formatted(numbers.copiesWanted(), are(numbers.nodes()))
               : numbers.filling() > 0
-                  ? "; " + count(numbers.filling(), "is", "are") + " being filled."
+                  ? "; " + count(numbers.filling(), "is", "are") + " catching up."
                   : ".";
       return new Verdict(State.COPIES_MISSING, adviceOnTooFew(numbers), few + why);
     } else if (numbers.damaged() > 0) {
       return new Verdict(
           State.COPIES_MISSING,
           Advice.SCRUB,
-          count(numbers.damaged(), "damaged place is", "damaged places are") + " not mended yet.");
+          count(numbers.damaged(), "damaged range is", "damaged ranges are") + " not repaired yet.");
     } else if (numbers.differing() > 0) {
       return new Verdict(
           State.COPIES_MISSING,
           Advice.REPORT,
           count(numbers.differing(), "entry is", "entries are")
-              + " intact in two copies and not the same: see the logs.");
+              + " intact but different on two replicas: see the logs.");
     }
     return new Verdict(State.OK, Optional.empty(), inOrder(numbers));
   }
@@ -114,12 +114,12 @@ record Verdict(State state, Optional<Advice> advice, String sentence) {
     if (numbers.leaving() + numbers.ownersElsewhere() > 0) {
       return "Data is moving: %s and %s are on their way to other nodes%s"
           .formatted(
-              count(numbers.leaving(), "copy", "copies"),
+              count(numbers.leaving(), "replica", "replicas"),
               count(numbers.ownersElsewhere(), "owner", "owners"),
               numbers.behind() > 0 ? ", " + entries : ".");
     } else if (numbers.filling() > 0) {
-      String filling = count(numbers.filling(), "copy is", "copies are");
-      return "Data is moving: " + filling + " being filled, " + entries;
+      String filling = count(numbers.filling(), "replica is", "replicas are");
+      return "Data is moving: " + filling + " catching up, " + entries;
     } else if (numbers.joining() + numbers.leavingNodes() > 0) {
       return count(numbers.joining(), "node joins", "nodes join")
           + " and "
@@ -131,8 +131,8 @@ record Verdict(State state, Optional<Advice> advice, String sentence) {
         ? up + "; there are no domains yet."
         : up
             + ", and "
-            + count(numbers.chunks(), "chunk has", "chunks have")
-            + " every copy wanted.";
+            + count(numbers.chunks(), "chunk is", "chunks are")
+            + " fully replicated.";
   }
 
   private static String are(int nodes) {

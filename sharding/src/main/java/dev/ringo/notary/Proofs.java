@@ -67,8 +67,8 @@ public final class Proofs implements Extension {
   private static final Failure NOT_IN_TIME =
       new Failure(
           Reason.TIMEOUT,
-          "no copy could prove it in time: the first proof of a chunk reads all of it, and damaged"
-              + " copies are repaired first, so try again");
+          "no replica could prove it in time: the first proof of a chunk reads all of it,"
+            + " and damaged replicas are repaired first, so try again");
 
   private static final String EXPIRED =
       "the values of the earlier proof have expired, so nothing can be compared with it: prove the"

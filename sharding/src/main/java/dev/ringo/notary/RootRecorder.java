@@ -88,7 +88,7 @@ public final class RootRecorder {
       }
       return true;
     } catch (CompletionException e) {
-      LOG.debug("The roots before {} are not removed now: {}", chunk.id(), e.toString());
+      LOG.debug("Cannot remove the roots before {} yet: {}", chunk.id(), e.toString());
       return false;
     }
   }
@@ -109,7 +109,7 @@ public final class RootRecorder {
       }
       return proven.isPresent();
     } catch (CompletionException e) {
-      LOG.debug("The root of {} is not recorded now: {}", chunk.id(), e.toString());
+      LOG.debug("Cannot record the root of {} yet: {}", chunk.id(), e.toString());
       return false;
     }
   }

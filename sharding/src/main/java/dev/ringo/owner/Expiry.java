@@ -138,7 +138,8 @@ final class Expiry {
         && (allowed == Decision.LOCKED || allowed == Decision.HELD)
         && warned.add(chunk.id())) {
       LOG.warn(
-          "{} was deleted by nodes that did not know of its lock or legal hold: the copy {} stays",
+          "{} was deleted by nodes that did not know of its lock or legal hold: replica {}"
+            + " is retained",
           chunk.domain(),
           chunk.id().directoryName());
     }

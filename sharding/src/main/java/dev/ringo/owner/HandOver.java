@@ -76,7 +76,7 @@ public final class HandOver implements Extension {
       throw new ConfigException.BadValue(
           config.getValue(phase).origin(),
           phase,
-          "it has to be longer than ringo.leave.timeout, which is " + limit.toSeconds() + " s");
+          "must be longer than ringo.leave.timeout, which is " + limit.toSeconds() + " s");
     }
     CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-copies", () -> get(system).begin());
   }
@@ -152,7 +152,7 @@ public final class HandOver implements Extension {
                 local
                     .copyOf(chunk)
                     .map(HandOver::name)
-                    .orElse("the owner or an unread copy of " + chunk))
+                    .orElse("the owner or an unread replica of " + chunk))
         .toList();
   }
 

@@ -223,8 +223,9 @@ final class KnownEntriesLoader {
       askSource();
     } else if (!isComplete) {
       LOG.warn(
-          "No copy of {} says who all its newest entries are, for some are damaged: puts with ids"
-              + " up to second {} are refused, and for {} seconds those with idempotency keys",
+          "The deduplication window of {} is incomplete because every replica has damaged"
+            + " entries: puts with ids up to second {} are refused, and for {} seconds so are"
+            + " puts with idempotency keys",
           chunk,
           known.horizonSeconds(),
           limits.keySeconds());

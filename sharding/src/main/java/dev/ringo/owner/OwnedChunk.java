@@ -290,7 +290,8 @@ final class OwnedChunk extends CopyFeeds {
           .actor()
           .getLog()
           .warn(
-              "Chunk {} of {} ({}) goes on from the {} copies that are left: most were lost",
+              "Forced recovery of chunk {} of {} ({}) from the {} remaining replicas: a"
+            + " majority was lost",
               info.number(),
               info.domain(),
               id,

@@ -99,7 +99,7 @@ final class ReturnedCopies implements HandIn.Effects {
     try {
       step.run();
     } catch (DamagedEntryException e) {
-      LOG.debug("{} takes nothing from a returned copy now: {}", id, e.getMessage());
+      LOG.debug("{} cannot merge from a returned replica yet: {}", id, e.getMessage());
     }
   }
 
@@ -110,8 +110,9 @@ final class ReturnedCopies implements HandIn.Effects {
           .actor()
           .getLog()
           .error(
-              "{} long values that node {} came back with, in its copy of {}, cannot be brought to"
-                  + " most copies: {}. Their entries are kept there, and tried again later",
+              "{} large values that node {} returned with, in its replica of {}, cannot be"
+            + " transferred to a majority of the replicas: {}. Their entries are kept there and"
+            + " will be retried",
               left.size(),
               values.from().node(),
               id,

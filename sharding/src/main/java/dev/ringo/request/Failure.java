@@ -10,14 +10,14 @@ import java.util.List;
 public record Failure(Reason reason, String message) {
 
   public static final Failure NO_COPY =
-      new Failure(Reason.UNAVAILABLE, "no node that answers has a copy of the domain");
+      new Failure(Reason.UNAVAILABLE, "no reachable node has a replica of the domain");
 
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
 
   public static final Failure NAME_LOOKUP_TIMEOUT =
       new Failure(
-          Reason.UNAVAILABLE, "no node said in time whether the domain or table exists: try again");
+          Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
 
   private static final int MOST_NAMES = 5;
 
@@ -28,7 +28,7 @@ public record Failure(Reason reason, String message) {
    */
   public static Failure busy(String what) {
     return new Failure(
-        Reason.BUSY, "too much is under way for this " + what + ": try again a little later");
+        Reason.BUSY, "too many requests are in flight for this " + what + ": try again later");
   }
 
   /**

@@ -19,7 +19,7 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
   private static final Duration LINGERS = Duration.ofSeconds(10);
 
   private static final Failure NO_ANSWER =
-      new Failure(Reason.TIMEOUT, "no answer from the owner in time");
+      new Failure(Reason.TIMEOUT, "timed out waiting for the owner's reply");
 
   private final Messenger messenger;
   private final Deque<P> queue = new ArrayDeque<>();
@@ -140,7 +140,7 @@ public abstract class Lane<T, P extends PendingRequest<T>> {
 
   /** Returns the failure of a request that was not sent before its deadline. */
   protected Failure notTaken() {
-    return new Failure(Reason.TIMEOUT, "no owner took it in time");
+    return new Failure(Reason.TIMEOUT, "no owner accepted the request in time");
   }
 
   protected final void complete(P pending, T outcome) {

@@ -26,7 +26,8 @@ public record NodesWithMore(ClusterView view) {
   public static final Failure NOT_SURE =
       new Failure(
           Failure.Reason.UNAVAILABLE,
-          "no value of the key was found, but nodes that are missing or just back may have some");
+          "no value of the key was found, but nodes that are missing or have just rejoined"
+            + " may have some");
 
   /** Asks all reachable nodes, and returns the names of those that may have more. */
   public CompletionStage<List<String>> of(DomainName kept, Duration timeout) {

@@ -67,7 +67,7 @@ public final class PendingWrite<T> extends PendingRequest<T> {
   /** Leaves the outcome unknown: only the chunk's owner could tell it. */
   @Override
   void end(String message) {
-    result().complete(unknown(message + ". It is unknown whether this write was done"));
+    result().complete(unknown(message + ". The outcome of this write is unknown"));
   }
 
   /** Gives the entry another id. Only for entries that are certainly not stored. */

@@ -86,7 +86,7 @@ public final class RequestFlow<R, C>
    */
   RequestFlow(int parallelism, long maxBytes) {
     if (parallelism < 1) {
-      throw new IllegalArgumentException("the parallelism is at least 1, not " + parallelism);
+      throw new IllegalArgumentException("the parallelism must be at least 1, not " + parallelism);
     }
     this.parallelism = parallelism;
     this.maxBytes = maxBytes;

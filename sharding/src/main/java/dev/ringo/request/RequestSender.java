@@ -50,8 +50,8 @@ public final class RequestSender implements Extension {
   public static final Failure BUSY =
       new Failure(
           Reason.BUSY,
-          "this client has as much under way as max-outstanding, max-queued-bytes and"
-              + " max-reply-bytes in ringo.client allow: try again a little later");
+          "this client has reached its in-flight limit (max-outstanding, max-queued-bytes"
+            + " or max-reply-bytes in ringo.client): try again later");
 
   private final ClusterView view;
   private final Catalog catalog;
@@ -104,8 +104,8 @@ public final class RequestSender implements Extension {
   private void end(PendingRequest<?> request) {
     open.remove(request);
     request.end(
-        "this program's actor system has ended, perhaps because the cluster has removed it, as its"
-            + " log says: start the program again");
+        "this program's actor system has terminated, possibly because the cluster removed"
+            + " it (see its log): restart the program");
   }
 
   public static RequestSender get(ActorSystem<?> system) {
@@ -158,7 +158,7 @@ public final class RequestSender implements Extension {
 
   /** Returns the failure of a creation without an answer, with the nodes that it may wait for. */
   public Failure notCreatedInTime() {
-    Failure late = new Failure(Reason.TIMEOUT, "no owner and majority of nodes in time");
+    Failure late = new Failure(Reason.TIMEOUT, "timed out waiting for an owner and a majority of the nodes");
     return new Failure(Reason.TIMEOUT, late.withMissing(view.missing()).message());
   }
 
@@ -199,7 +199,7 @@ public final class RequestSender implements Extension {
         : Optional.of(
             new Failure(
                 Reason.INVALID,
-                "a key has 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + key.length));
+                "a key must have 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + key.length));
   }
 
   /** Returns the failure of every request while this member knows no node. */
@@ -219,7 +219,7 @@ public final class RequestSender implements Extension {
         ? Optional.of(
             new Failure(
                 Reason.INVALID,
-                "a name does not end with the byte 0, '#' and a number: take another"))
+                "a name must not end with the byte 0, '#' and a number: choose another"))
         : checkNodes();
   }
 

@@ -74,7 +74,7 @@ final class KeyUpdates {
     if (open.incrementAndGet() > MOST) {
       open.decrementAndGet();
       return CompletableFuture.completedFuture(
-          new NotUpdated<>(new Failure(Reason.BUSY, "too many updates wait")));
+          new NotUpdated<>(new Failure(Reason.BUSY, "too many updates are queued")));
     }
     Key key = new Key(table, new TableKey(bytes));
     Update<V> update =
@@ -98,7 +98,7 @@ final class KeyUpdates {
     if (update.left().isZero()) {
       return ended(
           new NotUpdated<>(
-              new Failure(Reason.TIMEOUT, "the updates of this key before it took all its time")));
+              new Failure(Reason.TIMEOUT, "timed out waiting for earlier updates of this key")));
     }
     return known.isPresent() ? set(update, known) : read(update);
   }
@@ -126,7 +126,7 @@ final class KeyUpdates {
     } catch (CodecException e) {
       return ended(new NotUpdated<>(new Failure(Reason.UNDECODABLE, e.getMessage())));
     }
-    V changed = Objects.requireNonNull(update.function().apply(value), "the function gave null");
+    V changed = Objects.requireNonNull(update.function().apply(value), "the function returned null");
     byte[] bytes;
     try {
       bytes = update.codec().encode(changed);

@@ -86,7 +86,7 @@ final class KnownTables {
 
   private Partitions partitionsIn(TableCreation.Found first) {
     if (!first.inTime()) {
-      throw failed(Reason.TIMEOUT, "nobody said in time whether there is such a table");
+      throw failed(Reason.TIMEOUT, "timed out looking up the table");
     }
     if (first.info().isEmpty()) {
       throw failed(Reason.NO_SUCH_DOMAIN, "the table does not exist: create it first");
@@ -103,7 +103,7 @@ final class KnownTables {
         .thenApply(
             found -> {
               if (!found.inTime()) {
-                throw failed(Reason.TIMEOUT, "nobody said in time whether there is such a domain");
+                throw failed(Reason.TIMEOUT, "timed out looking up the domain");
               }
               return found.info().orElseThrow(() -> new ReadException(Failure.NO_SUCH_DOMAIN));
             });

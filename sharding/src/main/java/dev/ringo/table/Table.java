@@ -173,7 +173,7 @@ public final class Table<K, V> {
 
   private static long checked(long version) {
     if (version < 0) {
-      throw new IllegalArgumentException("a version is not below 0: " + version);
+      throw new IllegalArgumentException("a version must not be negative: " + version);
     }
     return version;
   }
@@ -259,7 +259,7 @@ public final class Table<K, V> {
   private CompletionStage<WriteResult> put(byte[] key, byte[] value, Duration timeout) {
     return timeout.isNegative()
         ? CompletableFuture.completedFuture(
-            new NotWritten(new Failure(Reason.TIMEOUT, "its time was up before it was sent")))
+            new NotWritten(new Failure(Reason.TIMEOUT, "timed out before it was sent")))
         : client.write(name, key, Optional.of(value), TableWrite.ALWAYS, timeout);
   }
 

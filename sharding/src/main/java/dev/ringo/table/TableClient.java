@@ -14,9 +14,9 @@ import dev.ringo.log.Selection;
 import dev.ringo.log.TablePlace;
 import dev.ringo.owner.OwnerSettings;
 import dev.ringo.owner.TableWrite;
-import dev.ringo.read.CopyReader;
 import dev.ringo.read.CopyReader.ReadReply;
 import dev.ringo.read.CopyReader.ReadStatus;
+import dev.ringo.read.CopyReader;
 import dev.ringo.read.KeyPage;
 import dev.ringo.read.TablePage;
 import dev.ringo.read.TableReadRequest;
@@ -26,8 +26,8 @@ import dev.ringo.read.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.Failure;
 import dev.ringo.request.GetOptions;
 import dev.ringo.request.KeyRead;
 import dev.ringo.request.Lane;
@@ -189,19 +189,19 @@ public final class TableClient implements Extension {
 
   private TablePage checked(Optional<TablePage> page) {
     if (page.isEmpty()) {
-      throw tables.failed(Reason.TIMEOUT, "no answer from the partition in time");
+      throw tables.failed(Reason.TIMEOUT, "timed out waiting for the partition");
     }
     return switch (page.get().status()) {
       case OK -> page.get();
       case BUSY ->
           throw tables.failed(
-              Reason.BUSY, "too many scans are under way: try again a little later");
+              Reason.BUSY, "too many scans are in progress: try again later");
       case NO_SUCH_DOMAIN -> throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
       case NO_COPY, UNAVAILABLE, DAMAGED, UNSORTED ->
           throw tables.failed(
               Reason.UNAVAILABLE,
-              "the copy that was read is not there any more, or too much of it was overwritten"
-                  + " meanwhile: begin again");
+              "the replica being read is gone, or too much of it was overwritten: restart the"
+            + " scan");
     };
   }
 
@@ -233,7 +233,7 @@ public final class TableClient implements Extension {
             answer -> {
               ReadReply reply =
                   answer.orElseThrow(
-                      () -> tables.failed(Reason.TIMEOUT, "no answer from a partition in time"));
+                      () -> tables.failed(Reason.TIMEOUT, "timed out waiting for a partition"));
               if (reply.status() != ReadStatus.OK) {
                 throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
               }
@@ -388,7 +388,8 @@ public final class TableClient implements Extension {
             some ->
                 new Failure(
                     Reason.INVALID,
-                    "a value in a table has at most %d bytes (ringo.value.inline-max, without a disk ringo.value.max), not %d"
+                    ("a value in a table may have at most %d bytes (ringo.value.inline-max, without a"
+            + " disk ringo.value.max), not %d")
                         .formatted(maxValue, some.length)));
   }
 

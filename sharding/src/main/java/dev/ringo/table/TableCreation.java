@@ -2,13 +2,13 @@ package dev.ringo.table;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.owner.AskForTable;
 import dev.ringo.owner.AskForTable.TableFound;
+import dev.ringo.owner.AskForTable;
 import dev.ringo.owner.CreateChunk.CreateStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
-import dev.ringo.request.Failure;
 import dev.ringo.request.Failure.Reason;
+import dev.ringo.request.Failure;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -118,7 +118,7 @@ record TableCreation(
       return new TableNotCreated(requests.notCreatedInTime());
     }
     if (found.info().isEmpty()) {
-      return failed(Reason.INVALID, "a part of something with this name exists");
+      return failed(Reason.INVALID, "a domain or table with this name partially exists");
     }
     ChunkInfo there = found.info().get();
     if (!there.isTable()) {

@@ -20,7 +20,7 @@ public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duratio
   public TableOptions {
     if (partitions.isPresent() && !isWithin(partitions.getAsInt(), 1, MAX_PARTITIONS)) {
       throw new IllegalArgumentException(
-          "partitions is a whole number from 1 to %s, not %s"
+          "partitions must be an integer from 1 to %s, not %s"
               .formatted(MAX_PARTITIONS, partitions.getAsInt()));
     }
     boolean isWrong =
@@ -29,7 +29,7 @@ public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duratio
             && !isWithin(replicas.getAsInt(), 1, ChunkInfo.MAX_REPLICAS);
     if (isWrong) {
       throw new IllegalArgumentException(
-          "replicas is a whole number from 1 to %s, or all nodes, not %s"
+          "replicas must be an integer from 1 to %s, or all nodes, not %s"
               .formatted(ChunkInfo.MAX_REPLICAS, replicas.getAsInt()));
     }
   }

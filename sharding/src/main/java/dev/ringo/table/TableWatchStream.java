@@ -142,8 +142,8 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       throw new ReadException(
           new Failure(
               Reason.INVALID,
-              "the cursor is of an earlier table of this name, which was deleted: begin at the"
-                  + " start"));
+              "the cursor belongs to an earlier table of this name, which was deleted: watch"
+            + " from the start"));
     }
     return changes(places.isEmpty() ? Collections.nCopies(number, TablePlace.START) : places);
   }
@@ -172,7 +172,8 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       throw new ReadException(
           new Failure(
               Reason.INVALID,
-              "the version is of an earlier table of this name, which was deleted: begin at 0"));
+              "the version belongs to an earlier table of this name, which was deleted: watch"
+            + " from version 0"));
     }
     return index == 0 ? TablePlace.START : TablePlace.behind(index);
   }
@@ -211,7 +212,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     if (answer.isEmpty() && !step.waits()) {
       throw client
           .tables()
-          .failed(Reason.TIMEOUT, "no answer from partition " + partition + " in time");
+          .failed(Reason.TIMEOUT, "no reply from partition " + partition + " in time");
     }
     if (answer.isEmpty()) {
       return new Step(step.from(), false);
@@ -226,7 +227,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
               Reason.INVALID,
               "partition "
                   + partition
-                  + " ends before the place from which it is watched: was it another table's?"));
+                  + " ends before the watch position: does the cursor belong to another table?"));
     }
     return new Step(news.place(), news.isWhole());
   }

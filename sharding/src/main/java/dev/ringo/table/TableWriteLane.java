@@ -64,7 +64,7 @@ final class TableWriteLane extends WriteLane<WriteResult> {
           done(
               write,
               mayHoldLater(write)
-                  ? new UnknownWrite("an earlier attempt may still be done")
+                  ? new UnknownWrite("an earlier attempt may still take effect")
                   : new Conflict(versions.of(version)));
       case ID_TAKEN -> idTaken(write);
       case FORGOTTEN -> forgotten(write);

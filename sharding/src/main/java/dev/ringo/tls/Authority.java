@@ -101,8 +101,8 @@ public record Authority(String certificates, String key) {
     }
     if (hasKey || (Files.exists(trusted) && !Files.readString(trusted).equals(certificates))) {
       throw new IOException(
-          ("it has %1$s, but no tls.crt. Add the node's certificate as tls.crt, or move"
-                  + " %1$s away to let the node make its certificates")
+          ("it has %1$s, but no tls.crt. Add the node's certificate as tls.crt, or move %1$s"
+            + " away to let the node generate its certificates")
               .formatted(hasKey ? KeyFiles.KEY : KeyFiles.AUTHORITIES));
     }
     write(directory);

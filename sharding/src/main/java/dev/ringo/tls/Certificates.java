@@ -138,7 +138,7 @@ public final class Certificates {
       problem = e.getMessage();
       if (lasts && !problem.equals(loggedProblem)) {
         loggedProblem = problem;
-        LOG.error("New certificates are refused, and the last ones stay in force: {}", problem);
+        LOG.error("Rejected the new certificates; still using the previous ones: {}", problem);
       }
     }
   }

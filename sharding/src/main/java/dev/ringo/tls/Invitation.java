@@ -45,7 +45,7 @@ public record Invitation(String host, int port, int httpPort, String pass, Strin
     String[] fields =
         new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split(" ", -1);
     if (fields.length != FIELDS) {
-      throw new IllegalArgumentException("it is not whole");
+      throw new IllegalArgumentException("it is incomplete");
     }
     return new Invitation(
         fields[0], Integer.parseInt(fields[1]), Integer.parseInt(fields[2]), fields[3], fields[4]);

@@ -87,15 +87,15 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
       if (uses != null && !uses.containsAll(USES)) {
         throw new IOException(
             file
-                + ": nodes call each other, so its extended key usage has to have both serverAuth"
-                + " and clientAuth, or to be missing");
+                + ": nodes connect to each other, so its extended key usage must include both"
+            + " serverAuth and clientAuth, or be absent");
       }
     } catch (CertificateExpiredException e) {
       throw new IOException(
-          file + " expired at " + leaf.getNotAfter().toInstant() + ": put a new one there", e);
+          file + " expired at " + leaf.getNotAfter().toInstant() + ": replace it", e);
     } catch (CertificateNotYetValidException e) {
       throw new IOException(
-          "%s is valid from %s on: is the clock of this machine right?"
+          "%s is not valid before %s: check this machine's clock"
               .formatted(file, leaf.getNotBefore().toInstant()),
           e);
     } catch (GeneralSecurityException e) {

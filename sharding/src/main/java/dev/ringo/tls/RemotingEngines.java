@@ -20,8 +20,8 @@ public final class RemotingEngines implements SSLEngineProvider {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "akka.remote.artery.transport = tls-tcp takes certificates: set"
-                            + " ringo.tls.directory"));
+                        "akka.remote.artery.transport = tls-tcp requires certificates: set"
+            + " ringo.tls.directory"));
   }
 
   @Override

@@ -115,8 +115,8 @@ final class Connection {
     if (!hasFailed) {
       hasFailed = true;
       LOG.warn(
-          "No connection to {} (ringo.transport.port), so messages for it go over Akka's remoting,"
-              + " which is slower: {}",
+          "No connection to {} (ringo.transport.port), so messages for it fall back to"
+            + " Akka's remoting, which is slower: {}",
           route.member(),
           cause.toString());
     }

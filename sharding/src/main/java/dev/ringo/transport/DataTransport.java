@@ -74,7 +74,7 @@ public final class DataTransport implements Extension {
     } catch (IOException e) {
       system
           .log()
-          .warn("Everything goes over Akka's remoting, which is slower (ringo.transport)", e);
+          .warn("All messages fall back to Akka's remoting, which is slower (ringo.transport)", e);
       return Optional.empty();
     }
   }

@@ -62,7 +62,7 @@ final class IncomingFrames extends ByteToMessageDecoder {
     try {
       frames.deliver(frame.nioBuffer());
     } catch (RuntimeException | NotSerializableException e) {
-      LOG.error("A message that came in could not be read", e);
+      LOG.error("Failed to deserialize an incoming message", e);
     }
   }
 

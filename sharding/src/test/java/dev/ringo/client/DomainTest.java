@@ -126,7 +126,7 @@ final class DomainTest {
         .isInstanceOfSatisfying(
             ReadException.class,
             failed -> assertThat(failed.failure().reason()).isEqualTo(Reason.UNDECODABLE))
-        .hasMessageContaining("is behind it");
+        .hasMessageContaining("to skip it");
   }
 
   @Test

@@ -105,6 +105,6 @@ final class EndedSystemTest {
   private static void requireToHaveFailed(CompletionStage<?> request) {
     assertThatThrownBy(() -> LocalCluster.await(request))
         .isInstanceOf(ExecutionException.class)
-        .hasMessageContaining("actor system has ended");
+        .hasMessageContaining("actor system has terminated");
   }
 }

@@ -94,7 +94,7 @@ final class LongValuesTest {
         .cause()
         .isInstanceOf(ReadException.class)
         .hasMessageContaining("ringo.client.max-reply-bytes")
-        .hasMessageEndingWith("0:3 is behind it");
+        .hasMessageEndingWith("resume from 0:3 to skip it");
     assertThat(await(domain.entries(new ScanCursor(0, 3)).runWith(Sink.seq(), cluster.system(1))))
         .extracting(DomainEntry::value)
         .containsExactly(bytes("next"));

@@ -150,7 +150,7 @@ final class ReturnedValuesTest {
         Files.delete(file);
       }
     }
-    LoggingTestKit.error("cannot be brought to most copies")
+    LoggingTestKit.error("cannot be transferred to a majority of the replicas")
         .expect(
             cluster.system(left),
             () -> {

@@ -20,8 +20,8 @@ import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entry.EntryId;
 import dev.ringo.entry.Frame;
-import dev.ringo.health.HealthHost;
 import dev.ringo.health.HealthHost.AskForHealth;
+import dev.ringo.health.HealthHost;
 import dev.ringo.health.NodeHealth;
 import dev.ringo.notary.Proofs;
 import dev.ringo.owner.Owners;
@@ -207,7 +207,7 @@ final class RingoClientTest {
   void badRequestsAreRefusedWithWhatIsRight() throws Exception {
     DomainName domain = cluster.create("bad", CREATE);
     NotStored noKey = (NotStored) await(cluster.client(0).put(domain, bytes(""), bytes("v"), PUT));
-    assertThat(noKey.failure().message()).isEqualTo("a key has 1 to 4096 bytes, not 0");
+    assertThat(noKey.failure().message()).isEqualTo("a key must have 1 to 4096 bytes, not 0");
     NotStored large =
         (NotStored)
             await(cluster.client(0).put(domain, bytes("k"), new byte[1024 * 1024 + 1], PUT));

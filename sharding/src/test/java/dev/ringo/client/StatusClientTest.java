@@ -89,7 +89,7 @@ final class StatusClientTest {
       await(other.get(DOMAIN, KEY, GetOptions.within(PATIENCE)));
       await(other.put(DomainName.of("none"), KEY, KEY, PutOptions.within(PATIENCE)));
 
-      awaitSentence(other, "All 3 nodes are up, and 1 chunk has every copy wanted.");
+      awaitSentence(other, "All 3 nodes are up, and 1 chunk is fully replicated.");
       awaitSum(other, LoadReport::puts, 10);
       awaitSum(other, LoadReport::gets, 2);
       awaitSum(other, LoadReport::bytesIn, 100);
@@ -109,7 +109,7 @@ final class StatusClientTest {
       assertThat(degraded.unavailable()).isZero();
       awaitSentence(
           other,
-          "1 chunk has fewer copies than wanted: it takes 3 nodes, and there are 2."
+          "1 chunk is under-replicated: 3 nodes are required, and there are 2."
               + " Missing: ringo-");
     }
   }

@@ -161,7 +161,7 @@ final class TakeoverTest {
       assertThat(((NotStored) result).failure().reason()).isEqualTo(Reason.FULL);
       assertThat(stored).isBetween(15, 25);
       assertThat(await(client.health(PATIENCE)).sentence())
-          .startsWith("1 node takes no values: ")
+          .startsWith("1 node rejects writes: ")
           .contains("ringo.memory.max-bytes");
       for (int i = 0; i < stored; i++) {
         Found<Value> found = (Found<Value>) await(client.get(DOMAIN, bytes("k" + i), GET));

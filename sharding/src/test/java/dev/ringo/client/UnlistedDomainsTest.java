@@ -83,7 +83,7 @@ final class UnlistedDomainsTest {
           .untilAsserted(
               () ->
                   assertThat(await(client.health(PATIENCE)).sentence())
-                      .isEqualTo("1 chunk has fewer copies than wanted; 1 is being filled."));
+                      .isEqualTo("1 chunk is under-replicated; 1 is catching up."));
     }
   }
 

@@ -113,14 +113,14 @@ final class ClusterHealthTest {
     says(
         health(of(1200, 600, 0, 0), of(1200, 400, 0, 0), of(1200, 200, 0, 0)),
         State.OK,
-        "All 3 nodes are up, and 1,200 chunks have every copy wanted.");
+        "All 3 nodes are up, and 1,200 chunks are fully replicated.");
     says(health(of(0, 0, 0, 0)), State.OK, "The only node is up; there are no domains yet.");
   }
 
   @Test
   void whatMovesIsSaidAndHowMuchIsLeft() {
     ClusterHealth health = health(filling(30, 3_000), filling(1, 40));
-    says(health, State.OK, "Data is moving: 31 copies are being filled, with 3,040 entries to go.");
+    says(health, State.OK, "Data is moving: 31 replicas are catching up, with 3,040 entries to go.");
     assertThat(health.moving()).hasSize(20);
     assertThat(health.moving().get(0).copy().behind()).isEqualTo(119);
   }
@@ -130,11 +130,11 @@ final class ClusterHealthTest {
     says(
         health(of(2, 1, 1, 0), of(2, 1, 1, 0)),
         State.COPIES_MISSING,
-        "2 chunks have fewer copies than wanted: it takes 3 nodes, and there are 2.");
+        "2 chunks are under-replicated: 3 nodes are required, and there are 2.");
     says(
         health(of(1, 1, 1, 0), of(1, 0, 1, 0), of(1, 0, 0, 0)),
         State.COPIES_MISSING,
-        "1 chunk has fewer copies than wanted.");
+        "1 chunk is under-replicated.");
   }
 
   @Test
@@ -145,7 +145,7 @@ final class ClusterHealthTest {
                 member(0, true, Optional.of(of(2, 2, 2, 0))), member(1, false, Optional.empty())),
             List.of(new MissingNode("b", Instant.EPOCH))),
         State.COPIES_MISSING,
-        "1 of 2 nodes does not answer; 2 chunks have fewer copies than wanted. Missing: b since"
+        "1 of 2 nodes does not answer; 2 chunks are under-replicated. Missing: b since"
             + " 1970-01-01T00:00:00Z.");
   }
 
@@ -193,7 +193,7 @@ final class ClusterHealthTest {
     says(
         health(forced, misses, other),
         State.COPIES_MISSING,
-        "1 chunk has fewer copies than wanted. Missing: b since 1970-01-01T00:00:00Z.");
+        "1 chunk is under-replicated. Missing: b since 1970-01-01T00:00:00Z.");
     assertThat(health(of(1, 1, 0, 0), misses, other).state()).isEqualTo(State.OK);
   }
 
@@ -238,7 +238,7 @@ final class ClusterHealthTest {
 
     ClusterHealth away =
         ClusterHealth.of(List.of(one, member(1, false, Optional.empty())), List.of());
-    says(away, State.SOME_UNAVAILABLE, "3 chunks have no copy on any node that can be reached.");
+    says(away, State.SOME_UNAVAILABLE, "3 chunks have no replica on any reachable node.");
 
     ClusterHealth gone = ClusterHealth.of(List.of(one), List.of());
     assertThat(gone.missing()).isEqualTo(3);
@@ -269,7 +269,7 @@ final class ClusterHealthTest {
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,
-        "Data is moving: 2 copies and 1 owner are on their way to other nodes, with 4 entries to"
+        "Data is moving: 2 replicas and 1 owner are on their way to other nodes, with 4 entries to"
             + " go.");
     assertThat(health(moves, of(9, 0, 0, 0)).missing()).isEqualTo(1);
   }
@@ -279,19 +279,19 @@ final class ClusterHealthTest {
     says(
         health(of(3, 3, 2, 1), filling(1, 9)),
         State.SOME_UNAVAILABLE,
-        "1 chunk takes no values: most of the copies cannot be reached.");
+        "1 chunk rejects writes: a majority of the replicas is unreachable.");
     says(
         health(of(9, 4, 0, 0), of(9, 3, 0, 0)),
         State.SOME_UNAVAILABLE,
-        "2 chunks have no copy on any node that can be reached.");
+        "2 chunks have no replica on any reachable node.");
     says(
         health(of(2, 2, 2, 2)),
         State.UNAVAILABLE,
-        "2 chunks take no values: most of the copies cannot be reached.");
+        "2 chunks reject writes: a majority of the replicas is unreachable.");
     says(
         ClusterHealth.of(List.of(), List.of()),
         State.UNAVAILABLE,
-        "No node of the cluster holds copies.");
+        "The cluster has no storage nodes.");
   }
 
   @Test
@@ -377,7 +377,7 @@ final class ClusterHealthTest {
     says(
         health(full, full),
         State.READS_ONLY,
-        "2 nodes take no values: ringo-00000000000000000000000000000000@h (full),"
+        "2 nodes reject writes: ringo-00000000000000000000000000000000@h (full),"
             + " ringo-00000000000000000000000000000001@h (full).");
     assertThat(health(full, full, full, full, full).sentence()).endsWith("2@h (full) and 2 more.");
   }
@@ -387,14 +387,14 @@ final class ClusterHealthTest {
     says(
         health(on(new StoreHealth.Report(Optional.of("No space left"), 0, 2, 0, 0, 0, 0))),
         State.READS_ONLY,
-        "1 node takes no values: ringo-00000000000000000000000000000000@h (No space left).");
+        "1 node rejects writes: ringo-00000000000000000000000000000000@h (No space left).");
     says(
         health(on(new StoreHealth.Report(Optional.empty(), 1, 2, 4, 2, 0, 0))),
         State.COPIES_MISSING,
-        "2 damaged places are not mended yet.");
+        "2 damaged ranges are not repaired yet.");
     says(
         health(on(new StoreHealth.Report(Optional.empty(), 1, 2, 4, 0, 0, 0))),
         State.OK,
-        "The only node is up, and 1 chunk has every copy wanted.");
+        "The only node is up, and 1 chunk is fully replicated.");
   }
 }

@@ -60,7 +60,7 @@ public final class LocalNode {
     try {
       Awaitility.await().atMost(LIMIT).until(() -> get(RingoStore.isReady(system)));
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("node " + id() + " does not serve within " + LIMIT, e);
+      throw new IllegalStateException("node " + id() + " was not ready within " + LIMIT, e);
     }
     String host = options.address().host();
     int port = get(Gateway.bind(system, RingoClient.get(system), host, 0)).getPort();
@@ -112,7 +112,7 @@ public final class LocalNode {
     try {
       Awaitility.await().atMost(limit).until(() -> !isAlive());
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("node " + id() + " did not end within " + limit, e);
+      throw new IllegalStateException("node " + id() + " did not terminate within " + limit, e);
     }
     return CoordinatedShutdown.get(system)
             .getShutdownReason()

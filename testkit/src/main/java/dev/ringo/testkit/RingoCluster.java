@@ -144,7 +144,7 @@ public final class RingoCluster implements AutoCloseable {
         return i;
       }
     }
-    throw new IllegalArgumentException("no node is " + id);
+    throw new IllegalArgumentException("unknown node " + id);
   }
 
   /** Ends a node abruptly: it does not leave the cluster. */
@@ -160,7 +160,7 @@ public final class RingoCluster implements AutoCloseable {
   public synchronized void restart(int node, String... more) {
     NodeOptions last = node(node).options();
     if (node(node).isAlive()) {
-      throw new IllegalStateException("the node " + last.id() + " has not ended");
+      throw new IllegalStateException("the node " + last.id() + " is still running");
     }
     List<String> all = Stream.concat(settings.stream(), Stream.of(more)).toList();
     nodes.set(node, start(last.id(), last.directory(), last.address(), all));
@@ -205,7 +205,7 @@ public final class RingoCluster implements AutoCloseable {
                     && health.nodes() == running().count();
               });
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("not in order within " + LIMIT + ": " + sentence[0], e);
+      throw new IllegalStateException("not healthy within " + LIMIT + ": " + sentence[0], e);
     }
   }
 

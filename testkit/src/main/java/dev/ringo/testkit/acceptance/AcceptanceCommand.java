@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ringo acceptance",
     description =
-        "Runs scenarios of the original Ringo's system test, each with a cluster of processes of"
-            + " its own. The largest have 20 nodes, and want 8 GiB of memory.",
+        "Runs scenarios of the original Ringo's system test, each on its own cluster of"
+            + " processes. The largest have 20 nodes and need 8 GiB of memory.",
     footer = {
       "  ringo acceptance --list",
       "  ringo acceptance",
@@ -29,30 +29,29 @@ import picocli.CommandLine.Spec;
     })
 public final class AcceptanceCommand implements Callable<Integer> {
 
-  @Option(names = "--list", description = "Print the scenarios, and run none.")
+  @Option(names = "--list", description = "List the scenarios without running them.")
   private boolean list;
 
   @Option(
       names = "--only",
       split = ",",
       paramLabel = "NAME",
-      description = "Run these, by their names or those of the original.")
+      description = "Run only these scenarios, given by name or by the original test's name.")
   private List<String> only = List.of();
 
   @Option(
       names = "--seed",
       paramLabel = "S",
       description =
-          "Chooses the nodes' ids and the nodes to kill; by default a random one, which is"
-              + " printed.")
+          "Seed for the node ids and the nodes to kill (default: random, and printed).")
   private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
   @Option(
       names = "--logs",
       paramLabel = "DIR",
       description =
-          "Where the nodes' logs and data go, in a new directory for each run;"
-              + " by default that for temporary files.")
+          "Parent directory for each run's node logs and data (default: the temporary"
+            + " directory).")
   private Path logs;
 
   @Spec private CommandSpec spec;
@@ -89,7 +88,7 @@ public final class AcceptanceCommand implements Callable<Integer> {
   private List<Scenario> chosen() {
     for (String name : only) {
       if (Stream.of(Scenario.values()).noneMatch(scenario -> scenario.isCalled(name))) {
-        throw CommandFailure.usage("--only " + name + ": --list prints the scenarios there are");
+        throw CommandFailure.usage("--only " + name + ": --list prints the available scenarios");
       }
     }
     return Stream.of(Scenario.values())

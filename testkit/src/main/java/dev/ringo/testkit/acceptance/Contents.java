@@ -72,7 +72,7 @@ final class Contents {
   /** Gets a key, and records its values, which {@link #check} compares. */
   void get(GatewayClient client, String key) {
     if (client.get(key).isEmpty()) {
-      throw new AssertionError(name + "/" + key + " could not be had");
+      throw new AssertionError(name + "/" + key + " could not be read");
     }
   }
 
@@ -93,7 +93,7 @@ final class Contents {
       Optional<List<String>> all = Optional.of(client.get(key).orElseThrow());
       if (!client.peek(key, ANY_COPY).equals(all)) {
         Stage.await(
-            "all of " + name + "/" + key + " from the copy at " + node,
+            "all of " + name + "/" + key + " from the replica at " + node,
             () -> client.peek(key, ANY_COPY).equals(all));
       }
     }

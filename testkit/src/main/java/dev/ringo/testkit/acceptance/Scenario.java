@@ -23,18 +23,18 @@ enum Scenario {
   ONE_REPLICA(Scenario::oneReplica, "a domain on both of two nodes", "replication1"),
   ADD_REPLICA(
       Scenario::addReplica,
-      "a second node gets a copy, and has all when the first is killed",
+      "a second node gets a replica, and has all data when the first is killed",
       "addreplica"),
   ADD_OWNER(Scenario::addOwner, "a node joins that the ring makes the owner", "addowner"),
   EMPTY_OWNER(
-      Scenario::emptyOwner, "gets while a new owner's copy is still being filled", "redirget"),
+      Scenario::emptyOwner, "gets while a new owner's replica is still catching up", "redirget"),
   RESTARTS(Scenario::restarts, "four nodes restarted one at a time under puts", "simcodeupdate"),
   REUNION(
       Scenario::reunion,
-      "two copies that went on without each other meet, and fill a chunk",
+      "two divergent replicas merge and fill a chunk",
       "resyncfull"),
   DISTANT_OWNER(
-      Scenario::distantOwner, "the owner back when all its copies have moved", "distantsync"),
+      Scenario::distantOwner, "the owner returns after all its replicas have moved", "distantsync"),
   NEW_NODES(Scenario::newNodes, "ten nodes join ten others", "ring10", "ring_newnodes"),
   RANDOM_KILL(
       Scenario::randomKill, "ten of twenty nodes killed, one after the other", "ring_randomkill"),
@@ -152,7 +152,7 @@ enum Scenario {
         () -> contents.get(client, keys.get(gets.incrementAndGet() % keys.size())),
         () -> {
           Stage.await(
-              owner + " has its copy",
+              owner + " has its replica",
               () -> {
                 int before = gets.get();
                 boolean isFilled = stage.holders(contents).contains(owner);
@@ -161,7 +161,7 @@ enum Scenario {
               });
           stage.awaitOwner(contents, owner);
         });
-    expect(whileEmpty.get() >= 100, "only " + whileEmpty + " gets while the copy was filled");
+    expect(whileEmpty.get() >= 100, "only " + whileEmpty + " gets while the replica was catching up");
     stage.awaitWhole(contents, 3);
     contents.check();
   }
@@ -229,7 +229,7 @@ enum Scenario {
     stage.node(one).kill();
     ProcessNode back = stage.start(other);
     contents.put(30, 3_000);
-    expect(contents.countAt(back) < contents.entries(), "the copies never differed");
+    expect(contents.countAt(back) < contents.entries(), "the replicas never differed");
     stage.start(one);
     expect(stage.awaitWhole(contents, 2) > 0, "no chunk is full");
     contents.check();
@@ -246,7 +246,7 @@ enum Scenario {
     stage.start(others);
     contents.put(500, 200);
     stage.awaitWhole(contents, 3);
-    expect(others.containsAll(stage.holders(contents)), "an old node has a copy");
+    expect(others.containsAll(stage.holders(contents)), "an old node has a replica");
     stage.start(owner);
     stage.awaitOwner(contents, owner);
     stage.checkEachCopy(contents, 3);

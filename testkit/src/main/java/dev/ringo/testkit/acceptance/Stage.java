@@ -172,7 +172,7 @@ final class Stage implements AutoCloseable {
   /** Waits until each chunk has a number of equal copies. Returns the number of full chunks. */
   long awaitWhole(Contents contents, int copies) throws IOException {
     await(
-        copies + " whole copies of " + contents.name(),
+        copies + " complete replicas of " + contents.name(),
         () -> areWhole(copies(contents).values(), copies, contents.entries()));
     return copies(contents).values().stream()
         .filter(chunk -> !chunk.get(0).path("open").asBoolean())

@@ -25,17 +25,17 @@ public final class BenchCommand {
 
   @Command(
       name = "get",
-      description = "Measures gets of random keys, which are put before if they are missing.")
+      description = "Measures gets of random keys. Missing keys are written first.")
   void get(
       @Mixin LoadOptions options,
       @Option(
               names = "--keys",
               defaultValue = "1000",
               paramLabel = "N",
-              description = "How many keys there are (${DEFAULT-VALUE}).")
+              description = "Number of keys (${DEFAULT-VALUE}).")
           long keys) {
     if (keys < 1) {
-      throw CommandFailure.usage("--keys takes 1 or more");
+      throw CommandFailure.usage("--keys must be at least 1");
     }
     options.run(
         "get",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
     description = "Starts nodes, kills one of them (-9) while others write, and measures the gap.")
 final class FailoverBench implements Runnable {
 
-  @Option(names = "--runs", paramLabel = "N", description = "Kills (${DEFAULT-VALUE}).")
+  @Option(names = "--runs", paramLabel = "N", description = "Number of kills (${DEFAULT-VALUE}).")
   private int runs = 20;
 
   @Option(
@@ -29,7 +29,7 @@ final class FailoverBench implements Runnable {
   @Override
   public void run() {
     if (runs < 1) {
-      throw CommandFailure.usage("--runs takes 1 or more");
+      throw CommandFailure.usage("--runs must be at least 1");
     }
     long[] millis = new long[runs];
     try (ProcessHarness cluster = ProcessHarness.onLoopback(processes.logs())) {

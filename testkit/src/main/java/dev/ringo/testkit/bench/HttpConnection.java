@@ -79,14 +79,14 @@ final class HttpConnection implements Closeable {
       if (lower.startsWith("content-length:")) {
         length = Integer.parseInt(lower.substring(15).strip());
       } else if (lower.startsWith("transfer-encoding:")) {
-        throw new IOException("an answer without its length");
+        throw new IOException("the response has no Content-Length");
       } else if (lower.startsWith("connection:")) {
         ended = lower.contains("close");
       }
     }
     byte[] answer = in.readNBytes(length);
     if (answer.length < length) {
-      throw new EOFException("the answer ended early");
+      throw new EOFException("the response is truncated");
     }
     return new Answer(status, answer);
   }
@@ -95,7 +95,7 @@ final class HttpConnection implements Closeable {
     line.setLength(0);
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) {
-        throw new EOFException("the connection ended");
+        throw new EOFException("the connection was closed");
       }
       if (next != '\r') {
         line.append((char) next);

@@ -17,8 +17,8 @@ final class LoadOptions {
       paramLabel = "URL",
       defaultValue = "${env:RINGO_URL:-http://127.0.0.1:15000}",
       description =
-          "Gateways; the connections are spread over them (RINGO_URL, or else"
-              + " http://127.0.0.1:15000).")
+          "Gateways to spread the connections over (default: RINGO_URL, or"
+            + " http://127.0.0.1:15000).")
   private List<URI> urls;
 
   @Option(
@@ -32,13 +32,13 @@ final class LoadOptions {
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "Requests under way at any time (${DEFAULT-VALUE}).")
+      description = "Concurrent requests (${DEFAULT-VALUE}).")
   private int connections = 32;
 
   @Option(
       names = "--value-size",
       paramLabel = "B",
-      description = "Bytes of a value (${DEFAULT-VALUE}).")
+      description = "Value size in bytes (${DEFAULT-VALUE}).")
   private int valueSize = 100;
 
   @Option(
@@ -50,7 +50,7 @@ final class LoadOptions {
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "How long to run before that (${DEFAULT-VALUE}).")
+      description = "Warm-up time before measuring (${DEFAULT-VALUE}).")
   private int warmUp = 5;
 
   int connections() {
@@ -64,11 +64,11 @@ final class LoadOptions {
   void run(String what, Function<Load, Measurement> work) {
     if (connections < 1 || connections > 10_000 || valueSize < 0 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
-          "--connections takes 1 to 10000, --seconds 1 or more, --value-size and --warm-up 0 or"
-              + " more");
+          "--connections must be 1 to 10000, --seconds 1 or more, --value-size and"
+            + " --warm-up 0 or more");
     }
     if (!urls.stream().allMatch(url -> "http".equals(url.getScheme()) && url.getPort() > 0)) {
-      throw CommandFailure.usage("--url takes http://HOST:PORT");
+      throw CommandFailure.usage("--url must be http://HOST:PORT");
     }
     String name = "bench-" + what + "-" + valueSize;
     try (Peer peer =

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "peers",
     description =
-        "Measures Ringo, other stores and a bare HTTP server under the same load, each on three"
-            + " nodes. Compare the figures of one run only.")
+        "Measures Ringo, other stores and a bare HTTP server under the same load, each on"
+            + " three nodes. Only results of the same run are comparable.")
 final class PeersBench implements Callable<Integer> {
 
   static final int VALUE_SIZE = 100;
@@ -36,9 +36,9 @@ final class PeersBench implements Callable<Integer> {
       defaultValue = "RINGO_HTTP,RINGO_DOMAINS,RINGO_TABLES,AKKA_HTTP,HAZELCAST,RINGO_DISK,FILES",
       paramLabel = "NAME",
       description =
-          "Which: ringo-http, ringo-https, ringo-domains, ringo-tables, akka-http, hazelcast, ratis"
-              + " and ratis-linearizable in memory; ringo-disk and files with values of 1 MB. By default"
-              + " all but ringo-https and Ratis.")
+          "Systems to measure: ringo-http, ringo-https, ringo-domains, ringo-tables,"
+            + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk and"
+            + " files with values of 1 MB. By default all but ringo-https and Ratis.")
   private List<PeerKind> systems;
 
   @Option(
@@ -46,25 +46,25 @@ final class PeersBench implements Callable<Integer> {
       split = ",",
       defaultValue = "1,32,256",
       paramLabel = "N",
-      description = "Requests under way, one measurement for each (${DEFAULT-VALUE}).")
+      description = "Concurrency levels, each measured separately (${DEFAULT-VALUE}).")
   private List<Integer> outstanding;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys, of which each request takes a random one (${DEFAULT-VALUE}).")
+      description = "Number of keys; each request picks one at random (${DEFAULT-VALUE}).")
   private int keys = 10000;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
-      description = "How often to measure each thing (${DEFAULT-VALUE}).")
+      description = "Number of runs per measurement (${DEFAULT-VALUE}).")
   private int runs = 3;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "How long to measure each thing in a run (${DEFAULT-VALUE}).")
+      description = "Duration of each measurement (${DEFAULT-VALUE}).")
   private int seconds = 5;
 
   @Option(
@@ -84,7 +84,7 @@ final class PeersBench implements Callable<Integer> {
   @Mixin private Processes processes;
 
   /** The store to measure in this process. The command starts a process for each store. */
-  @Option(names = "--here", hidden = true, description = "The load on this one is in this process.")
+  @Option(names = "--here", hidden = true, description = "Generate the load for this system in this process.")
   private PeerKind here;
 
   @Spec private CommandSpec spec;
@@ -94,7 +94,8 @@ final class PeersBench implements Callable<Integer> {
     boolean isRight = outstanding.stream().allMatch(n -> n >= 1 && n <= 10_000);
     if (!isRight || keys < 1 || largeValues < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
-          "--outstanding takes 1 to 10000, --warm-up 0 or more, the other numbers 1 or more");
+          "--outstanding must be 1 to 10000, --warm-up 0 or more, the other numbers 1 or"
+            + " more");
     }
     if (here != null) {
       try (Peer peer = here.start(processes)) {

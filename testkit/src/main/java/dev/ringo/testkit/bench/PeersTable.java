@@ -84,7 +84,7 @@ final class PeersTable {
         (system, figures) ->
             append(
                 text,
-                "thread switches, " + system,
+                "context switches, " + system,
                 columns,
                 column -> String.format(Locale.ROOT, "%.1f", figures.get(column).switches())));
     return text.toString();

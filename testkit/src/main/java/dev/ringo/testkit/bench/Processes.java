@@ -27,13 +27,13 @@ final class Processes {
   @Option(
       names = "--heap",
       paramLabel = "SIZE",
-      description = "The heap of each process, as -Xmx takes it (${DEFAULT-VALUE}).")
+      description = "Heap size of each process, in -Xmx format (${DEFAULT-VALUE}).")
   private String heap = "3g";
 
   @Option(
       names = "--jvm-option",
       paramLabel = "OPTION",
-      description = "One more option for each process, such as -XX:+UseZGC. May be repeated.")
+      description = "Additional JVM option for each process, such as -XX:+UseZGC. May be repeated.")
   private List<String> more = List.of();
 
   @Option(
@@ -45,7 +45,7 @@ final class Processes {
   @Option(
       names = "--logs",
       paramLabel = "DIR",
-      description = "Where the logs go (${DEFAULT-VALUE}).")
+      description = "Log directory (${DEFAULT-VALUE}).")
   private Path logs = Path.of("target/bench");
 
   private List<String> jvmOptions() {
@@ -95,7 +95,7 @@ final class Processes {
     }
     for (Process process : started) {
       if (process.inputReader(StandardCharsets.UTF_8).lines().noneMatch(READY::equals)) {
-        throw CommandFailure.failed("a server does not start, see " + logs);
+        throw CommandFailure.failed("a server failed to start, see " + logs);
       }
     }
     return all;

@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scale",
     description =
-        "Starts many nodes in this JVM, creates many domains, kills a tenth of the nodes at once, and"
-            + " says how long it takes until all is in order and what a node costs.")
+        "Starts many nodes in this JVM, creates many domains, kills a tenth of the nodes"
+            + " simultaneously, and reports the recovery time and the resource usage per node.")
 final class ScaleBench implements Callable<Integer> {
 
   /** Longer intervals and timeouts than the defaults, for many nodes on two processors. */
@@ -79,7 +79,7 @@ final class ScaleBench implements Callable<Integer> {
   @Option(
       names = "--domains",
       paramLabel = "N",
-      description = "Domains of three copies and one entry each (${DEFAULT-VALUE}).")
+      description = "Number of domains, each with three replicas and one entry (${DEFAULT-VALUE}).")
   private int domains = 1000;
 
   @Option(
@@ -94,7 +94,7 @@ final class ScaleBench implements Callable<Integer> {
   @Override
   public Integer call() {
     if (count < 10 || domains < 1) {
-      throw CommandFailure.usage("--nodes takes 10 or more, --domains 1 or more");
+      throw CommandFailure.usage("--nodes must be 10 or more, --domains 1 or more");
     }
     long began = System.nanoTime();
     String[] all = Stream.concat(RELAXED.stream(), settings.stream()).toArray(String[]::new);
@@ -119,12 +119,12 @@ final class ScaleBench implements Callable<Integer> {
         domain -> {
           client(domain).create();
           if (client(domain).put("k", "value of " + domain) != Outcome.STORED) {
-            throw CommandFailure.failed("domain " + domain + " takes no put");
+            throw CommandFailure.failed("domain " + domain + " rejected a put");
           }
         });
     report(domains + " domains created, with an entry each", began);
     await("order", () -> isInOrder(count));
-    report("all their copies are in order", began);
+    report("all domains are fully replicated", began);
     reportIdle("with " + domains + " domains");
   }
 
@@ -133,8 +133,8 @@ final class ScaleBench implements Callable<Integer> {
     int left = count - count / 10;
     long began = System.nanoTime();
     InParallel.run(count - left, count - left, victim -> cluster.crash(left + victim));
-    await("the lost to be removed", () -> isEverywhere(left));
-    report(count - left + " nodes killed at once, and removed in the eyes of all others", began);
+    await("removal of the killed nodes", () -> isEverywhere(left));
+    report(count - left + " nodes killed simultaneously, and removed by all others", began);
     AtomicInteger lostDomains = new AtomicInteger();
     InParallel.run(
         CLIENTS,
@@ -146,7 +146,7 @@ final class ScaleBench implements Callable<Integer> {
         });
     report("every domain read, " + lostDomains + " without its entry", began);
     await("order", () -> isInOrder(left) || lostDomains.get() > 0);
-    report("all their copies are in order", began);
+    report("all domains are fully replicated", began);
   }
 
   private GatewayClient client(int domain) {

@@ -56,7 +56,7 @@ final class YcsbBench implements Callable<Integer> {
   @Option(
       names = "--records",
       paramLabel = "N",
-      description = "Records that there are at first (${DEFAULT-VALUE}).")
+      description = "Initial number of records (${DEFAULT-VALUE}).")
   private int records = 10000;
 
   @Option(
@@ -68,7 +68,7 @@ final class YcsbBench implements Callable<Integer> {
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "Threads, each with one operation after the other (${DEFAULT-VALUE}).")
+      description = "Client threads, each with one operation in flight (${DEFAULT-VALUE}).")
   private int threads = 32;
 
   @Option(
@@ -81,7 +81,7 @@ final class YcsbBench implements Callable<Integer> {
       names = "--join",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Cluster addresses of nodes that run. Without it, three are started.")
+      description = "Cluster addresses of running nodes. Without it, three are started.")
   private List<Endpoint> join = List.of();
 
   @Mixin private Processes processes;
@@ -89,7 +89,7 @@ final class YcsbBench implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (records < 1 || operations < 1 || threads < 1 || threads > 10_000) {
-      throw CommandFailure.usage("--records and --operations take 1 or more, --threads 1 to 10000");
+      throw CommandFailure.usage("--records and --operations must be 1 or more, --threads 1 to 10000");
     }
     List<Endpoint> nodes = join.isEmpty() ? Processes.endpoints(processes.startNodes(false)) : join;
     run("-load", nodes, records);
@@ -116,7 +116,7 @@ final class YcsbBench implements Callable<Integer> {
     List<String> lines = processes.run("site.ycsb.Client", arguments);
     YcsbReport report = YcsbReport.of(lines);
     if (!report.isAllOf(expected)) {
-      throw CommandFailure.failed("not all went well: " + report + " of " + expected);
+      throw CommandFailure.failed("not all operations succeeded: " + report + " of " + expected);
     }
     return lines;
   }

@@ -17,8 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ringo chaos",
     description =
-        "Runs a cluster of processes under load, kills, stops and cuts its nodes at random, and checks that no"
-            + " acknowledged value was lost, doubled, broken or moved, and that tables are linearizable.",
+        "Runs a cluster of processes under load, kills, pauses and partitions its nodes"
+            + " at random, and checks that no acknowledged value was lost, duplicated,"
+            + " corrupted or reordered, and that tables are linearizable.",
     footer = {
       "  ringo chaos",
       "  ringo chaos --minutes 10 --nodes 5",

@@ -16,15 +16,16 @@ final class ChaosOptions {
       names = "--minutes",
       defaultValue = "5",
       paramLabel = "M",
-      description = "How long there are load and faults (${DEFAULT-VALUE}).")
+      description = "Duration of the load and faults (${DEFAULT-VALUE}).")
   double minutes;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
       description = {
-        "Chooses the faults, their times and the nodes' ids; by default a random one, which is printed.",
-        "What the nodes and the network make of them is not determined by it."
+        "Seed for the faults, their timing and the node ids (default: random, and"
+            + " printed).",
+        "It does not make the nodes or the network deterministic."
       })
   long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
@@ -53,14 +54,14 @@ final class ChaosOptions {
       names = "--domains",
       defaultValue = "8",
       paramLabel = "N",
-      description = "Domains, of three copies each (${DEFAULT-VALUE}).")
+      description = "Number of domains, each with three replicas (${DEFAULT-VALUE}).")
   int domains;
 
   @Option(
       names = "--tables",
       description = {
-        "Clients also read and change a table, as members of the cluster that reach both sides of each"
-            + " cut; with --domains 0 they do nothing else."
+        "Clients also read and change a table, as members of the cluster that reach both"
+            + " sides of each network partition; with --domains 0 they do nothing else."
       })
   boolean tables;
 
@@ -69,8 +70,8 @@ final class ChaosOptions {
       defaultValue = "CONFIRMED",
       paramLabel = "HOW",
       description = {
-        "How the table is read: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}). With ANY the run has to fail:"
-            + " the nearest copy may be behind."
+        "How the table is read: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}). With ANY the"
+            + " run is expected to fail: the nearest replica may be stale."
       })
   GetOptions.Read read;
 
@@ -79,7 +80,8 @@ final class ChaosOptions {
       defaultValue = "400",
       paramLabel = "N",
       description =
-          "Puts a second, as many gets, and as many operations on the table (${DEFAULT-VALUE}).")
+          "Puts per second; also the rate of gets and of table operations"
+            + " (${DEFAULT-VALUE}).")
   int rate;
 
   @Option(
@@ -87,7 +89,8 @@ final class ChaosOptions {
       split = ",",
       paramLabel = "KIND",
       description =
-          "Which there may be: ${COMPLETION-CANDIDATES}; by default all that this machine allows.")
+          "Faults to inject: ${COMPLETION-CANDIDATES}; by default all that this machine"
+            + " allows.")
   Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
 
   @Option(
@@ -102,7 +105,7 @@ final class ChaosOptions {
       defaultValue = "30",
       paramLabel = "SECONDS",
       description = {
-        "A node that was down counts as down for so long after it serves again (${DEFAULT-VALUE})."
+        "Recovery time after a node returns, before the next fault (${DEFAULT-VALUE})."
       })
   int settle;
 
@@ -124,26 +127,26 @@ final class ChaosOptions {
   @Option(
       names = "--logs",
       paramLabel = "DIR",
-      description = "Where the nodes' logs go; by default a new temporary directory.")
+      description = "Directory for the nodes' logs (default: a new temporary directory).")
   Path logs;
 
   /** Returns an error message for wrong options, or an empty text. */
   String problem() {
     if (minutes <= 0 || writers < 1 || readers < 1 || rate < 1) {
-      return "--minutes, --writers, --readers and --rate are above 0";
+      return "--minutes, --writers, --readers and --rate must be positive";
     }
     if (domains < 0 || (domains == 0 && !tables)) {
-      return "--domains is above 0, or 0 with --tables";
+      return "--domains must be positive, or 0 with --tables";
     }
     if (nodes < 3) {
-      return "--nodes is at least 3: of fewer, no minority can fail";
+      return "--nodes must be at least 3, so that a minority can fail";
     }
     if (tables && settle < LEAST_SETTLE_OF_TABLES) {
-      return "--settle is at least "
+      return "--settle must be at least "
           + LEAST_SETTLE_OF_TABLES
-          + " with --tables: a node may be removed some seconds after a cut is over, and a table does"
-          + " not outlive the loss of another one by then";
+          + " with --tables: a node may be removed a few seconds after a network partition"
+            + " heals, and a table does not survive a second failure in that time";
     }
-    return every < 1 || settle < 0 ? "--every is above 0, --settle is not below" : "";
+    return every < 1 || settle < 0 ? "--every must be positive, and --settle must not be negative" : "";
   }
 }

@@ -39,7 +39,7 @@ final class ChaosRun {
   /** Runs the cluster, and prints a report. Returns whether all promises were kept. */
   boolean run() {
     try (ProcessHarness cluster = ProcessHarness.inNamespaces(options.logs)) {
-      ProcessHarness.whyNoNamespaces().ifPresent(why -> log.say("no cuts: " + why));
+      ProcessHarness.whyNoNamespaces().ifPresent(why -> log.say("no network partitions: " + why));
       Random random = new Random(options.seed);
       Duration settle = Duration.ofSeconds(options.settle);
       Fleet fleet = new Fleet(cluster, spec(), random, settle, log);
@@ -94,14 +94,14 @@ final class ChaosRun {
       progress.cancel(true);
       timer.shutdownNow();
     }
-    log.say("last reading of all keys, and the check");
+    log.say("reading all keys and checking the history");
     List<Work.Findings> findings = works.stream().map(Work::check).toList();
     boolean isClean =
         fleet.problems().isEmpty() && findings.stream().allMatch(Work.Findings::isClean);
     StringBuilder report = new StringBuilder("the report\nfaults:  ").append(faults.done());
     fleet.problems().forEach(problem -> report.append("\nPROBLEM: ").append(problem));
     findings.forEach(found -> report.append(found.summary()));
-    log.say(report + "\nverdict: " + (isClean ? "all as promised" : "PROMISES BROKEN"));
+    log.say(report + "\nverdict: " + (isClean ? "all guarantees held" : "GUARANTEES VIOLATED"));
     return isClean;
   }
 

@@ -5,8 +5,8 @@ enum FaultKind {
   REPLACE("kill -9 and a new node in its place"),
   STOP("SIGSTOP for some seconds"),
   LEAVE("SIGTERM and a new node in its place"),
-  JOIN("a new node more"),
-  CUT("one node cut off for some seconds");
+  JOIN("an additional node"),
+  CUT("one node isolated for a few seconds");
 
   private final String words;
 

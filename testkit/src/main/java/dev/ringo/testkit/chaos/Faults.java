@@ -101,7 +101,7 @@ final class Faults {
         if (fleet.nodes().size() <= size) {
           fleet.startNew();
         } else {
-          log.say("there is one more already: " + node + " leaves");
+          log.say("there is already an additional node: " + node + " leaves");
           fleet.leave(node);
           fleet.isBack();
         }
@@ -140,7 +140,7 @@ final class Faults {
   }
 
   private void heal() {
-    log.say("the network is whole again");
+    log.say("the network partition is healed");
     cluster.heal();
     fleet.isBack();
   }

@@ -93,7 +93,7 @@ final class Fleet {
     isDown();
     int code = node.terminate();
     if (code != ExitCode.OK) {
-      problem("node " + node.id() + " was asked to leave and ended with " + code);
+      problem("node " + node.id() + " was asked to leave and exited with " + code);
     }
   }
 
@@ -135,7 +135,7 @@ final class Fleet {
         nodes.remove(node);
         missing.add(node.id());
         int code = node.awaitEnd(AT_ONCE);
-        String ended = "node " + node.id() + " ended with " + code;
+        String ended = "node " + node.id() + " exited with " + code;
         if (code == ExitCode.DOWNED) {
           log.say(ended + ": the others had removed it");
         } else {

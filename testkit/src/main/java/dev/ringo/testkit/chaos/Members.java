@@ -53,7 +53,7 @@ final class Members implements AutoCloseable {
       if (found.getNow(false)) {
         return member;
       }
-      log.say("a client did not find the cluster, or was removed at once");
+      log.say("a client did not find the cluster, or was removed immediately");
       member.close();
     }
     throw new IllegalStateException("a client cannot join the cluster");
@@ -66,7 +66,7 @@ final class Members implements AutoCloseable {
   /** Returns a member. If it has ended, a new one joins first. */
   synchronized ApplicationMember member(int number) {
     if (members.get(number).hasEnded()) {
-      log.say("the others removed the client " + number + ": it joins anew");
+      log.say("the others removed the client " + number + ": it rejoins");
       members.set(number, join());
     }
     return members.get(number);

@@ -73,7 +73,7 @@ final class Namespaces implements AutoCloseable {
         return Optional.empty();
       } catch (IllegalStateException | UncheckedIOException e) {
         return Optional.of(
-            "network namespaces take Linux, root and ip of iproute2 (" + e.getMessage() + ")");
+            "network namespaces require Linux, root and ip of iproute2 (" + e.getMessage() + ")");
       }
     }
   }

@@ -104,7 +104,7 @@ public final class ProcessHarness implements AutoCloseable {
     NodeId id = spec.id().orElseGet(NodeId::random);
     List<ProcessNode> others = nodes();
     if (others.stream().anyMatch(node -> node.id().equals(id))) {
-      throw new IllegalStateException("the node " + id + " has not ended");
+      throw new IllegalStateException("the node " + id + " is still running");
     }
     List<String> arguments = new ArrayList<>();
     arguments.addAll(
@@ -218,8 +218,8 @@ public final class ProcessHarness implements AutoCloseable {
     return network.orElseThrow(
         () ->
             new UnsupportedOperationException(
-                "nothing can be cut here: the harness was made with onLoopback, or the machine does"
-                    + " not allow it, see whyNoNamespaces"));
+                "network partitions are not supported: the harness was created with onLoopback,"
+            + " or the machine does not allow it, see whyNoNamespaces"));
   }
 
   /** Drops all packets between two sets of nodes until {@link #heal}. Clients reach both sides. */

@@ -87,7 +87,7 @@ public final class ProcessNode {
       throw new IllegalStateException("the node is not ready within " + limit + ", see " + log, e);
     }
     if (!isReady()) {
-      throw new IllegalStateException("the node ended before it was ready, see " + log);
+      throw new IllegalStateException("the node exited before it was ready, see " + log);
     }
   }
 
@@ -181,7 +181,7 @@ public final class ProcessNode {
   public int awaitEnd(Duration limit) {
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException("the node did not end within " + limit + ", see " + log);
+        throw new IllegalStateException("the node did not exit within " + limit + ", see " + log);
       }
       return process.exitValue();
     } catch (InterruptedException e) {

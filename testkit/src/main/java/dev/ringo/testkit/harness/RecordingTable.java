@@ -125,7 +125,7 @@ public final class RecordingTable {
     try {
       return stage.toCompletableFuture().get(limit, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("the client gives no answer", e);
+      throw new IllegalStateException("the client did not respond", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);

@@ -37,7 +37,7 @@ public record DomainReport(
 
   static String listed(List<Violation> violations) {
     if (violations.isEmpty()) {
-      return "all as promised";
+      return "all guarantees held";
     }
     StringBuilder text = new StringBuilder().append(violations.size()).append(" violations");
     violations.stream().limit(MOST_LINES).forEach(each -> text.append("\n  ").append(each));

@@ -89,7 +89,7 @@ public final class RingoDb extends DB {
     if (text.matches("[1-9]\\d{0,8}")) {
       return Long.parseLong(text);
     }
-    throw new DBException(property + "=" + text + " is not a whole number above 0");
+    throw new DBException(property + "=" + text + " is not a positive integer");
   }
 
   private List<Endpoint> nodes() throws DBException {

@@ -40,7 +40,7 @@ final class ChaosIT {
             "--set",
             "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
     assertThat(exitCode).as(printed.toString()).isZero();
-    assertThat(printed.toString()).contains("all as promised");
+    assertThat(printed.toString()).contains("all guarantees held");
     System.out.println(printed);
   }
 
@@ -53,6 +53,6 @@ final class ChaosIT {
     assertThat(command.execute("--domains", "0")).isEqualTo(2);
     assertThat(command.execute("--tables", "--settle", "9")).isEqualTo(2);
     assertThat(printed.toString())
-        .contains("--rate are above 0", "or 0 with --tables", "--settle is at least 10");
+        .contains("--rate must be positive", "or 0 with --tables", "--settle must be at least 10");
   }
 }

@@ -90,7 +90,7 @@ final class ClusterHarnessIT {
       assertThat(cluster.joining().getStringList("akka.cluster.seed-nodes")).hasToString(addresses);
       assertThatThrownBy(() -> cluster.restart(1))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("has not ended");
+          .hasMessageContaining("is still running");
     }
   }
 }

@@ -55,7 +55,7 @@ final class DomainCheckerTest {
     get(31, 35, "first", "second");
     get(50, 60, "first", "second", "third");
     assertThat(report())
-        .isEqualTo("1 keys, 2 puts stored, 2 unknown, 1 not stored, 6 gets: all as promised");
+        .isEqualTo("1 keys, 2 puts stored, 2 unknown, 1 not stored, 6 gets: all guarantees held");
   }
 
   @Test
