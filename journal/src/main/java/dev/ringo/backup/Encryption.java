@@ -91,7 +91,7 @@ public final class Encryption {
   public static InputStream list(String name, InputStream file, Key key) throws IOException {
     byte[] bytes = file.readAllBytes();
     if (!name.endsWith(HexFormat.of().formatHex(Digests.sha256().digest(bytes)))) {
-      throw new IOException(name + " is damaged, and with it this one backup");
+      throw new IOException(name + " is damaged; only this backup is affected");
     }
     return decoded(new ByteArrayInputStream(bytes), key);
   }
@@ -141,7 +141,7 @@ public final class Encryption {
         cipher.init(mode, key, new GCMParameterSpec(Byte.SIZE * TAG_BYTES, nonce));
         return cipher.doFinal(block, 0, length);
       } catch (AEADBadTagException e) {
-        throw new IOException("the key is another one, or the file is damaged", e);
+        throw new IOException("wrong key, or the file is damaged", e);
       } catch (GeneralSecurityException e) {
         throw new IOException(e);
       }

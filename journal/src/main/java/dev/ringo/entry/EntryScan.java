@@ -91,7 +91,7 @@ public final class EntryScan {
       return Optional.empty();
     }
     if (blocks == null) {
-      throw new DamagedEntryException(start, "an external value without its blocks");
+      throw new DamagedEntryException(start, "large value without block checksums");
     }
     return Optional.of(ExternalValue.of(frame.value(), blocks.value()));
   }

@@ -44,7 +44,7 @@ public final class ExternalValue {
    */
   public static ExternalValue of(byte[] link, byte[] blocks) {
     if (link.length <= MD5_BYTES || blocks.length < BLOCKS_AT) {
-      throw new DamagedEntryException(0, "no description of an external value");
+      throw new DamagedEntryException(0, "invalid reference to a large value");
     }
     ExternalValue value = new ExternalValue(link, blocks);
     boolean right =
@@ -56,7 +56,7 @@ public final class ExternalValue {
             && (blocks.length == value.sha256At()
                 || blocks.length == value.sha256At() + SHA256_BYTES);
     if (!right) {
-      throw new DamagedEntryException(0, "no description of an external value");
+      throw new DamagedEntryException(0, "invalid reference to a large value");
     }
     return value;
   }

@@ -129,18 +129,18 @@ public final class Frame {
   /** Returns the frame at an offset. Fails if the frame is not whole, or its head is damaged. */
   public static Frame at(byte[] bytes, int offset) {
     if (bytes.length - offset < OVERHEAD) {
-      throw new DamagedEntryException(offset, "cut off");
+      throw new DamagedEntryException(offset, "truncated");
     }
     Frame frame = new Frame(bytes, offset);
     if (frame.word(0) != MAGIC_HEAD) {
       throw new DamagedEntryException(offset, "no magic head");
     }
     if (frame.word(4) != crc(bytes, offset + HEAD_AT, HEAD_BYTES)) {
-      throw new DamagedEntryException(offset, "wrong CRC of the head");
+      throw new DamagedEntryException(offset, "header CRC mismatch");
     }
     long length = (long) OVERHEAD + frame.keyLength() + frame.valueLength();
     if (frame.keyLength() < 0 || frame.valueLength() < 0 || length > bytes.length - offset) {
-      throw new DamagedEntryException(offset, "cut off");
+      throw new DamagedEntryException(offset, "truncated");
     }
     if (frame.word(frame.length() - 4) != MAGIC_TAIL) {
       throw new DamagedEntryException(offset, "no magic tail");
@@ -262,14 +262,14 @@ public final class Frame {
   /** Returns this frame. Fails if the CRC of key or value is wrong. */
   Frame checked() {
     if (!isIntact()) {
-      throw new DamagedEntryException(offset, "wrong CRC of key or value");
+      throw new DamagedEntryException(offset, "key or value CRC mismatch");
     }
     return this;
   }
 
   private byte[] body(int at, int length, int expectedCrc, String what) {
     if (crc(bytes, offset + at, length) != expectedCrc) {
-      throw new DamagedEntryException(offset, "wrong CRC of the " + what);
+      throw new DamagedEntryException(offset, "CRC mismatch in the " + what);
     }
     return Arrays.copyOfRange(bytes, offset + at, offset + at + length);
   }

@@ -259,7 +259,7 @@ final class Committer implements AutoCloseable {
       DataFile file = request.file();
       try {
         if (failed.contains(file)) {
-          throw new IOException("what was to be written to " + file.path() + " before failed");
+          throw new IOException("an earlier write to " + file.path() + " failed");
         }
         open.put(file, file);
         if (request instanceof Write write) {

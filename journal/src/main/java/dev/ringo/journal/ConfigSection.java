@@ -17,7 +17,7 @@ public record ConfigSection(Config config, String path) {
       throw new ConfigException.BadValue(
           config.getValue(key).origin(),
           path + "." + key,
-          "'" + config.getString(key) + "': it takes " + allowed);
+          "'" + config.getString(key) + "': expected " + allowed);
     }
   }
 

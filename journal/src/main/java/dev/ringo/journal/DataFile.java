@@ -136,7 +136,7 @@ final class DataFile {
     }
     if (whole < end && mayCut) {
       LOG.warn(
-          "{} ends with {} bytes of an event that was not written to its end: they are cut off",
+          "{}: truncating {} bytes of an incomplete event at the end of the file",
           path(),
           end - whole);
       file.truncate(whole);
@@ -152,7 +152,7 @@ final class DataFile {
   private boolean correct(FileChannel file, long from, long to) throws IOException {
     int corrected = FileCheck.correct(file, from, to);
     if (corrected > 0) {
-      LOG.warn("{} had {} frames with one wrong byte, which are mended", path(), corrected);
+      LOG.warn("{}: corrected single-byte errors in {} frames", path(), corrected);
     }
     return corrected > 0;
   }
@@ -213,7 +213,7 @@ final class DataFile {
       }
     } catch (IOException e) {
       // Only the speed of the next start depends on it.
-      LOG.warn("where {} ends could not be noted: {}", path(), e.toString());
+      LOG.warn("could not save the recovery point of {}: {}", path(), e.toString());
     }
   }
 
@@ -314,7 +314,7 @@ final class DataFile {
       synchronized (this) {
         if (isDoubtful) {
           throw new IOException(
-              "an fsync of " + path() + " failed, and it is not written anew yet");
+              "an fsync of " + path() + " failed, and the data has not been rewritten yet");
         }
         if (!dirty) {
           return;

@@ -176,7 +176,7 @@ public final class EventReader implements AutoCloseable {
   public EntrySerializer.StoredEntries entries() throws IOException {
     byte[] bytes = read(entriesAt(), trailer.entryBytes());
     if (bytes.length < trailer.entryBytes()) {
-      throw new EOFException("event " + sequenceNumber() + " was cut off");
+      throw new EOFException("event " + sequenceNumber() + " was truncated");
     }
     return new EntrySerializer.StoredEntries(entriesAt(), bytes, state != State.WHOLE);
   }

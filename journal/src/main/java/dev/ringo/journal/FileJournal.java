@@ -291,7 +291,7 @@ public final class FileJournal extends AsyncWriteJournal {
 
   private static LostEventsException lost(DataFile data, long place) {
     return new LostEventsException(
-        data.path() + " is damaged: events before byte " + place + " cannot be read any more");
+        data.path() + " is damaged: events before byte " + place + " are no longer readable");
   }
 
   @Override

@@ -108,7 +108,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   private static JournalLock lock(Path root) {
     try {
       if (!Files.isDirectory(root)) {
-        throw new IOException("ringo.journal.directory: " + root + " is no directory");
+        throw new IOException("ringo.journal.directory: " + root + " is not a directory");
       }
       return JournalLock.take(root)
           .orElseThrow(
@@ -128,7 +128,7 @@ final class JournalFiles implements Extension, AutoCloseable {
         Files.delete(file);
       }
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.warn("unfinished files in {} cannot be deleted: {}", directory, e.toString());
+      LOG.warn("could not delete temporary files in {}: {}", directory, e.toString());
     }
   }
 
@@ -186,7 +186,7 @@ final class JournalFiles implements Extension, AutoCloseable {
             .filter(found -> DirectoryName.of(found).equals(name))
             .findFirst();
     if (id.isEmpty()) {
-      LOG.warn("{} is not the directory of a persistent actor, and is left alone", directory);
+      LOG.warn("ignoring {}: not the directory of a persistent actor", directory);
     }
     return id;
   }
@@ -202,7 +202,7 @@ final class JournalFiles implements Extension, AutoCloseable {
       try {
         force(file);
       } catch (IOException e) {
-        LOG.error("{} may not be on the disk: {}", file.path(), e.toString());
+        LOG.error("could not sync {}: {}", file.path(), e.toString());
       }
     }
   }
@@ -225,7 +225,7 @@ final class JournalFiles implements Extension, AutoCloseable {
       try {
         file.close();
       } catch (IOException e) {
-        LOG.error("{} may not be on the disk: {}", file.path(), e.toString());
+        LOG.error("could not sync {}: {}", file.path(), e.toString());
       }
     }
     try (lock) {

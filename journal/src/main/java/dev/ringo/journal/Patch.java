@@ -20,19 +20,19 @@ public record Patch(long file, long place, byte[] before, byte[] after) {
 
   public Patch {
     if (before.length != after.length) {
-      throw new IllegalArgumentException(before.length + " bytes by " + after.length);
+      throw new IllegalArgumentException(before.length + " bytes cannot be replaced by " + after.length);
     }
   }
 
   /** Writes the patch to the data file with this id and end. Fails if the file has changed. */
   void writeTo(Path data, long id, long end) throws IOException {
-    check(file == id, data + " is another file than the one that is to be mended");
+    check(file == id, data + " is not the file to be repaired");
     check(
         !areIntact(before) && areIntact(after),
         data + " is not damaged at byte " + place + ", or would be afterwards");
     check(
         place >= 0 && place + after.length <= end,
-        data + " has nothing to be mended at byte " + place);
+        data + " has nothing to repair at byte " + place);
     try (FileChannel channel =
         FileChannel.open(data, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       boolean isThere = Arrays.equals(Disk.read(channel, place, before.length), before);
@@ -40,7 +40,7 @@ public record Patch(long file, long place, byte[] before, byte[] after) {
       Disk.writeAll(channel, place, ByteBuffer.wrap(after));
       channel.force(false);
       boolean isMended = Arrays.equals(Disk.read(channel, place, after.length), after);
-      check(isMended, data + " could not be mended at byte " + place);
+      check(isMended, data + " could not be repaired at byte " + place);
     }
   }
 

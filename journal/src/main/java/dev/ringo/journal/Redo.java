@@ -232,7 +232,7 @@ final class Redo implements AutoCloseable {
       if (rewrite) {
         throw e;
       }
-      LOG.error("{} lacks data that the commit log has: {}", root.resolve(name), e.toString());
+      LOG.error("could not replay the commit log into {}: {}", root.resolve(name), e.toString());
       failed.add(name);
     }
   }
@@ -294,7 +294,7 @@ final class Redo implements AutoCloseable {
       attempt(target.getKey(), () -> finish(target.getValue()));
     }
     if (changedBytes > 0) {
-      LOG.info("{} bytes were written anew from the commit log", changedBytes);
+      LOG.info("replayed {} bytes from the commit log", changedBytes);
     }
   }
 
@@ -307,7 +307,7 @@ final class Redo implements AutoCloseable {
     long size = channel.size();
     if (target.end > 0 && size > target.end) {
       if (size > target.farthest && new EventReader(channel, target.end, size).next()) {
-        LOG.warn("the commit log does not know of events that a file has; they are kept");
+        LOG.warn("keeping events that are in a data file but missing from the commit log");
       } else {
         channel.truncate(target.end);
       }

@@ -38,7 +38,7 @@ final class WriteFailures {
   void failed(String file, Throwable cause) {
     String before = now.put(file, file + " could not be written: " + cause);
     if (before == null) {
-      LOG.error("{}: nothing that would be in it is acknowledged", now.get(file));
+      LOG.error("{}: writes to it are not acknowledged", now.get(file));
     }
   }
 
@@ -53,7 +53,7 @@ final class WriteFailures {
     OptionalLong begun = begunNanos;
     long seconds = begun.isEmpty() ? 0 : TimeUnit.NANOSECONDS.toSeconds(nanos - begun.getAsLong());
     if (seconds >= STANDSTILL.toSeconds()) {
-      return Optional.of("the disk stands still: it has been writing for " + seconds + " s");
+      return Optional.of("the disk is stalled: a write has been in progress for " + seconds + " s");
     }
     Iterator<String> sentences = now.values().iterator();
     if (!sentences.hasNext()) {

@@ -88,7 +88,7 @@ final class EncryptionTest {
   void anotherKeyDecryptsNothingAndAShortOneIsRefused() throws IOException {
     byte[] file = encrypted(new byte[10]);
     Encryption other = with("b".repeat(64));
-    assertThatThrownBy(() -> decrypted(other, file)).hasMessageContaining("another");
+    assertThatThrownBy(() -> decrypted(other, file)).hasMessageContaining("wrong key");
     assertThatThrownBy(() -> with("too short"))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("fewer than 32 bytes");

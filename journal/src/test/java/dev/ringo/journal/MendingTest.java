@@ -157,7 +157,7 @@ final class MendingTest {
     byte[] before = Arrays.copyOfRange(damaged, from, to);
     byte[] after = Arrays.copyOfRange(whole, from, to);
     assertThatThrownBy(() -> file.overwrite(new Patch(file.id() + 2, from, before, after)))
-        .hasMessageContaining("is another file");
+        .hasMessageContaining("is not the file to be repaired");
     assertThatThrownBy(() -> file.overwrite(new Patch(file.id(), from, before, before)))
         .hasMessageContaining("would be afterwards");
     Patch patch = new Patch(file.id(), from, before, after);
@@ -165,7 +165,7 @@ final class MendingTest {
     assertThat(Files.readAllBytes(data)).isEqualTo(whole);
     assertThatThrownBy(() -> file.overwrite(patch)).hasMessageContaining("has changed");
     assertThatThrownBy(() -> file.overwrite(new Patch(file.id(), whole.length - 5, before, after)))
-        .hasMessageContaining("nothing to be mended");
+        .hasMessageContaining("nothing to repair");
     assertThat(Files.readAllBytes(data)).isEqualTo(whole);
   }
 

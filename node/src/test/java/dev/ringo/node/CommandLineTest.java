@@ -34,18 +34,18 @@ final class CommandLineTest {
       value = {
         "nonsense ; ringo: 'nonsense' is not a command",
         "start --nonsense ; Unknown option: '--nonsense'",
-        "start --id xyz ; 'xyz' is not an id: it takes 32 hex digits",
+        "start --id xyz ; 'xyz' is not an id: expected 32 hex digits",
         "start --port abc ; 'abc' is not a port: must be 0 to 65535",
         "start --http-port 65536 ; '65536' is not a port",
         "start --port 7 --http-port 7 ; --port and --http-port are the same port, 7",
         "start --join here ; 'here' is not an address: expected HOST:PORT",
         "start --join a:1,b:70000 ; 'b:70000' is not an address",
         "start --host 0.0.0.0 ; must be an address at which other nodes reach this one",
-        "start --data d ; d is no node's directory",
+        "start --data d ; d is not a node directory",
         "start --data d --id 00000000000000000000000000000001 ; mutually exclusive",
         "start --set ringo.value.maxx=1 ; did you mean ringo.value.max?",
         "start --set ringo.log.level=LOUD ; must be TRACE, DEBUG, INFO, WARN, ERROR or OFF",
-        "start --set ringo.http.max-connections=0 ; 'ringo.http.max-connections': '0': it takes 1 or"
+        "start --set ringo.http.max-connections=0 ; 'ringo.http.max-connections': '0': expected 1 or"
             + " more",
         "start --config none.conf ; --config none.conf: there is no such file",
         "start-nodes --in-memory 2 --config none.conf ; --config none.conf: there is no such file",

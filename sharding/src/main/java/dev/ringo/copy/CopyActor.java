@@ -247,7 +247,7 @@ abstract class CopyActor<S extends CopyState>
 
   /** Reports whether the events are damaged. A disk that only fails is no reason to drop them. */
   private void onRecoveryFailed(Throwable failure) {
-    context.getLog().error("The copy of {} cannot be read: {}", chunk, failure.toString());
+    context.getLog().error("The replica of {} cannot be read: {}", chunk, failure.toString());
     // The copy is still published if the actor was restarted after a failed write.
     node.published().remove(chunk);
     onUnreadable.accept(LostEventsException.isDamage(failure));

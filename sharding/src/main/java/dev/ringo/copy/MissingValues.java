@@ -71,7 +71,8 @@ final class MissingValues {
     }
     if (values.isEmpty() && waiting == null) {
       LOG.error(
-          "{} has values that take a disk, and this node has none: its copy falls behind", chunk);
+          "{} has large values, which require a disk, and this node has none: its replica"
+            + " will lag", chunk);
     }
     waiting = append;
     if (haveNoRoom()) {

@@ -206,7 +206,7 @@ public final class Replica extends CopyActor<ReplicaState> {
     boolean hasAll = file.entries() + snapshot.placesAfter().length == snapshot.log().log().last();
     if (file.entries() != snapshot.log().end().seal() || !hasAll) {
       index.get().discard();
-      throw new IllegalStateException("the index of " + chunk + " is not that of its snapshot");
+      throw new IllegalStateException("the index of " + chunk + " does not match its snapshot");
     }
     return ReplicaState.of(snapshot, file, node.limit(), entries);
   }

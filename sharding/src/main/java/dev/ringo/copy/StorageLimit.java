@@ -101,7 +101,7 @@ public final class StorageLimit {
   /** Returns why the store takes no more puts; empty if it takes them. */
   public Optional<String> fullness() {
     if (stored.get() >= maxBytes) {
-      return Optional.of("its memory for copies is full: see ringo.memory.max-bytes");
+      return Optional.of("its memory for replicas is full: see ringo.memory.max-bytes");
     }
     return free() < keptFree
         ? Optional.of("its disk is full: see ringo.store.min-free-space")

@@ -167,6 +167,6 @@ public final class TableReplica extends CopyActor<TableState> {
 
   /** Logs the failure. The events stay until a later snapshot succeeds. */
   private void onSnapshotFailed(Throwable failure) {
-    context.getLog().warn("A snapshot of {} could not be kept: {}", chunk, failure.toString());
+    context.getLog().warn("Could not save a snapshot of {}: {}", chunk, failure.toString());
   }
 }

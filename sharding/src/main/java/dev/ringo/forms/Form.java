@@ -174,7 +174,7 @@ public final class Form<T> {
     } else if (type.getName().equals(REFERENCE)) {
       return by(type, WireWriter::reference, WireReader::reference);
     }
-    throw new IllegalArgumentException("no form of " + type);
+    throw new IllegalArgumentException("no codec for " + type);
   }
 
   private static Form<?> ofRecord(Class<?> type) {
@@ -201,7 +201,7 @@ public final class Form<T> {
           MethodHandles.permuteArguments(
               reader, methodType(type, WireReader.class), new int[parts.length]));
     } catch (IllegalAccessException | NoSuchMethodException e) {
-      throw new IllegalArgumentException("no form of " + type, e);
+      throw new IllegalArgumentException("no codec for " + type, e);
     }
   }
 

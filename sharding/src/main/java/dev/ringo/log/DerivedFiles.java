@@ -54,6 +54,6 @@ public final class DerivedFiles {
   }
 
   private static DamagedEntryException wrongHead() {
-    return new DamagedEntryException(0, "its head is wrong");
+    return new DamagedEntryException(0, "invalid header");
   }
 }

@@ -108,7 +108,7 @@ public final class EntryReader implements AutoCloseable {
       numberIn(domain, copy).ifPresent(found -> copies.put(found, copy));
     }
     if (copies.isEmpty()) {
-      throw new NoSuchFileException(nodeDirectory + " has no copy of " + domain);
+      throw new NoSuchFileException(nodeDirectory + " has no replica of " + domain);
     }
     return new EntryReader(copies, damaged);
   }
@@ -154,7 +154,7 @@ public final class EntryReader implements AutoCloseable {
         index++;
         take();
       } else {
-        passOverTo(range.last(), "the file ends before");
+        passOverTo(range.last(), "unexpected end of file");
       }
     } catch (DamagedEntryException e) {
       IntactRest rest = IntactRest.after(bytes, scan.end(), (int) (range.end() - index));
@@ -178,7 +178,7 @@ public final class EntryReader implements AutoCloseable {
       return;
     }
     if (!frame.isIntact()) {
-      passOver("wrong CRC of key or value");
+      passOver("key or value CRC mismatch");
       return;
     }
     try {
@@ -257,7 +257,7 @@ public final class EntryReader implements AutoCloseable {
       }
     }
     if (!chunk.isComplete()) {
-      throw new IOException(copy + " ends with bytes that are no event, now or for good");
+      throw new IOException(copy + " ends with an incomplete or damaged event");
     }
     if (!damage.isEmpty()) {
       throw new IOException(copy + " is damaged: " + damage.get(0));

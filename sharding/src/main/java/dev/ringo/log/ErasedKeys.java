@@ -49,7 +49,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
         addThoseOf(node.get());
       }
     } catch (IOException e) {
-      LOG.warn("All erasures are carried out again: {}", e.toString());
+      LOG.warn("Repeating all erasures: {}", e.toString());
     }
     unfinished.clear();
     // The versions in the file may be those of another table.

@@ -49,7 +49,7 @@ public record FileEntries(EntryFile file) implements EntryStore {
         load(place, end, Frame.OVERHEAD);
         long length = Frame.lengthAt(bytes, (int) (end - from));
         if (length < 0 || length > Integer.MAX_VALUE / 2) {
-          throw new DamagedEntryException(end, "no intact head");
+          throw new DamagedEntryException(end, "no intact header");
         }
         load(place, end, (int) length);
         ends = Frame.at(bytes, (int) (end - from)).endsEntry();
@@ -71,7 +71,7 @@ public record FileEntries(EntryFile file) implements EntryStore {
       }
       from = keep;
       if (place + length > from + bytes.length) {
-        throw new DamagedEntryException(place, "cut off");
+        throw new DamagedEntryException(place, "truncated");
       }
     }
   }

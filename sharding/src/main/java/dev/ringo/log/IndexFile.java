@@ -78,7 +78,7 @@ public final class IndexFile implements LogIndex {
   /** Fails if the index is damaged; otherwise returns an error that blames the entry. */
   private DamagedEntryException doesNotFit(int slot) {
     check();
-    return new DamagedEntryException(0, "entry " + (slot + 1) + " is not where it should be");
+    return new DamagedEntryException(0, "entry " + (slot + 1) + " is not at its indexed offset");
   }
 
   public int entries() {
@@ -194,7 +194,7 @@ public final class IndexFile implements LogIndex {
     Bucket bucket = new Bucket(number == 0 ? 0 : endOf(body, number - 1), endOf(body, number));
     if (bucket.from() < 0 || bucket.to() < bucket.from() || bucket.to() > head.keyed()) {
       check();
-      throw new DamagedEntryException(0, file + " does not fit its entries");
+      throw new DamagedEntryException(0, file + " does not match its entries");
     }
     return bucket;
   }

@@ -98,7 +98,7 @@ public final class IndexKeeper {
 
   /** Deletes the damaged files. The replica rebuilds them when it starts again. */
   public void discard() {
-    LOG.warn("{} is damaged, and is made anew", file);
+    LOG.warn("{} is damaged and will be rebuilt", file);
     delete();
   }
 

@@ -271,7 +271,7 @@ final class KeyOrder {
     isInFile = false;
     sorted = Sorted.NONE;
     Path path = data.orElseThrow().beside(FILE);
-    LOG.warn("{} is damaged, and is made anew", path);
+    LOG.warn("{} is damaged and will be rebuilt", path);
     try {
       Files.deleteIfExists(path);
     } catch (IOException e) {

@@ -62,7 +62,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     EntryScan entry = entryAt(slot);
     if (entry.frame().keyCrc() != hash && !entry.frame().has(Frame.ERASED)) {
       index.check();
-      throw new DamagedEntryException(0, "entry " + (slot + 1) + " is found by another key");
+      throw new DamagedEntryException(0, "entry " + (slot + 1) + " is indexed under the wrong key");
     }
     return entry;
   }

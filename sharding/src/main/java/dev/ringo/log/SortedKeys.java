@@ -77,7 +77,7 @@ final class SortedKeys {
   static SortedKeys of(byte[] written) {
     ByteBuffer bytes = ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN);
     return new SortedKeys(
-        () -> bytes, Head.of(bytes), () -> new DamagedEntryException(0, "keys in memory differ"));
+        () -> bytes, Head.of(bytes), () -> new DamagedEntryException(0, "the keys in memory are corrupt"));
   }
 
   /** Returns the size in bytes. */

@@ -120,7 +120,7 @@ final class TableParts implements Iterator<byte[]> {
                 .forEach(kept -> entries.add(TableEntry.of(kept.version(), kept.frames())));
         case BATCHES -> tail.addAll(Form.of(Batch.class).readAll(in));
         case IDS -> ids.addAll(Form.of(Identity.class).readAll(in));
-        default -> throw new IllegalArgumentException("not a part of a table's copy: " + kind);
+        default -> throw new IllegalArgumentException("unknown part of a table snapshot: " + kind);
       }
     }
     return new TableSnapshot(

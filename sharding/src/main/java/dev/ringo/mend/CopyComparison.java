@@ -144,8 +144,8 @@ record CopyComparison(
       if (!Arrays.equals(hash(here), hash(there))) {
         health.differs();
         LOG.error(
-            "Entry {} of {} chunk {} is intact in the copies {} and {}, and not the same:"
-                + " one of them was written over",
+            "Entry {} of {} chunk {} is intact in replicas {} and {} but differs between"
+            + " them: one was overwritten",
             index,
             own.info().domain(),
             own.info().number(),
@@ -153,7 +153,7 @@ record CopyComparison(
             other);
       }
     } catch (DamagedEntryException e) {
-      LOG.debug("entry {} is to be mended: {}", index, e.getMessage());
+      LOG.debug("entry {} needs repair: {}", index, e.getMessage());
     }
   }
 

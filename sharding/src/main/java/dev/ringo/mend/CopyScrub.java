@@ -129,7 +129,7 @@ final class CopyScrub {
       }
       return Result.DONE;
     } catch (IOException | RuntimeException e) {
-      LOG.error("The file of {} cannot be read everywhere: {}", this, e.toString());
+      LOG.error("Parts of the file of {} cannot be read: {}", this, e.toString());
       return Result.FAILED;
     }
   }
@@ -179,7 +179,7 @@ final class CopyScrub {
         .thenRun(
             () -> {
               StoreHealth.get(system).mended();
-              LOG.info("a frame in {} is mended", file);
+              LOG.info("repaired a frame in {}", file);
             });
   }
 
@@ -246,6 +246,6 @@ final class CopyScrub {
 
   @Override
   public String toString() {
-    return "the copy of " + copy.info().domain() + " chunk " + copy.info().number();
+    return "the replica of " + copy.info().domain() + " chunk " + copy.info().number();
   }
 }

@@ -150,7 +150,7 @@ final class Mender {
     Optional<String> obstacle =
         isFetched(repair)
             ? write(repair, id, file, () -> erased.learned() == erasures)
-            : Optional.of("no other copy gives what belongs there");
+            : Optional.of("no other replica can provide the entries");
     if (obstacle.isEmpty()) {
       round.mended(repair.isGap());
       if (repair.hasErasedEntry()) {
@@ -160,7 +160,7 @@ final class Mender {
     }
     round.failed(System.nanoTime());
     if (round.pause().equals(WARN_AT_PAUSE) && round.failures() <= MOST_WARNINGS) {
-      LOG.warn("{} cannot be mended now: {}", repair, obstacle.get());
+      LOG.warn("{} cannot be repaired yet: {}", repair, obstacle.get());
     }
   }
 
@@ -203,13 +203,13 @@ final class Mender {
             .orTimeout(WRITE_SECONDS, TimeUnit.SECONDS)
             .join();
         health.mended();
-        LOG.info("{} is mended", repair);
+        LOG.info("{} was repaired", repair);
       }
     } catch (UncheckedIOException e) {
       // The rest of the entry's disk block cannot be read, so the block cannot be written.
       health.unreadable(
           repair.copy().info().id(),
-          repair + " cannot be read from the disk, and not be mended: " + e.getCause());
+          repair + " cannot be read from the disk and cannot be repaired: " + e.getCause());
       return Optional.of(e.toString());
     } catch (CompletionException e) {
       return Optional.of(e.toString());

@@ -126,7 +126,7 @@ final class Repair {
     long first = damage.first();
     long last = damage.last();
     String entries = first == last ? "entry " + first : "entries " + first + " to " + last;
-    return "the copy of %s chunk %d, %s"
+    return "the replica of %s chunk %d, %s"
         .formatted(copy.info().domain(), copy.info().number(), entries);
   }
 }

@@ -40,7 +40,7 @@ final class ScrubLog {
         Files.readAllLines(file).forEach(this::read);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("{} cannot be read, and is made anew: {}", file, e.toString());
+      LOG.warn("{} cannot be read and will be rebuilt: {}", file, e.toString());
     }
   }
 

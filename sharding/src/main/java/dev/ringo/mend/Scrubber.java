@@ -292,7 +292,7 @@ public final class Scrubber {
       damage = e.toString();
     }
     if (!damage.isEmpty() && isUsed.getAsBoolean()) {
-      LOG.warn("{} is written anew from memory: {}", id, damage);
+      LOG.warn("rewriting {} from memory: {}", id, damage);
       host.tell(rewrite);
     }
   }

@@ -31,7 +31,7 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
       server.registerMBean(bean, name);
       Adapter.toClassic(system).registerOnTermination(() -> unregister(server, name));
     } catch (JMException e) {
-      LOG.warn("JMX does not take the node's figures: {}", e.toString());
+      LOG.warn("Could not register the node's metrics with JMX: {}", e.toString());
     }
   }
 

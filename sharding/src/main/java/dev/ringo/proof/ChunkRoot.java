@@ -22,7 +22,7 @@ public record ChunkRoot(long chunk, long entries, String root, String before) {
     Hex.hash("root", root);
     Hex.hash("before", before);
     if (chunk < 0 || entries < 1) {
-      throw new IllegalArgumentException("'chunk' is at least 0, and 'entries' at least 1");
+      throw new IllegalArgumentException("'chunk' must be at least 0 and 'entries' at least 1");
     }
   }
 

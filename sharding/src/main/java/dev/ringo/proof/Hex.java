@@ -36,7 +36,7 @@ final class Hex {
 
   static void check(String name, String text, Pattern form) {
     if (text == null || !form.matcher(text).matches()) {
-      throw new IllegalArgumentException("'" + name + "' is missing or has a wrong form");
+      throw new IllegalArgumentException("'" + name + "' is missing or malformed");
     }
   }
 }

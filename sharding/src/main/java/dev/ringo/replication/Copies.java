@@ -16,7 +16,7 @@ public record Copies(List<ReplicaId> members) {
   public Copies {
     members = List.copyOf(members);
     if (members.isEmpty() || new HashSet<>(members).size() != members.size()) {
-      throw new IllegalArgumentException("copies are one or more distinct replicas: " + members);
+      throw new IllegalArgumentException("a replica set needs one or more distinct replicas: " + members);
     }
   }
 

@@ -229,7 +229,7 @@ public class ReplicaLog {
     long kept = Math.max(committed, copies().forcedIn(log).index());
     if (keep < kept) {
       throw new IllegalStateException(
-          "an append would cut entries that may be acknowledged, up to " + kept + ": " + append);
+          "an append would truncate entries that may be acknowledged, up to " + kept + ": " + append);
     }
     return Optional.of(new Appended(keep, fresh));
   }

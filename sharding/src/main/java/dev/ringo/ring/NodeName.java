@@ -13,7 +13,7 @@ public record NodeName(NodeId id, String host) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not a node: it takes ringo-<32 hex digits>@<host>");
+          "'" + text + "' is not a node: expected ringo-<32 hex digits>@<host>");
     }
     return new NodeName(NodeId.parse(matcher.group(1)), matcher.group(2));
   }

@@ -14,7 +14,7 @@ public record RingPosition(long high, long low) implements Comparable<RingPositi
   /** Parses 32 hex digits of either case; throws an {@link IllegalArgumentException} otherwise. */
   public static RingPosition parse(String hex) {
     if (hex.length() != HEX_DIGITS || !hex.chars().allMatch(HexFormat::isHexDigit)) {
-      throw new IllegalArgumentException("'" + hex + "' is not an id: it takes 32 hex digits");
+      throw new IllegalArgumentException("'" + hex + "' is not an id: expected 32 hex digits");
     }
     return new RingPosition(
         HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));

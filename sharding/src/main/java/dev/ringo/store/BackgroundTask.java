@@ -26,9 +26,9 @@ public final class BackgroundTask {
             } catch (RuntimeException e) {
               // An actor system that ends answers no more requests.
               if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-                LOG.warn("{} failed, and is tried again", name, e);
+                LOG.warn("{} failed and will be retried", name, e);
               } else {
-                LOG.debug("{} failed while the node ends", name, e);
+                LOG.debug("{} failed during shutdown", name, e);
               }
             }
             LockSupport.parkNanos(pause.toNanos());

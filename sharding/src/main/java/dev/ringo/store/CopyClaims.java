@@ -127,7 +127,8 @@ record CopyClaims(
         && copy != null
         && copy.info().equals(rival.served())
         && keeper.promises().madeFor(chunk).equals(Optional.of(rival.replica()))) {
-      String what = "Two parts of the cluster created the table {}: its copy of {} here gives way";
+      String what = "Two parts of the cluster created the table {}: quarantining the local replica of"
+            + " {}";
       context.getLog().error(what, copy.info().domain(), chunk);
       replicas.putRivalAside(chunk, rival.epoch());
     }

@@ -71,7 +71,8 @@ public final class LocalCopies implements Extension {
         self.orElseThrow(
             () ->
                 new IllegalStateException(
-                    "to hold copies, akka.cluster.roles needs what Membership.roles gives"));
+                    "to store replicas, akka.cluster.roles must include the roles from"
+            + " Membership.roles"));
     if (store.onDisk()) {
       // Fails here if the directory cannot be used.
       FileJournal.open(system);
@@ -114,7 +115,7 @@ public final class LocalCopies implements Extension {
   /** Returns the names of the values that the entries in a copy's directory need. */
   public static Set<String> namesIn(Path directory) throws IOException {
     if (ValueFiles.areOfCopyAside(directory)) {
-      throw new IOException("a copy is put aside, and the next one may need them");
+      throw new IOException("a replica is quarantined, and its replacement may need them");
     }
     return EventReader.isIn(directory) ? EntryReader.valuesOf(directory) : Set.of();
   }

@@ -19,10 +19,10 @@ final class LostPromises {
     @Override
     public String toString() {
       return file
-          + " cannot be read, and without what this node promised it must not take part: "
+          + " cannot be read, and this node must not participate without its epoch grants: "
           + failure
-          + ". Keep its directory until no chunk lacks a copy, and start the node with an empty"
-          + " one: it gets its copies from the other nodes";
+          + ". Keep its directory until all chunks are fully replicated, and start the node"
+            + " with an empty one: it will catch up from the other nodes";
     }
   }
 
@@ -37,7 +37,7 @@ final class LostPromises {
     isEnding = true;
     Path file = FileJournal.directory(system).resolve(PromiseLedger.ID);
     Reason reason = new Reason(file, failure.toString());
-    system.log().error("This node ends: {}", reason);
+    system.log().error("This node is shutting down: {}", reason);
     CoordinatedShutdown.get(system).runAll(reason);
   }
 }

@@ -38,7 +38,7 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       Files.createDirectory(
           path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
     } catch (FileAlreadyExistsException e) {
-      throw new IOException(path + " exists already", e);
+      throw new IOException(path + " already exists", e);
     }
     return inEmpty(path, node);
   }
@@ -63,7 +63,7 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       List<Path> found = files.filter(NodeDirectory::isNamedByNode).toList();
       if (found.size() > 1) {
         throw new IOException(
-            "%s has the directories of %d nodes: name one of them".formatted(path, found.size()));
+            "%s contains the directories of %d nodes: specify one of them".formatted(path, found.size()));
       }
       return found.stream().findFirst();
     }
@@ -99,13 +99,13 @@ public record NodeDirectory(Path path, NodeId node, long store) {
   /** Opens a directory as {@link #open} does, but writes nothing, and fails if it is empty. */
   public static NodeDirectory read(Path path) throws IOException {
     if (!Files.isDirectory(path) || !Files.exists(path.resolve(FILE))) {
-      throw new IOException(path + " is no node's directory: './ringo create-node' makes one");
+      throw new IOException(path + " is not a node directory: create one with './ringo create-node'");
     }
     Contents contents = contentsOf(path.resolve(FILE));
     NodeId node = NodeId.parse(contents.node());
     if (!node.toString().equals(nameOf(path))) {
       throw new IOException(
-          "%s is the directory of node %s, whose name it has to have: a copy cannot be used"
+          "%s is the directory of node %s and must be named after it: a copy cannot be used"
               .formatted(path, node));
     }
     return new NodeDirectory(path, node, Long.parseUnsignedLong(contents.store(), 16));
@@ -116,14 +116,14 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       List<Path> found = files.filter(file -> !file.endsWith(FILE + ".new")).toList();
       if (!found.isEmpty()) {
         throw new IOException(
-            path + " has files and is no node's directory: './ringo create-node' makes one");
+            path + " is not empty and is not a node directory: create one with './ringo create-node'");
       }
     }
     try {
       return inEmpty(path, NodeId.parse(name));
     } catch (IllegalArgumentException e) {
-      String what = " is no node's directory, whose name is 32 hex digits";
-      throw new IOException(path + what + ": './ringo create-node' makes one", e);
+      String what = " is not a node directory, whose name must be 32 hex digits";
+      throw new IOException(path + what + ": create one with './ringo create-node'", e);
     }
   }
 

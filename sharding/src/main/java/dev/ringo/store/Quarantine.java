@@ -98,7 +98,7 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
         ChunkFile.read(root.resolve(Replica.persistenceIdOf(chunk).id()), bytes -> {})) {
       return Optional.of(file.log().copies());
     } catch (IOException | RuntimeException e) {
-      context.getLog().warn("the copy of {} cannot be read: {}", chunk, e.toString());
+      context.getLog().warn("the replica of {} cannot be read: {}", chunk, e.toString());
       return Optional.empty();
     }
   }
@@ -130,15 +130,16 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     info = info.or(() -> catalog.findByChunk(chunk).flatMap(domain -> domain.find(chunk)));
     boolean isGone = info.filter(catalog::isGone).isPresent();
     if (!isGone && !isTable && otherCopies.wentOnWithoutIt()) {
-      String what = "The copy of {} cannot be read, and may have values that no other copy has";
-      getContext().getLog().error(what + ": it is left", chunk);
+      String what = "The replica of {} cannot be read, and may have values that no other replica has";
+      getContext().getLog().error(what + ": it is left in place", chunk);
       return Behaviors.stopped();
     } else if (isGone || otherCopies.haveAll(this::isLost)) {
       host.tell(new ReplicaHost.PutAside(chunk));
       return Behaviors.stopped();
     }
     if (round == 1 && otherCopies.others().isEmpty()) {
-      String what = "The copy of {} cannot be read, and no other one is known: it is left";
+      String what = "The replica of {} cannot be read, and no other replica is known: it is left in"
+            + " place";
       getContext().getLog().error(what, chunk);
     }
     otherCopies.forget();

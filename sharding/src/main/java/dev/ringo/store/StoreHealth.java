@@ -171,7 +171,7 @@ public final class StoreHealth implements Extension {
       long entry = copy.entries().blockedAt();
       if (entry > 0) {
         blocked.add(
-            "chunk %d of %s cannot be copied past entry %d, which is damaged"
+            "chunk %d of %s cannot be replicated past entry %d, which is damaged"
                 .formatted(copy.info().number(), copy.info().domain(), entry));
       }
     }
@@ -208,7 +208,7 @@ public final class StoreHealth implements Extension {
       total = disk.getTotalSpace();
       growth.look(Instant.now(), total - free);
     } catch (IOException e) {
-      trouble = Optional.of("the disk does not say how full it is: " + e);
+      trouble = Optional.of("could not determine the free disk space: " + e);
     }
     return new Report(
         trouble, free, total, mended.sum(), damaged, differing.sum(), quarantined.sum());

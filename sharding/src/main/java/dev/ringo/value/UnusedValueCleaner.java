@@ -78,7 +78,7 @@ public final class UnusedValueCleaner {
         }
       }
     } catch (IOException e) {
-      LOG.warn("values that nobody needs could not be deleted: {}", e.toString());
+      LOG.warn("could not delete unreferenced large values: {}", e.toString());
     }
   }
 
@@ -103,7 +103,7 @@ public final class UnusedValueCleaner {
     try {
       clean(files, directory, now);
     } catch (IOException | RuntimeException e) {
-      LOG.warn("values that nobody needs are left in {}: {}", directory, e.toString());
+      LOG.warn("could not delete unreferenced large values in {}: {}", directory, e.toString());
     }
   }
 
@@ -135,7 +135,7 @@ public final class UnusedValueCleaner {
       throws IOException {
     for (Path file : values) {
       if (files.deleteIfOlder(file, now.minus(AGE))) {
-        LOG.info("{} is deleted: no entry needs it", file);
+        LOG.info("deleted {}: no entry references it", file);
       }
     }
   }

@@ -113,7 +113,7 @@ public final class ValueFiles {
   /** Checks a name, as names come from other nodes and from files. */
   private static String checked(String name) {
     if (!ExternalValue.isName(name)) {
-      throw new IllegalArgumentException("no name of a value: " + name);
+      throw new IllegalArgumentException("invalid file name of a large value: " + name);
     }
     return name;
   }
@@ -135,7 +135,7 @@ public final class ValueFiles {
   /** Fails if some bytes of values would take the room that appends need. */
   void checkRoomFor(long bytes) throws IOException {
     if (bytes > 0 && access.usableBytes(root) - bytes < RESERVE) {
-      throw new IOException("the disk has no room for " + bytes + " bytes of values");
+      throw new IOException("not enough disk space for " + bytes + " bytes of values");
     }
   }
 

@@ -256,7 +256,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
     try {
       return files.holds(pull.chunk(), pull.value());
     } catch (UncheckedIOException e) {
-      LOG.warn("{} cannot be looked for: {}", pull.value().name(), e.toString());
+      LOG.warn("could not check whether {} exists: {}", pull.value().name(), e.toString());
       return false;
     }
   }
@@ -328,7 +328,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
         files.setAside(check.chunk(), check.value());
       }
     } catch (IOException e) {
-      LOG.warn("{} of {} cannot be mended: {}", check.value(), check.chunk(), e.toString());
+      LOG.warn("{} of {} cannot be repaired: {}", check.value(), check.chunk(), e.toString());
       checked(check, State.DAMAGED);
       return this;
     }
@@ -342,7 +342,7 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
       Check check = under.check();
       boolean isWhole = mended.pulled().outcome() == Outcome.WHOLE;
       if (isWhole) {
-        LOG.info("{} of {} is mended", check.value(), check.chunk());
+        LOG.info("{} of {} was repaired", check.value(), check.chunk());
       }
       checked(check, isWhole ? State.MENDED : State.DAMAGED);
       if (files.isErased(check.chunk(), check.value().name())) {

@@ -132,7 +132,7 @@ final class EntryReaderTest {
       Files.write(copy.resolve("data"), data);
       assertThatThrownBy(() -> EntryReader.valuesOf(copy))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("no event");
+          .hasMessageContaining("incomplete or damaged event");
     }
     Files.write(copy.resolve("data"), whole);
     assertThat(EntryReader.valuesOf(copy)).hasSize(2);
@@ -164,7 +164,7 @@ final class EntryReaderTest {
         .startsWith("the first@0:1", "the third@0:3")
         .endsWith("the fifth@0:5", "the last@0:6");
     assertThat(damage).hasSize(2);
-    assertThat(damage.get(1)).contains("damaged chunk 0", "entry 2: wrong CRC");
+    assertThat(damage.get(1)).contains("damaged chunk 0", "entry 2: key or value CRC mismatch");
 
     // The head is damaged, with the lengths. Text in the value that looks like an entry is none.
     damage(chunk, "the fourth", 0, -5);

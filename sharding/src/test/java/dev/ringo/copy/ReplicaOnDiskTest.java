@@ -223,7 +223,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(reply.reply()).isInstanceOf(CopyGone.class);
     assertThat(directory.toFile().list()).anyMatch(name -> name.startsWith("damaged."));
     assertThat(copy.toFile().list()).containsExactly("value-1-00000002");
-    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("put aside");
+    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("quarantined");
 
     // The disk does not take the next copy at once.
     Path inTheWay = Files.createDirectories(copy.resolve("info").resolve("any"));
@@ -237,7 +237,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(claim(last, new Epoch(9, 2)).reply()).isInstanceOf(Granted.class);
 
     assertThat(value).hasContent("may be the last there is");
-    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("put aside");
+    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("quarantined");
     restart();
     assertThat(ask(Optional.empty()).replica()).isEqualTo(last);
   }
@@ -361,7 +361,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(fetch(2)).isEmpty();
     assertThat(log.blockedAt()).isEqualTo(2);
     assertThat(StoreHealth.blocked(published.values()))
-        .containsExactly("chunk 0 of d cannot be copied past entry 2, which is damaged");
+        .containsExactly("chunk 0 of d cannot be replicated past entry 2, which is damaged");
     Files.write(data, before);
     log.check(2, 2);
     assertThat(log.blockedAt()).isZero();

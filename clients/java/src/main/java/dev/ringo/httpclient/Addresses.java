@@ -34,7 +34,7 @@ final class Addresses {
       // The message below says what is right.
     }
     throw new IllegalArgumentException(
-        "'" + address + "' is no address of a node: write HOST:15000 or https://HOST:15000");
+        "'" + address + "' is not a valid node address: use HOST:15000 or https://HOST:15000");
   }
 
   private static URI of(String scheme, String host, int port) {
@@ -84,7 +84,7 @@ final class Addresses {
       return context;
     } catch (IOException | GeneralSecurityException failed) {
       throw new IllegalArgumentException(
-          file + " is no readable file with certificates (PEM), such as a node's ca.crt", failed);
+          file + " is not a readable PEM certificate file, such as a node's ca.crt", failed);
     }
   }
 }

@@ -166,7 +166,7 @@ final class Gateways {
       return http.send(request, reply).body();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new ReadException("interrupted", "The thread was interrupted before the answer", false);
+      throw new ReadException("interrupted", "The thread was interrupted while waiting for the response", false);
     } catch (ConnectException | HttpConnectTimeoutException failed) {
       throw new ReadException(
           "no-connection",
@@ -175,7 +175,7 @@ final class Gateways {
     } catch (HttpTimeoutException late) {
       throw new ReadException(
           "timeout",
-          address + " did not answer in time. Allow more time, or look at the cluster's health",
+          address + " did not respond in time. Increase the timeout, or check the cluster's health",
           false);
     } catch (IOException failed) {
       if (isUntrusted(failed)) {
@@ -191,7 +191,7 @@ final class Gateways {
       String why = failed instanceof SSLException ? " (" + failed.getMessage() + ")" : "";
       throw new ReadException(
           "connection-lost",
-          "The connection to " + address + " was lost before the answer" + why,
+          "The connection to " + address + " was lost before the response" + why,
           false);
     }
   }
@@ -215,9 +215,9 @@ final class Gateways {
         new ReadException(
             "redirected",
             from
-                + " sends requests on to "
+                + " redirects requests to "
                 + to
-                + ". Give the client that address, if it is one of your cluster",
+                + ". If that address belongs to your cluster, add it to the client's addresses",
             true);
     failed.redirect = to;
     return failed;

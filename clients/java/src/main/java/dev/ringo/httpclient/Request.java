@@ -39,7 +39,7 @@ record Request(
   /** Adds a header, whose characters beyond ASCII Java would send as question marks. */
   Request withHeader(String name, String value) {
     if (value.chars().anyMatch(character -> character > 0x7E)) {
-      throw new IllegalArgumentException(name + " takes ASCII characters only, not " + value);
+      throw new IllegalArgumentException(name + " must contain only ASCII characters, not " + value);
     }
     Map<String, String> more = new HashMap<>(headers);
     more.put(name, value);
@@ -57,7 +57,7 @@ record Request(
   /** A name or key as it stands in a path. */
   static String segment(byte[] name) {
     if (name.length == 0) {
-      throw new IllegalArgumentException("A name or key has 1 byte at least");
+      throw new IllegalArgumentException("A name or key must not be empty");
     }
     String quoted = quote(name);
     return quoted.matches("\\.{1,2}") ? quoted.replace(".", "%2E") : quoted;

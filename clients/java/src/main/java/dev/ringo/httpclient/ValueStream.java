@@ -54,7 +54,7 @@ final class ValueStream extends InputStream {
     if (reply.status != 206) {
       reply.close();
       throw new ReadException(
-          "value-changed", "The key has another value now, as its domain was made anew", false);
+          "value-changed", "The key's value has changed because its domain was recreated", false);
     }
   }
 

@@ -33,7 +33,7 @@ final class AddressesTest {
     for (String wrong : List.of("", "ftp://node", "http://node/mon/data", "http://a b", "node?a")) {
       assertThatThrownBy(() -> Ringo.connect(wrong))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("write HOST:15000 or https://HOST:15000");
+          .hasMessageContaining("use HOST:15000 or https://HOST:15000");
     }
   }
 

@@ -12,6 +12,6 @@ final class RequestTest {
     Domain<String, byte[]> domain = Ringo.connect("127.0.0.1:1").domain("d");
     assertThatThrownBy(() -> domain.put("k", new byte[1], "caf\u00e9"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("Idempotency-Key takes ASCII characters only, not caf\u00e9");
+        .hasMessage("Idempotency-Key must contain only ASCII characters, not caf\u00e9");
   }
 }

@@ -84,7 +84,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
       Map<String, Object> fields = NodeFiles.parse(line, newest);
       if (fields.get("object") instanceof String object) {
         if (!object.matches(SHA)) {
-          throw new IOException(newest + " names the object '" + object + "', which is no SHA-256");
+          throw new IOException(newest + " names the object '" + object + "', which is not a SHA-256");
         } else if (isWanted) {
           String file = directory.resolve("objects").resolve(object).toString();
           long count = ((Number) fields.get("entries")).longValue();
@@ -105,7 +105,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
       throw new NoSuchFileException(newest + " has no domain " + domain);
     }
     if (incomplete.contains(path)) {
-      parts.add(new Lacking(newest + " lacks the last entries of " + domain));
+      parts.add(new Lacking(newest + " is missing the last entries of " + domain));
     }
     return parts;
   }
@@ -136,7 +136,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
   private static Encryption encryptionOf(Path file, String keyFile) throws IOException {
     if (keyFile.isEmpty()) {
-      throw new IOException(file + " is encrypted: DomainReader.openBackup takes its key file");
+      throw new IOException(file + " is encrypted: pass its key file to DomainReader.openBackup");
     }
     return Encryption.with(Path.of(keyFile));
   }
@@ -181,14 +181,14 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
       byte[] head = in.readNBytes(Frame.OVERHEAD);
       long length = head.length < Frame.OVERHEAD ? -1 : Frame.lengthAt(head, 0);
       if (length < 0 || length > Integer.MAX_VALUE - Byte.SIZE) {
-        throw new IOException("no entry where one has to begin");
+        throw new IOException("expected the start of an entry");
       }
       byte[] bytes = Arrays.copyOf(head, (int) length);
       int rest = bytes.length - head.length;
       in.readNBytes(bytes, head.length, rest);
       Frame frame = Frame.at(bytes, 0);
       if (!frame.isIntact()) {
-        throw new IOException("wrong CRC of key or value");
+        throw new IOException("key or value CRC mismatch");
       }
       return frame;
     }

@@ -111,7 +111,7 @@ final class ChunkEntries implements EntryStreams.Source {
   @Override
   public Optional<Entry> next() throws IOException {
     if (best.isEmpty()) {
-      reportChunk(directories.isEmpty() ? "has no copy" : "has no copy that can be read");
+      reportChunk(directories.isEmpty() ? "has no replica" : "has no readable replica");
       return Optional.empty();
     }
     while (true) {
@@ -160,7 +160,7 @@ final class ChunkEntries implements EntryStreams.Source {
       long first = firstMissing;
       firstMissing = 0;
       reportChunk(
-          "%s damaged or missing in all %d copies"
+          "%s damaged or missing in all %d replicas"
               .formatted(
                   first == index - 1
                       ? "entry " + first + " is"
@@ -176,12 +176,12 @@ final class ChunkEntries implements EntryStreams.Source {
   private void reportEnd() {
     ReplicaLog log = best.get().file().log();
     if (!part.isLast() && !log.isClosed() && !log.end().isSealed()) {
-      reportChunk("may lack entries from " + index + " on, as no copy reaches its end");
+      reportChunk("may be missing entries from " + index + " on, as no replica reaches its end");
     }
     boolean hasNext = part.isLast() && log.isClosed();
     if (hasNext && files.copiesOf(domain, part.number() + 1).isEmpty()) {
       missing.accept(
-          "%s: the chunks from %d on have no copy in %s"
+          "%s: the chunks from %d on have no replica in %s"
               .formatted(domain, part.number() + 1, part.nodes()));
     }
   }
@@ -237,7 +237,8 @@ final class ChunkEntries implements EntryStreams.Source {
       }
       throw new UncheckedIOException(
           new IOException(
-              "%s chunk %d: the long value of entry %d is damaged or missing in all copies: %s"
+              ("%s chunk %d: the large value of entry %d is damaged or missing in all replicas:"
+            + " %s")
                   .formatted(domain, part.number(), entry.index(), wrong)));
     }
   }

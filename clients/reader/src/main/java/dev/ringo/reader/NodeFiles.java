@@ -40,7 +40,7 @@ record NodeFiles(List<Path> nodes) {
     }
     if (found.isEmpty()) {
       throw new NoSuchFileException(
-          path + " is neither a node's directory, nor a directory with such, nor one of backups");
+          path + " is not a node directory, a parent of node directories, or a backup directory");
     }
     return found;
   }

@@ -38,7 +38,7 @@ final class ChunkEntriesTest {
       assertThat(part.entries(missing::add).map(Entry::keyText)).containsExactly("a");
       assertThat(missing)
           .hasSize(isLast ? 0 : 1)
-          .allMatch(what -> what.startsWith("d chunk 0: may lack entries from 2 on"));
+          .allMatch(what -> what.startsWith("d chunk 0: may be missing entries from 2 on"));
     }
   }
 }

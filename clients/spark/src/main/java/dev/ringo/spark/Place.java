@@ -23,7 +23,8 @@ record Place(long chunk, long index) implements Comparable<Place>, Serializable 
     Matcher place = TEXT.matcher(text);
     if (!place.matches()) {
       throw new IllegalArgumentException(
-          text + " is no place in a domain: that is the number of a chunk and an index, as 3:17");
+          text + " is not a position in a domain: expected a chunk number and an index, such as"
+            + " 3:17");
     }
     return new Place(Long.parseLong(place.group(1)), Long.parseLong(place.group(2)));
   }

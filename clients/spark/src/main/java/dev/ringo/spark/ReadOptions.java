@@ -18,7 +18,7 @@ record ReadOptions(String domain, String paths, boolean ignoresMissing) implemen
   static ReadOptions of(CaseInsensitiveStringMap options) {
     if (options.containsKey("paths")) {
       throw new IllegalArgumentException(
-          "load takes one path: several directories are parted by commas, load(\"a,b\")");
+          "load takes one path: several directories are separated by commas, load(\"a,b\")");
     }
     return new ReadOptions(
         required(options, "domain", "events"),

@@ -188,7 +188,7 @@ final class StagedRows implements DataWriter<InternalRow> {
       TimeUnit.MILLISECONDS.sleep(left.isEmpty() ? 0 : PAUSE.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("Spark ended the task", e);
+      throw new IOException("Spark interrupted the task", e);
     }
   }
 

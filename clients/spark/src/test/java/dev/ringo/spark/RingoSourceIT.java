@@ -103,7 +103,7 @@ final class RingoSourceIT {
       Files.delete(full.resolveSibling("data"));
     }
     assertThatThrownBy(() -> events(damaged.toString()).count())
-        .hasMessageContaining("has no copy");
+        .hasMessageContaining("has no replica");
     long left =
         spark
             .read()

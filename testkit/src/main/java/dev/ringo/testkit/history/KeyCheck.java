@@ -232,7 +232,7 @@ final class KeyCheck {
       String value = get.values().get(i);
       String other = longest.values().get(i);
       if (!value.equals(other)) {
-        String at = " at place " + (i + 1);
+        String at = " at position " + (i + 1);
         String what =
             "shows " + Words.quoted(value) + at + ", where another get (" + longest.span() + ")";
         found(Kind.CONTRADICTION, get, value, what + " shows " + Words.quoted(other));

@@ -46,6 +46,6 @@ public record RegisterContent(Optional<String> value, long version, boolean isEx
   @Override
   public String toString() {
     return value.map(Words::quoted).orElse("nothing")
-        + (isExact ? " with version " + version : " with a version that nobody was told");
+        + (isExact ? " with version " + version : " with an unknown version");
   }
 }

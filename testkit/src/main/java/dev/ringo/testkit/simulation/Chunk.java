@@ -66,7 +66,7 @@ final class Chunk {
   void checkHeld() {
     Violation.unless(
         !isCreated() || stored(node -> true).anyMatch(copy -> ledger.isIn(copy.log().log())),
-        "what is committed is on some copy");
+        "what is committed is on some replica");
   }
 
   /**

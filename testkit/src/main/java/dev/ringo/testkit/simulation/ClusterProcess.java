@@ -144,7 +144,7 @@ final class ClusterProcess {
             .map(voter::equals)
             .orElse(true);
     if (isFirst && (roster().isDecidedBy(present, lost) || lost.containsAll(roster().voters()))) {
-      world.trace.note(() -> "%d begins again".formatted(node));
+      world.trace.note(() -> "%d bootstraps a new cluster".formatted(node));
       found(lost);
     }
   }

@@ -132,7 +132,7 @@ final class Faults {
     boolean mayGo =
         out.stream().allMatch(node -> node.isUp() && node.isMember() && node.isDurable());
     if (mayGo && areExpendable(out)) {
-      note(out + " go down, and are given up");
+      note(out + " go down and are forgotten");
       for (Node node : out) {
         world.figures.count(Figure.ABANDONED_NODES);
         world.stopOwnersOn(node);
@@ -162,7 +162,7 @@ final class Faults {
   private void retire(Node node) {
     long others = world.nodes.stream().filter(other -> !other.isRetired()).count() - 1;
     if (others >= world.scenario.copies() + 1 && areExpendable(Set.of(node)) && !node.isRetired()) {
-      note(node + " is gone for good");
+      note(node + " is permanently gone");
       world.figures.count(Figure.RETIRED_NODES);
       world.stopOwnersOn(node);
       node.retire();
@@ -171,7 +171,7 @@ final class Faults {
   }
 
   private void isolate(Node node) {
-    note(node + " is cut off");
+    note(node + " is isolated");
     for (Node other : world.nodes) {
       world.network.cut(node.index(), other.index());
       world.network.cut(other.index(), node.index());
@@ -180,14 +180,14 @@ final class Faults {
   }
 
   private void cutOneWay(Node from, Node to) {
-    note("nothing gets from " + from + " to " + to);
+    note("messages are dropped from " + from + " to " + to);
     world.network.cut(from.index(), to.index());
     mendLater();
   }
 
   private void split() {
     int sides = world.random.nextInt(1, 1 << world.nodes.size());
-    note("the network is split: " + Integer.toBinaryString(sides));
+    note("the network is partitioned: " + Integer.toBinaryString(sides));
     for (Node from : world.nodes) {
       for (Node to : world.nodes) {
         if ((sides >> from.index() & 1) != (sides >> to.index() & 1)) {

@@ -66,7 +66,7 @@ final class Ledger {
         Content content = written.get(new LogPosition(batch.epoch(), index));
         Violation.unless(
             content != null && content.hash() == content(batch, scan).hash(),
-            "a copy stores what an owner wrote",
+            "a replica stores what an owner wrote",
             batch);
       }
       Violation.unless(index == batch.last() + 1, "a batch holds as many entries as it says");
@@ -104,7 +104,7 @@ final class Ledger {
         end = new ChunkEnd(index, 0);
       } else if (content.kind() == Batch.Kind.NEXT) {
         Violation.unless(
-            end.isSealed() && end.next() == 0, "the next chunk is made once, after the seal", end);
+            end.isSealed() && end.next() == 0, "the next chunk is created once, after the seal", end);
         end = new ChunkEnd(end.seal(), index);
       } else if (content.kind() == Batch.Kind.DATA) {
         Violation.unless(!end.isSealed(), "a sealed chunk takes no more data", end, index);
@@ -128,13 +128,13 @@ final class Ledger {
     Violation.unless(
         copy.log().committed() <= committed.last()
             && copy.log().log().commonWith(committed) >= copy.log().committed(),
-        "a copy never takes for committed what is not",
+        "a replica never treats uncommitted entries as committed",
         copy);
   }
 
   /** Checks the end at which a copy closes. From then on, the copy answers reads alone. */
   void closed(SimulatedCopy copy, ChunkEnd at) {
-    Violation.unless(end.equals(at), "a copy closes at the committed end", copy, end, at);
+    Violation.unless(end.equals(at), "a replica closes at the committed end", copy, end, at);
   }
 
   void acknowledged(EntryId id, long index) {

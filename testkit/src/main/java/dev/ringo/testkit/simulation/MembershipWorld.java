@@ -129,7 +129,7 @@ final class MembershipWorld {
   private void scheduleWork(int node) {
     timeline.in(
         random.nextInt(1, MOST_IDLE_MILLIS),
-        () -> node + " looks around",
+        () -> node + " runs its periodic task",
         () -> {
           if (running[node] != null && !stopped.get(node)) {
             running[node].work(Optional.ofNullable(running[random.nextInt(nodes)]));
@@ -170,7 +170,7 @@ final class MembershipWorld {
       case 0 -> {
         int other = random.nextInt(nodes);
         network.cut(node, other);
-        trace.note(() -> "%d reaches %d no longer".formatted(node, other));
+        trace.note(() -> "%d can no longer reach %d".formatted(node, other));
       }
       case 1 -> {
         // The links of a cut break node by node. Other nodes of this side may follow, or not.
@@ -180,7 +180,7 @@ final class MembershipWorld {
             network.cut(node, other);
           }
         }
-        trace.note(() -> "%d is cut from all but %s".formatted(node, Integer.toBinaryString(side)));
+        trace.note(() -> "%d is partitioned from all but %s".formatted(node, Integer.toBinaryString(side)));
       }
       case 2 -> {
         network.mend(node);
@@ -188,7 +188,7 @@ final class MembershipWorld {
       }
       case 3 -> {
         stopped.flip(node);
-        trace.note(() -> (stopped.get(node) ? "%d stands still" : "%d goes on").formatted(node));
+        trace.note(() -> (stopped.get(node) ? "%d is paused" : "%d resumes").formatted(node));
       }
       default -> crashOrStart(node);
     }
@@ -208,7 +208,7 @@ final class MembershipWorld {
   }
 
   private void heal() {
-    trace.note(() -> "all is well from now on");
+    trace.note(() -> "all faults are healed");
     isHealed = true;
     network.heal();
     stopped.clear();

@@ -16,9 +16,9 @@ import picocli.CommandLine.Spec;
     name = "simulate",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the replication rules in simulated clusters with crashes, lost stores and a bad"
-          + " network, and checks",
-      "after every step that no promise is broken. The same seed always gives the same steps."
+      "Runs the replication protocol in simulated clusters with crashes, lost stores"
+            + " and network faults, and checks",
+      "its invariants after every step. The same seed always produces the same run."
     },
     footer = {
       "  ringo simulate --seeds 10000",
@@ -40,14 +40,13 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--seed",
       defaultValue = "1",
       paramLabel = "S",
-      description = "The first one's seed (default: ${DEFAULT-VALUE}).")
+      description = "The first seed (default: ${DEFAULT-VALUE}).")
   private long first;
 
   @Option(
       names = "--membership",
       description =
-          "Simulate how nodes decide who belongs to the cluster, and how its parts find each"
-              + " other.")
+          "Simulate membership changes and recovery from network partitions.")
   private boolean membership;
 
   @Option(names = "--trace", description = "Print each step.")

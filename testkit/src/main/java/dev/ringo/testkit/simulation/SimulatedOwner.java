@@ -136,7 +136,7 @@ final class SimulatedOwner extends CopyFeeds {
 
   /** Gives up the claim, as most copies are gone. Another survey may go on without them. */
   private void giveUp() {
-    world.trace.note(() -> name + " finds most copies gone");
+    world.trace.note(() -> name + " finds most replicas gone");
     closeFeeds();
     ownership = null;
     ticks = 0;

@@ -42,7 +42,7 @@ final class SimulatedPlacement implements CopyKeeper.Nodes {
     Copies now = owner.ownership().copies();
     if (!now.equals(before)) {
       world.figures.count(Figure.CHANGES_OF_COPIES);
-      world.trace.note(() -> owner + " changes the copies to " + now);
+      world.trace.note(() -> owner + " changes the replica set to " + now);
     }
   }
 

@@ -203,7 +203,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
 
   @Override
   public void bring(long request, long number, ReplicaId from, List<ExternalValue> values) {
-    throw new IllegalStateException("there are no long values here");
+    throw new IllegalStateException("the simulation has no blobs");
   }
 
   void committed(long committed) {

@@ -110,7 +110,7 @@ public final class Simulation {
   private void scheduleSharding() {
     world.timeline.in(
         SHARDING_MILLIS,
-        () -> "sharding looks after the owners",
+        () -> "sharding allocates the owners",
         () -> {
           world.chunks.forEach(this::allocate);
           scheduleSharding();
@@ -137,7 +137,7 @@ public final class Simulation {
       world.ask(
           node,
           owner.node(),
-          () -> "look after " + copy,
+          () -> "reconcile " + copy,
           at -> owner.input(() -> owner.lookAfter(copy.log().self(), promised, log, forced)));
     }
   }
@@ -151,7 +151,7 @@ public final class Simulation {
   }
 
   private void heal() {
-    world.trace.note(() -> "all is healed");
+    world.trace.note(() -> "all faults are healed");
     world.heal();
     for (Node node : world.nodes) {
       node.full(false);
@@ -182,7 +182,7 @@ public final class Simulation {
     if (!readers.stream().allMatch(Reader::foundAll)) {
       return "a reader has not found all that was acknowledged";
     }
-    return world.chunks.stream().allMatch(this::isWhole) ? "" : "not all copies are whole";
+    return world.chunks.stream().allMatch(this::isWhole) ? "" : "not all replicas are complete";
   }
 
   private boolean isWhole(Chunk chunk) {

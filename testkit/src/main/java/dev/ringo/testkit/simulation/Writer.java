@@ -52,7 +52,7 @@ final class Writer {
   }
 
   private void later(int millis, Runnable action) {
-    world.timeline.in(millis, () -> "writer " + number + " goes on", action);
+    world.timeline.in(millis, () -> "writer " + number + " continues", action);
   }
 
   private void put(List<EntryId> current) {

@@ -81,7 +81,7 @@ final class DirectoriesIT {
 
       Path renamed = other.resolve(NodeId.random().toString());
       copy(directory, renamed);
-      assertThat(startOn(renamed)).contains("whose name it has to have");
+      assertThat(startOn(renamed)).contains("must be named after it");
 
       Path copied = other.resolve(node.id().toString());
       copy(directory, copied);
@@ -122,7 +122,7 @@ final class DirectoriesIT {
       Files.write(value, longValue);
       Files.writeString(events.resolveSibling("snapshot-1-1"), "no frame ".repeat(10));
       assertThat(ringo(1, "verify", directory))
-          .contains("archive chunk 0", "wrong CRC", "the newest snapshot is damaged")
+          .contains("archive chunk 0", "CRC mismatch", "the newest snapshot is damaged")
           .contains(value.getFileName() + " is damaged between bytes 262144 and 524288");
       assertThat(ringo(1, "cat", directory, "archive").lines().filter(line -> line.startsWith("{")))
           .hasSize(KEYS - 1);

@@ -259,17 +259,17 @@ final class DomainReaderIT {
     left.remove("key3");
     assertThat(keys(data)).isEqualTo(left);
     assertThat(missing).hasSize(1);
-    assertThat(missing.get(0)).contains("events chunk 0: entry ", "missing in all 3 copies");
+    assertThat(missing.get(0)).contains("events chunk 0: entry ", "missing in all 3 replicas");
     assertThatThrownBy(() -> DomainReader.open("events", data).entries().count())
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("missing in all 3 copies");
+        .hasMessageContaining("missing in all 3 replicas");
 
     for (Path copy : copies(1)) {
       Files.delete(copy.resolve("data"));
     }
     assertThat(keys(data).size()).isBetween(1, left.size() - 1);
     assertThat(missing).hasSize(2);
-    assertThat(missing.get(1)).contains("events chunk 1: has no copy");
+    assertThat(missing.get(1)).contains("events chunk 1: has no replica");
   }
 
   @Test
@@ -301,10 +301,10 @@ final class DomainReaderIT {
 
     assertThatThrownBy(() -> DomainReader.open("events", encrypted))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("is encrypted: DomainReader.openBackup takes its key file");
+        .hasMessageContaining("is encrypted: pass its key file to DomainReader.openBackup");
     Path other = Files.writeString(data.resolve("key"), "another key for tests".repeat(2));
     assertThatThrownBy(() -> DomainReader.openBackup("events", encrypted, other))
-        .hasMessageContaining("the key is another one");
+        .hasMessageContaining("wrong key");
     assertThatThrownBy(() -> DomainReader.openBackup("events", backups, key()))
         .hasMessageContaining("is not encrypted");
   }
