@@ -1,4 +1,4 @@
-"""The gateways between the clients and the node, which spoil requests as a scenario says."""
+"""Proxies between the clients and the node that inject the faults of a scenario."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ REFUSALS = {
     "full": ("507 Insufficient Storage", "full"),
     "too-many": ("429 Too Many Requests", "too-many-requests", "Retry-After: 1"),
 }
-"""The status and code of an answer to a write that is not done, and its further headers."""
+"""Status, error code and extra headers of each kind of rejected write."""
 
 PAGE = """<!DOCTYPE html>
 <script type="module">
@@ -56,12 +56,12 @@ PAGE = """<!DOCTYPE html>
 
 
 class Failed(Exception):
-    """A client did something else than the scenario says."""
+    """A client deviated from the scenario."""
 
 
-def wait_until(what: str, is_so: Callable[[], bool]) -> None:
+def wait_until(what: str, condition: Callable[[], bool]) -> None:
     end = time.monotonic() + LIMIT
-    while not is_so():
+    while not condition():
         if time.monotonic() > end:
             raise Failed(f"{what}: not within {LIMIT} s")
         time.sleep(0.05)
@@ -81,10 +81,10 @@ class Node:
         self.create_token("expired", "read=*&expires=1s")
         wait_until("the token expires", lambda: self.status_with("expired") == 401)
 
-    def create_token(self, name: str, rights: str) -> None:
+    def create_token(self, name: str, permissions: str) -> None:
         # The tokens of an earlier run on the same node may still be there.
         unique = f"{name}-{os.getpid()}"
-        reply = self.ask("POST", f"/mon/tokens/{unique}?{rights}", "admin")
+        reply = self.ask("POST", f"/mon/tokens/{unique}?{permissions}", "admin")
         self.tokens[name] = json.load(reply)["token"]
 
     def status_with(self, token: str) -> int:
@@ -93,7 +93,7 @@ class Node:
         except urllib.error.HTTPError as failed:
             return failed.code
         except OSError:
-            # The node breaks off what still runs with a token that expires.
+            # The node aborts requests in flight when their token expires.
             return 0
 
     def ask(self, method: str, target: str, token: str) -> Any:
@@ -103,56 +103,56 @@ class Node:
 
 
 class Gateway(GatewayStub):
-    """Passes requests to the node, and spoils them as a script says: one word for each request, then none."""
+    """Forwards requests to the node. The script names one fault per request; later requests pass unchanged."""
 
     def __init__(self, name: str, scenario: Gateways, script: List[str]) -> None:
         super().__init__(address=(scenario.hosts[name], scenario.port))
         self.scenario = scenario
         self.script = itertools.cycle(script[:-1]) if script[-1:] == ["..."] else iter(script)
-        self.is_ended = False
-        self.told_nodes = threading.Event()
+        self.is_stopped = False
+        self.discovered = threading.Event()
 
     def answer(self, request: Request) -> Union[None, bytes, Iterator[bytes]]:
-        if self.is_ended:
+        if self.is_stopped:
             return None
         with self.lock:
             self.requests.append(request)
-            word, _, other = next(self.script, "pass").partition(" ")
-        if word in REFUSALS:
-            status, code, *headers = REFUSALS[word]
+            fault, _, other = next(self.script, "pass").partition(" ")
+        if fault in REFUSALS:
+            status, code, *headers = REFUSALS[fault]
             failure = {"code": code, "message": "This is refused: wait a little."}
             return response(json.dumps(failure).encode(), status, "Ringo-Result: not-stored", *headers)
-        if word == "unknown":
+        if fault == "unknown":
             failure = {"code": "outcome-unknown", "message": "The write may be done, now or later."}
             return response(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
-        if word == "redirect":
-            place = f"Location: http://{self.scenario.address(other)}{request.target}"
-            return response(b"", "307 Temporary Redirect", place)
-        if word == "silent":
+        if fault == "redirect":
+            location = f"Location: http://{self.scenario.address(other)}{request.target}"
+            return response(b"", "307 Temporary Redirect", location)
+        if fault == "silent":
             self.scenario.over.wait(LIMIT)
-        if word == "quiet":
+        if fault == "quiet":
             return self.quiet()
-        if word in ("silent", "drop"):
+        if fault in ("silent", "drop"):
             return None
-        reply = self.pass_on(request)
-        if word == "lose":
+        reply = self.forward(request)
+        if fault == "lose":
             b"".join(reply)
             return None
-        return {"pass": lambda: reply, "cut": lambda: half(reply), "one": lambda: one_event(reply), "slow": lambda: slowly(reply)}[word]()
+        return {"pass": lambda: reply, "cut": lambda: half(reply), "one": lambda: one_event(reply), "slow": lambda: slowly(reply)}[fault]()
 
     def quiet(self) -> Iterator[bytes]:
-        """A watch without events, which breaks off when the client's patience would be over."""
+        """An idle watch that disconnects after the client's timeout has elapsed."""
         yield chunked(b":\n\n", ends=False)[: -len(CLOSE)]
         self.scenario.over.wait(QUIET)
         yield CLOSE
 
     def nodes(self) -> bytes:
-        self.told_nodes.set()
+        self.discovered.set()
         names = [{"node": f"ringo-{'0' * 32}@{host}", "ok": True} for host in self.scenario.hosts.values()]
         return json.dumps(names).encode()
 
-    def pass_on(self, request: Request) -> Iterator[bytes]:
-        """The node's reply, in parts as they come. Its connection ends with the reply."""
+    def forward(self, request: Request) -> Iterator[bytes]:
+        """Forwards a request on a new connection and streams the response."""
         node = urllib.parse.urlsplit(self.scenario.node.url)
         connection = http.client.HTTPSConnection(node.netloc, timeout=LIMIT, context=self.scenario.node.trust)
         hop = ("host", "connection", "transfer-encoding", "content-length", "upgrade", "http2-settings")
@@ -169,9 +169,9 @@ class Gateway(GatewayStub):
                 yield b"0\r\n\r\n"
 
     def end(self) -> None:
-        if not self.told_nodes.wait(LIMIT):
+        if not self.discovered.wait(LIMIT):
             raise Failed("the client did not ask for the other nodes")
-        self.is_ended = True
+        self.is_stopped = True
         self.shutdown()
         self.server_close()
 
@@ -179,18 +179,18 @@ class Gateway(GatewayStub):
 def half(reply: Iterator[bytes]) -> Iterator[bytes]:
     """The head of a reply and half of its body."""
     head, body = next(reply), b"".join(reply)
-    # Some clients take such a reply for whole.
+    # Some HTTP libraries mistake such a response for a complete one.
     yield head[:-2] + b"Connection: close\r\n\r\n" + body[: len(body) // 2] + CLOSE
 
 
 def slowly(reply: Iterator[bytes]) -> Iterator[bytes]:
-    """A reply whose body takes 14 seconds, though some of it comes all the time."""
+    """Trickles the body over 14 seconds."""
     yield next(reply)
     body = b"".join(reply)
     size = len(body) // 14 + 1
-    for place in range(0, len(body), size):
+    for offset in range(0, len(body), size):
         time.sleep(1)
-        yield body[place : place + size]
+        yield body[offset : offset + size]
 
 
 def one_event(reply: Iterator[bytes]) -> Iterator[bytes]:
@@ -228,8 +228,8 @@ class Gateways:
     def end(self) -> None:
         self.over.set()
         for gateway in self.all.values():
-            if not gateway.is_ended:
-                gateway.is_ended = True
+            if not gateway.is_stopped:
+                gateway.is_stopped = True
                 gateway.shutdown()
                 gateway.server_close()
 

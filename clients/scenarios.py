@@ -17,7 +17,7 @@ from typing import Any, Dict, List, Optional
 from gateways import CLIENTS, LIMIT, Failed, Gateways, Node, Page
 
 WORK = Path(os.environ["RINGO_CLIENTS"])
-"""The clients as their users have them."""
+"""The directory with the packaged clients."""
 
 JACKSON = next((CLIENTS.parent / "node/target/lib").glob("jackson-core-*.jar"))
 CLASSES = f"{CLIENTS}/java/target/classes:{CLIENTS}/java/target/test-classes:{JACKSON}"
@@ -180,7 +180,7 @@ class Run:
 
 
 def shorten(value: Any) -> str:
-    """A value for people, with its bytes as text."""
+    """Formats a value for error messages, with bytes as text."""
     text = re.sub(
         r'\{"bytes": "([^"]*)"\}', lambda found: repr(base64.b64decode(found[1])[:60])[1:], json.dumps(value)
     )
@@ -193,18 +193,18 @@ def run_first_program(node: Node, name: str) -> None:
     program = next(block for block in blocks if words in block)
     program = program.replace("http://127.0.0.1:15000", node.url).replace('archive"', f'{name}-{os.getpid()}"')
     program = program.replace("archive'", f"{name}-{os.getpid()}'")
-    place = WORK / ("python" if name in ("python", "asyncio") else "") / file
-    place.write_text(program, "utf-8")
+    path = WORK / ("python" if name in ("python", "asyncio") else "") / file
+    path.write_text(program, "utf-8")
     token = {"RINGO_TOKEN": node.tokens["admin"], "RINGO_CA": node.ca}
     done = subprocess.run(
-        ["timeout", str(LIMIT), *command, str(place)],
+        ["timeout", str(LIMIT), *command, str(path)],
         env={**os.environ, **token},
         capture_output=True,
         text=True,
         check=False,
     )
     if done.stdout != "hello, world\n":
-        raise Failed(f"{place.name} of {readme} printed {done.stdout}{done.stderr}")
+        raise Failed(f"{path.name} of {readme} printed {done.stdout}{done.stderr}")
 
 
 def run_in_browser(node: Node) -> None:

@@ -1,4 +1,4 @@
-# Three nodes of Ringo. docs/run/kubernetes.md says how to use it.
+# A three-node Ringo cluster; see docs/run/kubernetes.md.
 
 apiVersion: v1
 kind: ConfigMap
@@ -8,7 +8,7 @@ data:
   ringo.conf: |
     ringo {
       node.data = /var/lib/ringo
-      # The stable names of the pods: to find the others takes no right to ask the API of Kubernetes.
+      # Nodes find each other by stable pod names, so they need no access to the Kubernetes API.
       node.host = ${POD_NAME}.ringo
       node.join = ["ringo-0.ringo:25520", "ringo-1.ringo:25520", "ringo-2.ringo:25520"]
       transport.port = 25521
@@ -16,7 +16,7 @@ data:
       http.admin-token-file = /etc/ringo-tls/token
     }
 ---
-# Names the pods, also those that are not ready yet.
+# Headless service that gives all pods DNS names, including those that are not ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,7 +41,7 @@ spec:
   ports:
     - {name: https, port: 15000}
 ---
-# Only nodes reach the ports for nodes.
+# Only Ringo pods may reach the node-to-node ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -72,9 +72,9 @@ metadata:
 spec:
   serviceName: ringo
   replicas: 3
-  # When all nodes start again, each waits for most of the others.
+  # After a full restart, each node waits for a majority.
   podManagementPolicy: Parallel
-  # Time for a node to get what it missed before the next one is replaced.
+  # Lets a node catch up before the next one is restarted.
   minReadySeconds: 30
   selector:
     matchLabels: {app: ringo}

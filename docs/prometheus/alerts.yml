@@ -1,4 +1,4 @@
-# Alerts for a cluster of Ringo whose nodes are scraped as the job "ringo". Each names the page that says what to do.
+# Alerts for a Ringo cluster that is scraped as the job "ringo". Each links to its runbook.
 groups:
   - name: ringo
     rules:
@@ -21,14 +21,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} nodes do not answer and did not leave.'
+          summary: '{{ $value }} nodes are unreachable and did not leave the cluster.'
           runbook: docs/run/replace-a-machine.md
       - alert: RingoNodeDown
         expr: up{job="ringo"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The node at {{ $labels.instance }} does not answer Prometheus.
+          summary: The node at {{ $labels.instance }} cannot be scraped.
           runbook: docs/run/replace-a-machine.md
       - alert: RingoUnderReplicated
         expr: max(ringo_cluster_chunks_incomplete) > 0
@@ -49,7 +49,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: The disk of {{ $labels.instance }} has damage that is not mended.
+          summary: The disk of {{ $labels.instance }} has I/O errors or unrepaired corruption.
           runbook: docs/run/damaged-data.md
       - alert: RingoRequestsFail
         expr: >-

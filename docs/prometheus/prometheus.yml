@@ -1,4 +1,4 @@
-# Has Prometheus ask three nodes of Ringo, and load the alerts beside this file.
+# Scrapes three Ringo nodes and loads the alert rules next to this file.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,7 +1,7 @@
 """Searches the events of a domain, and serves a page for it.
 
 Reads the whole domain into an index in memory when it starts, and follows it from then on. The index needs no backup:
-it can be made again at any time.
+it can be rebuilt at any time.
 """
 
 import json
@@ -32,11 +32,11 @@ def follow():
 
 
 def search(words):
-    """Returns the newest 100 events that have all these words, or words that begin so."""
-    question = " ".join('"%s"*' % word.replace('"', '""') for word in words.split())
-    where = "WHERE events MATCH ?" if question else "WHERE ? = ''"
+    """Returns the newest 100 events that match all these words as prefixes."""
+    query = " ".join('"%s"*' % word.replace('"', '""') for word in words.split())
+    where = "WHERE events MATCH ?" if query else "WHERE ? = ''"
     with lock:
-        rows = index.execute(f"SELECT time, user, text FROM events {where} ORDER BY rowid DESC LIMIT 100", [question])
+        rows = index.execute(f"SELECT time, user, text FROM events {where} ORDER BY rowid DESC LIMIT 100", [query])
         return [dict(zip(("time", "user", "text"), row)) for row in rows]
 
 
@@ -44,14 +44,14 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         url = urlsplit(self.path)
         if url.path == "/":
-            self.answer("text/html; charset=utf-8", PAGE)
+            self.respond("text/html; charset=utf-8", PAGE)
         elif url.path == "/events":
             words = parse_qs(url.query).get("words", [""])[0]
-            self.answer("application/json", json.dumps(search(words)).encode())
+            self.respond("application/json", json.dumps(search(words)).encode())
         else:
             self.send_error(404)
 
-    def answer(self, content_type, body):
+    def respond(self, content_type, body):
         self.send_response(200)
         self.send_header("Content-Type", content_type)
         self.send_header("Content-Length", str(len(body)))

@@ -1,4 +1,4 @@
-# Where Vector keeps how far it has read.
+# Where Vector stores its read checkpoints.
 data_dir: .
 
 sources:
@@ -10,8 +10,8 @@ transforms:
   items:
     type: remap
     inputs: [app]
-    # An item of the batch. The idempotency key keeps a batch that is sent twice from being stored twice. Above 5,000 events
-    # a second, leave it out: nodes cannot remember more keys for ten minutes.
+    # One batch item. The idempotency key deduplicates retried batches. Omit it above 5,000 events per second: nodes
+    # cannot remember more keys for ten minutes.
     source: |
       event = parse_json(.message) ?? {}
       user = string(event.user) ?? ""

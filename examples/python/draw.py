@@ -1,8 +1,8 @@
-"""Draws what takes the space in a domain: a rectangle for each key, as large as its values.
+"""Draws a treemap of a domain: one rectangle per key, proportional to the size of its values.
 
     draw.py DOMAIN FILE.svg [DEPTH]
 
-Takes keys such as images/status.png for paths: the files of a directory are side by side and have one colour.
+Treats keys such as images/status.png as paths: the files of a directory are side by side and have one colour.
 With a DEPTH of 1 there is one rectangle for all of images.
 """
 
@@ -18,7 +18,7 @@ WIDTH, HEIGHT = 1200, 800
 
 
 def sizes(domain, depth):
-    """Reads all entries of a domain, and returns the bytes of each key, cut to a depth."""
+    """Reads all entries of a domain, and returns the bytes of each key, truncated to a path depth."""
     total = Counter()
     with Ringo(os.environ.get("RINGO_URL", "http://127.0.0.1:15000")) as ringo:
         with ringo.open_entries(domain) as stream:
@@ -33,12 +33,12 @@ def rectangles(items, x, y, width, height):
     if len(items) == 1:
         yield *items[0], x, y, width, height
         return
-    whole = sum(size for _, size in items)
+    total = sum(size for _, size in items)
     first, cut = items[0][1], 1
-    while cut < len(items) - 1 and first + items[cut][1] / 2 < whole / 2:
+    while cut < len(items) - 1 and first + items[cut][1] / 2 < total / 2:
         first += items[cut][1]
         cut += 1
-    share = first / whole
+    share = first / total
     if width > height:
         yield from rectangles(items[:cut], x, y, width * share, height)
         yield from rectangles(items[cut:], x + width * share, y, width * (1 - share), height)

@@ -1,9 +1,9 @@
 const encoder = new TextEncoder();
 
-/** The gateway takes chunks of a body up to 1 MiB. */
-const LARGEST_PART = 1024 * 1024;
+/** Maximum size of an HTTP chunk that the gateway accepts. */
+const MAX_PART_SIZE = 1024 * 1024;
 
-/** Bytes as they are, and text as UTF-8. */
+/** Returns bytes unchanged, and encodes strings as UTF-8. */
 export function toBytes(value) {
   if (typeof value === 'string') {
     return encoder.encode(value);
@@ -14,14 +14,14 @@ export function toBytes(value) {
   if (ArrayBuffer.isView(value)) {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   }
-  throw new TypeError(`Give text or bytes (a Uint8Array), not ${value === null ? 'null' : typeof value}.`);
+  throw new TypeError(`Expected a string or bytes (a Uint8Array), not ${value === null ? 'null' : typeof value}.`);
 }
 
-/** A name or key as it stands in a path. */
+/** Encodes a name or key as a path segment. */
 export function segment(name) {
   const bytes = toBytes(name);
   if (bytes.length === 0) {
-    throw new TypeError('A name or key has 1 byte at least.');
+    throw new TypeError('A name or key must not be empty.');
   }
   const text = quote(bytes);
   if (text === '.' || text === '..') {
@@ -49,8 +49,8 @@ export function unquote(text) {
 export function fromBase64(text) {
   const characters = atob(text);
   const bytes = new Uint8Array(characters.length);
-  for (let place = 0; place < bytes.length; place++) {
-    bytes[place] = characters.charCodeAt(place);
+  for (let offset = 0; offset < bytes.length; offset++) {
+    bytes[offset] = characters.charCodeAt(offset);
   }
   return bytes;
 }
@@ -59,22 +59,22 @@ export function concat(parts) {
   if (parts.length === 1) {
     return parts[0];
   }
-  const whole = new Uint8Array(parts.reduce((size, part) => size + part.length, 0));
-  let place = 0;
+  const result = new Uint8Array(parts.reduce((size, part) => size + part.length, 0));
+  let offset = 0;
   for (const part of parts) {
-    whole.set(part, place);
-    place += part.length;
+    result.set(part, offset);
+    offset += part.length;
   }
-  return whole;
+  return result;
 }
 
-/** Parts of a stream, none larger than the gateway takes. Notes why the stream broke off, if it did. */
-export async function* smallParts(stream, source) {
+/** Splits a stream into parts that the gateway accepts. Records a read error in `source.failure`. */
+export async function* splitStream(stream, source) {
   try {
     for await (const part of stream) {
       const bytes = toBytes(part);
-      for (let place = 0; place < bytes.length; place += LARGEST_PART) {
-        yield bytes.subarray(place, place + LARGEST_PART);
+      for (let offset = 0; offset < bytes.length; offset += MAX_PART_SIZE) {
+        yield bytes.subarray(offset, offset + MAX_PART_SIZE);
       }
     }
   } catch (failure) {

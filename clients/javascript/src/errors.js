@@ -1,4 +1,4 @@
-/** Errors of the Erlang gateway, which are sentences without a code. */
+/** The original Erlang gateway reports errors as plain strings without a code. */
 const CODES = {
   'domain already exists': 'domain-exists',
   "Domain doesn't exist": 'no-such-domain',
@@ -9,7 +9,7 @@ const CODES = {
   'Key too large': 'bad-key',
 };
 
-const PASSING = new Set([
+const TRANSIENT = new Set([
   'busy',
   'connection-lost',
   'cut-off',
@@ -22,62 +22,62 @@ const PASSING = new Set([
 ]);
 
 export class RingoError extends Error {
-  constructor(code, message, { status = 0, stored = null, cause, ...more } = {}) {
+  constructor(code, message, { status = 0, stored = null, cause, ...details } = {}) {
     super(message, cause === undefined ? undefined : { cause });
-    Object.assign(this, { name: 'RingoError', code, status, stored, ...more });
+    Object.assign(this, { name: 'RingoError', code, status, stored, ...details });
   }
 
   /** Whether the same request may succeed a little later. */
-  get isPassing() {
-    return PASSING.has(this.code);
+  get isRetriable() {
+    return TRANSIENT.has(this.code);
   }
 }
 
-/** The error that a reply stands for. */
+/** Converts an error response to a RingoError. */
 export function errorOf(status, headers, text) {
-  let said;
+  let body;
   try {
-    said = JSON.parse(text);
+    body = JSON.parse(text);
   } catch {
-    said = undefined;
+    body = undefined;
   }
-  if (Array.isArray(said) && said[0] === 'error') {
-    said = said.length === 2 ? said[1] : { code: said[1], message: said[2] };
+  if (Array.isArray(body) && body[0] === 'error') {
+    body = body.length === 2 ? body[1] : { code: body[1], message: body[2] };
   }
-  if (typeof said === 'string') {
-    said = { code: CODES[said] ?? 'refused', message: said };
+  if (typeof body === 'string') {
+    body = { code: CODES[body] ?? 'refused', message: body };
   }
-  let code = said?.code;
-  let message = said?.message;
+  let code = body?.code;
+  let message = body?.message;
   const result = headers.get('ringo-result');
   if (result === 'no-such-domain') {
     [code, message] = [result, 'The domain does not exist: create it first.'];
   }
   if (!code) {
     code = status === 503 || status === 408 ? 'unavailable' : 'unexpected-reply';
-    message = `The reply is not Ringo's: is this the address of a node? Status ${status}: ${text.slice(0, 200)}`;
+    message = `Unexpected response: is this the address of a Ringo node? Status ${status}: ${text.slice(0, 200)}`;
   }
   const isFault = code === 'unexpected-reply' || code === 'internal';
-  const isRefused = status < 500 && !isFault && !PASSING.has(code);
+  const isRefused = status < 500 && !isFault && !TRANSIENT.has(code);
   const stored = isRefused || status === 429 || result === 'not-stored' ? false : null;
-  const more = code === 'version-conflict' ? { version: said.version } : {};
+  const details = code === 'version-conflict' ? { version: body.version } : {};
   return new RingoError(code, message, {
     status,
     stored,
-    ...more,
+    ...details,
     retryAfter: Number(headers.get('retry-after')) || 0,
   });
 }
 
-/** Whether a write surely did nothing. Some may be repeated only then, as others may have written since. */
-export function didNothing(failed) {
-  return failed?.stored === false;
+/** Whether a write definitely had no effect. A non-idempotent write may be retried only then. */
+export function hadNoEffect(error) {
+  return error?.stored === false;
 }
 
-/** Turns the error of a key without a value into undefined. */
-export function undefinedIfMissing(failed) {
-  if (failed.code === 'no-such-key') {
+/** Maps `no-such-key` to undefined and rethrows other errors. */
+export function undefinedIfMissing(error) {
+  if (error.code === 'no-such-key') {
     return undefined;
   }
-  throw failed;
+  throw error;
 }

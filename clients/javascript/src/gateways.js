@@ -2,7 +2,7 @@ import { concat } from './bytes.js';
 import { RingoError, errorOf } from './errors.js';
 
 const PORT = 15000;
-const DISCOVERY_PAUSE = 60_000;
+const DISCOVERY_INTERVAL_MS = 60_000;
 const NOT_SENT = new Set([
   'EAI_AGAIN',
   'ECONNREFUSED',
@@ -13,50 +13,50 @@ const NOT_SENT = new Set([
 ]);
 const UNTRUSTED = /CERT|SELF_SIGNED|UNABLE_TO_VERIFY/;
 
-/** The nodes of a cluster: sends each request to one of them, and to the next if it fails. */
+/** Sends requests to the nodes of a cluster, with retries, failover and node discovery. */
 export class Gateways {
-  #given;
+  #seeds;
   #addresses;
   #current = 0;
   #headers;
   #nextDiscovery = 0;
 
   constructor(addresses, token) {
-    this.#given = addresses.map(origin);
-    this.#addresses = this.#given;
+    this.#seeds = addresses.map(origin);
+    this.#addresses = this.#seeds;
     this.#headers = token ? { Authorization: `Bearer ${token}` } : {};
   }
 
   /**
-   * Makes attempts until one succeeds, fails for good, or the time is up.
+   * Retries with exponential backoff until success, a permanent error, or the deadline.
    *
-   * @param seconds for all attempts
-   * @param attempt gets the milliseconds that a node may be silent, and those for its whole reply
-   * @param canRepeat decides by an error whether another attempt may be made
+   * @param seconds timeout across all attempts
+   * @param attempt receives the read timeout and the total timeout, in milliseconds
+   * @param canRetry decides whether an error allows another attempt
    */
-  async retry(seconds, attempt, canRepeat = () => true) {
+  async retry(seconds, attempt, canRetry = () => true) {
     const end = Date.now() + seconds * 1000;
-    for (let pause = 50; ; pause = Math.min(1000, pause * 2)) {
-      const left = Math.max(1, end - Date.now());
+    for (let backoff = 50; ; backoff = Math.min(1000, backoff * 2)) {
+      const remaining = Math.max(1, end - Date.now());
       const address = this.#addresses[this.#current];
       try {
-        // A node that is silent must not use up the time of the others.
-        const done = await attempt(this.#addresses.length > 1 && canRepeat(undefined) ? left / 2 : left, left);
+        // Reserve time for failover, in case this node is unresponsive.
+        const done = await attempt(this.#addresses.length > 1 && canRetry(undefined) ? remaining / 2 : remaining, remaining);
         this.#discover();
         return done;
-      } catch (failed) {
-        if (!(failed instanceof RingoError)) {
-          throw failed;
+      } catch (error) {
+        if (!(error instanceof RingoError)) {
+          throw error;
         }
-        const wait = Math.max((failed.retryAfter ?? 0) * 1000, pause * (0.5 + Math.random() / 2));
-        const isPassing = failed.code === 'redirected' ? this.#follow(failed.address) : failed.isPassing;
-        // The next call has to go on elsewhere, too, if this call cannot be repeated. Another call may have done so.
-        const isOfNode = failed.isPassing || failed.code === 'outcome-unknown';
-        if (isOfNode && this.#addresses[this.#current] === address) {
+        const wait = Math.max((error.retryAfter ?? 0) * 1000, backoff * (0.5 + Math.random() / 2));
+        const isRetriable = error.code === 'redirected' ? this.#follow(error.address) : error.isRetriable;
+        // Fail over even if this call is not retried, unless a concurrent call already has.
+        const isNodeFailure = error.isRetriable || error.code === 'outcome-unknown';
+        if (isNodeFailure && this.#addresses[this.#current] === address) {
           this.#current = (this.#current + 1) % this.#addresses.length;
         }
-        if (!isPassing || !canRepeat(failed) || wait + pause >= end - Date.now()) {
-          throw failed;
+        if (!isRetriable || !canRetry(error) || wait + backoff >= end - Date.now()) {
+          throw error;
         }
         await new Promise((resolve) => setTimeout(resolve, wait));
       }
@@ -66,32 +66,32 @@ export class Gateways {
   /**
    * Sends a request.
    *
-   * @param limit the most milliseconds until the head of the reply, and until each part if it is read without another limit
-   * @param whole the most milliseconds until the end of such a reply
+   * @param readTimeout milliseconds to wait for the headers and, by default, for each part of the body
+   * @param totalTimeout milliseconds for the entire response, unless it is read with its own idle timeout
    */
-  async open(method, target, { headers = {}, body, limit, whole = limit }) {
+  async open(method, target, { headers = {}, body, readTimeout, totalTimeout = readTimeout }) {
     const address = this.#addresses[this.#current];
-    const end = Date.now() + whole;
+    const end = Date.now() + totalTimeout;
     const abort = new AbortController();
-    const within = (promise, milliseconds) => limited(promise, milliseconds, abort, address);
+    const within = (promise, milliseconds) => withTimeout(promise, milliseconds, abort, address);
     const isStream = typeof body?.[Symbol.asyncIterator] === 'function';
     const request = {
       method,
       body,
-      headers: checked({ ...this.#headers, ...headers }),
+      headers: validateHeaders({ ...this.#headers, ...headers }),
       redirect: 'manual',
       signal: abort.signal,
       ...(isStream && { duplex: 'half' }),
     };
-    const response = await within(fetch(address + target, request), limit);
-    const reply = new Reply(response, abort, (promise, pause = Math.min(limit, end - Date.now())) => within(promise, pause));
+    const response = await within(fetch(address + target, request), readTimeout);
+    const reply = new Reply(response, abort, (promise, idleTimeout = Math.min(readTimeout, end - Date.now())) => within(promise, idleTimeout));
     if (
       response.type === 'opaqueredirect' ||
       (response.status >= 300 && response.status < 400 && response.status !== 304)
     ) {
-      const place = response.headers.get('location');
+      const location = response.headers.get('location');
       abort.abort();
-      throw redirected(address, place && new URL(place, address).origin);
+      throw redirected(address, location && new URL(location, address).origin);
     }
     if (response.ok && !(method === 'GET' && response.headers.get('ringo-result') === 'no-such-domain')) {
       return reply;
@@ -99,38 +99,38 @@ export class Gateways {
     throw errorOf(response.status, response.headers, await reply.text());
   }
 
-  /** Goes on with the address that a redirect names, if it is known: a token must not go elsewhere. */
+  /** Switches to a redirect's target if it is a known address. The token must not be sent anywhere else. */
   #follow(address) {
-    const place = this.#addresses.indexOf(address);
-    this.#current = place < 0 ? this.#current : place;
-    return place >= 0;
+    const index = this.#addresses.indexOf(address);
+    this.#current = index < 0 ? this.#current : index;
+    return index >= 0;
   }
 
-  /** Learns the other nodes in the background, if they are reached as this one is: by their names, at one port. */
+  /** Discovers the other nodes, assuming the same port, if this node is addressed by its advertised name. */
   async #discover() {
     if (Date.now() < this.#nextDiscovery) {
       return;
     }
-    this.#nextDiscovery = Date.now() + DISCOVERY_PAUSE;
+    this.#nextDiscovery = Date.now() + DISCOVERY_INTERVAL_MS;
     const { protocol, hostname, port } = new URL(this.#addresses[this.#current]);
     try {
-      const nodes = await (await this.open('GET', '/mon/ring/nodes', { limit: 5000 })).json();
+      const nodes = await (await this.open('GET', '/mon/ring/nodes', { readTimeout: 5000 })).json();
       const hosts = nodes.map(({ node }) => node.slice(node.indexOf('@') + 1));
       if (hosts.includes(hostname.replace(/[[\]]/g, ''))) {
         const found = hosts.map((host) =>
           origin(`${protocol}//${host.includes(':') ? `[${host}]` : host}:${port || defaultPort(protocol)}`),
         );
         // The given addresses come last, as their machines may have been replaced.
-        this.#addresses = [...new Set([this.#addresses[this.#current], ...found, ...this.#given])];
+        this.#addresses = [...new Set([this.#addresses[this.#current], ...found, ...this.#seeds])];
         this.#current = 0;
       }
     } catch {
-      // The addresses that are known still serve. The next attempt is made in a minute.
+      // Keep using the known addresses. Discovery is retried in a minute.
     }
   }
 }
 
-/** A reply that is read part by part, each within a limit. */
+/** A streaming response with a timeout on each read. */
 class Reply {
   #abort;
   #within;
@@ -144,34 +144,34 @@ class Reply {
   }
 
   /**
-   * Reads the parts as they come.
+   * Yields the parts of the body as they arrive.
    *
-   * @param pause the most milliseconds until the next part; otherwise the limit of the request counts for all parts
+   * @param idleTimeout milliseconds to wait for each part; by default, the request's timeouts apply
    */
-  async *parts(pause) {
+  async *parts(idleTimeout) {
     const length = Number(this.headers.get('content-length'));
     let size = 0;
     const reader = this.body?.getReader();
-    let isWhole = !reader;
+    let isComplete = !reader;
     try {
-      while (!isWhole) {
-        const { done, value } = await this.#within(reader.read(), pause);
-        isWhole = done;
+      while (!isComplete) {
+        const { done, value } = await this.#within(reader.read(), idleTimeout);
+        isComplete = done;
         if (!done) {
           size += value.length;
           yield value;
         }
       }
-      // fetch may take a reply for whole although its connection was lost.
+      // fetch may report a truncated response as complete.
       if (size < length) {
-        throw new RingoError('cut-off', 'The reply was cut off.');
+        throw new RingoError('cut-off', 'The response was truncated.');
       }
-    } catch (failed) {
-      throw failed.code === 'connection-lost'
-        ? new RingoError('cut-off', 'The reply was cut off.', { cause: failed })
-        : failed;
+    } catch (error) {
+      throw error.code === 'connection-lost'
+        ? new RingoError('cut-off', 'The response was truncated.', { cause: error })
+        : error;
     } finally {
-      if (!isWhole) {
+      if (!isComplete) {
         this.#abort.abort();
       }
     }
@@ -199,64 +199,64 @@ class Reply {
   }
 }
 
-async function limited(promise, milliseconds, abort, address) {
-  let isLate = false;
+async function withTimeout(promise, milliseconds, abort, address) {
+  let timedOut = false;
   const timer = setTimeout(() => {
-    isLate = true;
+    timedOut = true;
     abort.abort();
   }, milliseconds);
   try {
     return await promise;
-  } catch (failed) {
-    if (isLate) {
+  } catch (error) {
+    if (timedOut) {
       throw new RingoError(
         'timeout',
-        `${address} did not answer in time. Ask for more time, or look at the cluster's health.`,
+        `${address} did not respond in time. Raise the timeout, or check the cluster's health.`,
       );
     }
-    const reason = failed?.cause?.code ?? '';
+    const reason = error?.cause?.code ?? '';
     if (NOT_SENT.has(reason)) {
       const message = `No connection to ${address} (${reason}). Is a node running there, and is this its HTTP port?`;
-      throw new RingoError('no-connection', message, { stored: false, cause: failed });
+      throw new RingoError('no-connection', message, { stored: false, cause: error });
     }
     if (UNTRUSTED.test(reason)) {
-      const message = `The certificate of ${address} is not trusted (${reason}). Start Node.js with NODE_EXTRA_CA_CERTS=ca.crt, the file of the nodes' authority.`;
-      throw new RingoError('untrusted', message, { stored: false, cause: failed });
+      const message = `The certificate of ${address} is not trusted (${reason}). Start Node.js with NODE_EXTRA_CA_CERTS=ca.crt, the cluster's CA certificate.`;
+      throw new RingoError('untrusted', message, { stored: false, cause: error });
     }
-    if (failed instanceof TypeError) {
-      throw new RingoError('connection-lost', `The connection to ${address} was lost before the answer.`, {
-        cause: failed,
+    if (error instanceof TypeError) {
+      throw new RingoError('connection-lost', `The connection to ${address} was lost before the response.`, {
+        cause: error,
       });
     }
-    throw failed;
+    throw error;
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** Names a wrong header at once. fetch would fail as if the connection were lost, or send Latin-1 in place of UTF-8. */
-function checked(headers) {
+/** Rejects invalid headers early. fetch would report a lost connection, or send Latin-1 instead of UTF-8. */
+function validateHeaders(headers) {
   for (const [name, value] of Object.entries(headers)) {
     if (/[^\0-\x7f]/.test(value)) {
-      throw new TypeError(`${name} takes ASCII characters only.`);
+      throw new TypeError(`${name} must contain only ASCII characters.`);
     }
   }
   return new Headers(headers);
 }
 
 function redirected(from, to) {
-  const message = `${from} sends requests on to ${to ?? 'another address'}. Give that address to the client, if it is one of your cluster.`;
+  const message = `${from} redirected to ${to ?? 'another address'}. Add that address to the client if it belongs to your cluster.`;
   return new RingoError('redirected', message, { stored: false, address: to });
 }
 
 function origin(address) {
-  const whole = address.includes('://') ? address : `http://${address}`;
-  const url = URL.canParse?.(whole) === false ? undefined : new URL(whole);
+  const absolute = address.includes('://') ? address : `http://${address}`;
+  const url = URL.canParse?.(absolute) === false ? undefined : new URL(absolute);
   if (!url || !/^https?:$/.test(url.protocol) || url.pathname !== '/' || url.search) {
-    throw new TypeError(`'${address}' is no address of a node: write HOST:${PORT} or https://HOST:${PORT}.`);
+    throw new TypeError(`'${address}' is not a valid address: use HOST:${PORT} or https://HOST:${PORT}.`);
   }
-  // Without a port in the text, it is that of Ringo; the standard ports have to be written.
-  if (!url.port && !/:\d+\/?$/.test(whole)) {
+  // The default is Ringo's port, so 80 and 443 must be explicit.
+  if (!url.port && !/:\d+\/?$/.test(absolute)) {
     url.port = String(PORT);
   }
   return url.origin;

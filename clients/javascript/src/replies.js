@@ -1,29 +1,29 @@
 import { fromBase64, unquote } from './bytes.js';
 import { RingoError } from './errors.js';
 
-/** The lines of a list, whose last one says whether it is whole. */
-export async function* lines(reply, pause) {
-  let isWhole = false;
-  for await (const text of split(reply.parts(pause))) {
+/** Parses an NDJSON response and verifies its end marker. */
+export async function* lines(reply, idleTimeout) {
+  let isComplete = false;
+  for await (const text of split(reply.parts(idleTimeout))) {
     const line = parse(text);
     if (!('end' in line)) {
       yield line;
     } else if (line.end) {
-      // Reading on to the end of the reply lets the next request use its connection.
-      isWhole = true;
+      // Keep reading to the end, so that the connection can be reused.
+      isComplete = true;
     } else {
       throw new RingoError(line.code, line.message, { next: line.next });
     }
   }
-  if (!isWhole) {
-    throw new RingoError('cut-off', 'The list was cut off before its last line.');
+  if (!isComplete) {
+    throw new RingoError('cut-off', 'The list was truncated before its end marker.');
   }
 }
 
-/** The changes in a stream of events, and undefined for each sign of life. */
-export async function* changes(reply, pause) {
+/** Parses server-sent events. Yields undefined for each heartbeat. */
+export async function* changes(reply, idleTimeout) {
   let fields = {};
-  for await (const text of split(reply.parts(pause))) {
+  for await (const text of split(reply.parts(idleTimeout))) {
     const colon = text.indexOf(': ');
     if (colon > 0) {
       fields[text.slice(0, colon)] = text.slice(colon + 2);
@@ -48,28 +48,28 @@ export async function* changes(reply, pause) {
     };
     fields = {};
   }
-  throw new RingoError('cut-off', 'The watch was cut off.');
+  throw new RingoError('cut-off', 'The watch was disconnected.');
 }
 
-/** fetch may take a reply for whole that was cut off, even in the middle of a line. */
+/** fetch may report a response as complete even if it was truncated in the middle of a line. */
 function parse(text) {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new RingoError('cut-off', 'The reply was cut off in the middle of a line.', { cause });
+    throw new RingoError('cut-off', 'The response was truncated in the middle of a line.', { cause });
   }
 }
 
-/** The lines of a reply, without a copy of all that came before for each part of a long line. */
+/** Splits a body into lines, without recopying a long line for each of its parts. */
 async function* split(parts) {
   const decoder = new TextDecoder();
-  let begun = [];
+  let pending = [];
   for await (const part of parts) {
     const [first, ...more] = decoder.decode(part, { stream: true }).split('\n');
-    begun.push(first);
+    pending.push(first);
     for (const text of more) {
-      yield begun.join('');
-      begun = [text];
+      yield pending.join('');
+      pending = [text];
     }
   }
 }

@@ -1,23 +1,23 @@
-/** A name or key: bytes, or text that stands for its UTF-8. */
+/** A name or key: bytes, or a string that is encoded as UTF-8. */
 export type Name = string | Uint8Array;
 
 /** Bytes, or text that is stored as UTF-8. */
 export type Bytes = string | ArrayBuffer | ArrayBufferView;
 
-/** A moment: a date, milliseconds since 1970, or text such as `2026-12-01T08:00:00Z`. */
+/** A Date, Unix time in milliseconds, or a string such as `2026-12-01T08:00:00Z`. */
 export type Time = Date | number | string;
 
 export interface Timeout {
-  /** Seconds for the whole call, with all attempts. For streams, the seconds until the next part. */
+  /** Timeout in seconds, including retries. For streams, it applies to each read. */
   timeout?: number;
 }
 
-export interface Reading extends Timeout {
-  /** Asks the nearest copy alone: quicker, but the newest values may be missing. */
+export interface ReadOptions extends Timeout {
+  /** Reads from the nearest replica, which is faster but may be stale. */
   anyReplica?: boolean;
 }
 
-export interface Span {
+export interface TimeRange {
   /** Only values that were put at this time or later. */
   since?: Time;
   /** Only values that were put before this time. */
@@ -25,11 +25,11 @@ export interface Span {
 }
 
 export interface KeySearch extends Timeout {
-  /** The text or bytes with which the keys begin. */
+  /** Only keys with this prefix. */
   prefix?: Name;
-  /** The key behind which the keys begin. */
+  /** Only keys greater than this one. */
   after?: Name;
-  /** The most keys to return. */
+  /** Maximum number of keys. */
   limit?: number;
 }
 
@@ -38,25 +38,25 @@ export interface Entry {
   value: Uint8Array;
   id: string;
   time: Date;
-  /** The place behind this entry, to go on from later. */
+  /** The cursor to resume after this entry. */
   next: string;
 }
 
 export interface Health {
   /** `ok`, or what is wrong. */
   state: string;
-  /** The same for people. */
+  /** A human-readable description of the state. */
   summary: string;
-  [figure: string]: unknown;
+  [field: string]: unknown;
 }
 
 /**
- * The nodes of a Ringo cluster. Calls are repeated until they are answered or their time is up: 10 seconds for
- * writes, 30 for reads.
+ * A client for one Ringo cluster. Calls are retried until their timeout, by default 10 seconds for writes and 30 for
+ * reads.
  */
 export class Ringo {
   /**
-   * @param addresses of nodes, such as `https://10.0.0.1:15000`. The client finds the others by itself if they have
+   * @param addresses of nodes, such as `https://10.0.0.1:15000`. The client discovers the others if they use
    *   the same port. By default `RINGO_URL`, or the node on this machine; in a browser the page's own server.
    */
   constructor(
@@ -78,19 +78,19 @@ export class Ringo {
   ): Promise<void>;
 
   /**
-   * Deletes a domain with all of its values, for good.
+   * Permanently deletes a domain and all its values.
    *
-   * @throws RingoError whose `stored` is null if the domain may be deleted, now or later. Look whether it exists before
-   *   you delete it again: others may have created it anew.
+   * @throws RingoError whose `stored` is null if the outcome is unknown. Check before retrying: another client may have
+   *   recreated the domain.
    */
   delete(domain: Name, options?: Timeout): Promise<void>;
 
   /**
-   * Adds a value under a key, exactly once, and returns the id of the entry.
+   * Appends a value to a key exactly once, and returns the entry id.
    *
-   * @param value a stream is sent as it is read, and cannot be repeated after a failure. A `Blob` can.
-   * @throws RingoError whose `stored` is false if the value is not stored. If it is null, nobody knows: put the same
-   *   value again within ten minutes with the error's `idempotencyKey`.
+   * @param value a stream is sent as it is read and cannot be retried automatically; a `Blob` can
+   * @throws RingoError whose `stored` is false if the value was not stored, or null if the outcome is unknown. Retry
+   *   within ten minutes with the error's `idempotencyKey`.
    */
   put(
     domain: Name,
@@ -102,7 +102,7 @@ export class Ringo {
   /**
    * Adds many values of up to 1 MiB, and returns their number.
    *
-   * @throws RingoError whose `item` is the number, from 0, of the first item that failed. The items before it are stored.
+   * @throws RingoError whose `item` is the index of the first item that failed. The items before it are stored.
    */
   putMany(
     domain: Name,
@@ -111,15 +111,15 @@ export class Ringo {
   ): Promise<number>;
 
   /** Returns all values of a key in the order of their puts. */
-  get(domain: Name, key: Name, options?: Reading & Span): Promise<Uint8Array[]>;
+  get(domain: Name, key: Name, options?: ReadOptions & TimeRange): Promise<Uint8Array[]>;
 
   /** Returns the first value of a key, which never changes, or undefined if there is none. */
-  getOne(domain: Name, key: Name, options?: Reading & Span): Promise<Uint8Array | undefined>;
+  getOne(domain: Name, key: Name, options?: ReadOptions & TimeRange): Promise<Uint8Array | undefined>;
 
-  /** Reads the first value of a key in parts, for large values. A lost connection goes on where it was. */
+  /** Streams the first value of a key, for large values. Resumes after a lost connection. */
   getStream(domain: Name, key: Name, options?: Timeout): AsyncGenerator<Uint8Array, void>;
 
-  /** Erases all values of a key from the files of all nodes, for good. */
+  /** Irreversibly erases all values of a key from the files of all nodes. */
   erase(domain: Name, key: Name, options?: Timeout): Promise<{ values: number; [nodes: string]: unknown }>;
 
   /** Lists keys in the order of their bytes. */
@@ -129,8 +129,8 @@ export class Ringo {
   entries(
     domain: Name,
     options?: Timeout &
-      Span & {
-        /** The `next` of the entry behind which the list begins. */
+      TimeRange & {
+        /** The cursor to resume from: the `next` of an entry. */
         from?: string;
         limit?: number;
         /** Waits for new entries instead of ending. */
@@ -158,34 +158,34 @@ export interface Condition extends Timeout {
   version?: number;
 }
 
-/** A change of a table. `next` is the place behind it, to go on from later. */
+/** A watch event. `next` is the cursor to resume after it. */
 export type Change =
   | { type: 'put'; key: Uint8Array; value: Uint8Array; version: number; next: string }
   | { type: 'delete'; key: Uint8Array; version: number; next: string }
-  /** All that was there when the watch began has come. */
+  /** All changes from before the watch started have been delivered. */
   | { type: 'caught-up'; next: string }
-  /** The watch was away for too long: forget the keys that this covers. Those that exist follow. */
+  /** The watch fell too far behind: discard the keys that this covers. Their current values follow. */
   | { type: 'reset'; covers(key: Name): boolean; next: string };
 
 /**
- * A map whose values change.
+ * A mutable, versioned map.
  *
- * Writes throw a RingoError with `version-conflict` if the key has another version, which is the error's `version`. If
- * `stored` of an error is null, the write may be done, now or later: read the key before you write again.
+ * A conditional write throws a RingoError with `version-conflict` and the current `version` if the versions differ. If
+ * an error's `stored` is null, the write may still be applied: read the key before writing again.
  */
 export class Table {
   private constructor();
 
   create(options?: Timeout & { partitions?: number; replicas?: number; onAllNodes?: boolean }): Promise<void>;
 
-  /** Deletes the table, for good. It fails as `Ringo.delete` does. */
+  /** Permanently deletes the table. Fails like `Ringo.delete`. */
   drop(options?: Timeout): Promise<void>;
 
   /** Returns the value of a key, or undefined if it has none. */
-  get(key: Name, options?: Reading): Promise<Uint8Array | undefined>;
+  get(key: Name, options?: ReadOptions): Promise<Uint8Array | undefined>;
 
   /** Returns the value of a key with its version, or undefined if it has none. */
-  fetch(key: Name, options?: Reading): Promise<Versioned | undefined>;
+  fetch(key: Name, options?: ReadOptions): Promise<Versioned | undefined>;
 
   /** Sets a key, and returns its new version. */
   put(key: Name, value: Bytes, options?: Condition): Promise<number>;
@@ -196,7 +196,7 @@ export class Table {
   /** Returns the number of keys. */
   size(options?: Timeout): Promise<number>;
 
-  /** Lists all keys with their values, in no order. If the list breaks off, begin again. */
+  /** Lists all keys and values in no particular order. A truncated list must be restarted. */
   entries(options?: Timeout): AsyncGenerator<Versioned & { key: Uint8Array }, void>;
 
   /** Lists keys in the order of their bytes. */
@@ -206,7 +206,7 @@ export class Table {
   watch(
     options?: Timeout & {
       key?: Name;
-      /** `start` begins with what is there, the `next` of a change behind it. By default, the watch begins now. */
+      /** `start` delivers the current contents first; a change's `next` resumes after it. Default: new changes. */
       from?: string;
     },
   ): AsyncGenerator<Change, void>;
@@ -214,20 +214,20 @@ export class Table {
 
 /** A failure, with a message that says what to do. */
 export class RingoError extends Error {
-  /** A word that never changes. The pages `clients/README.md` and `docs/errors.md` explain each. */
+  /** A stable error code; see `clients/README.md` and `docs/errors.md`. */
   readonly code: string;
   /** The status of the reply, 0 if there was none. */
   readonly status: number;
-  /** Whether a write is done: `false` if it is not and never will be, `null` if nobody knows. */
+  /** For a write: `false` if it definitely had no effect, `null` if the outcome is unknown. */
   readonly stored: boolean | null;
-  /** With this key, the same put can be repeated safely for ten minutes. */
+  /** With this key, the same put can be retried safely for ten minutes. */
   readonly idempotencyKey?: string;
   /** The version that the key of a table has instead of the expected one. */
   readonly version?: number;
-  /** The number of the item that failed, from 0. */
+  /** The index of the item that failed. */
   readonly item?: number;
-  /** The place from which a list or watch can go on. */
+  /** The cursor from which a scan or watch can resume. */
   readonly next?: string;
   /** Whether the same request may succeed a little later. */
-  get isPassing(): boolean;
+  get isRetriable(): boolean;
 }

@@ -1,5 +1,5 @@
-import { fromBase64, quote, segment, smallParts, toBytes, unquote } from './bytes.js';
-import { RingoError, didNothing, errorOf, undefinedIfMissing } from './errors.js';
+import { fromBase64, quote, segment, splitStream, toBytes, unquote } from './bytes.js';
+import { RingoError, hadNoEffect, errorOf, undefinedIfMissing } from './errors.js';
 import { Gateways } from './gateways.js';
 import { lines } from './replies.js';
 import { Table } from './table.js';
@@ -9,10 +9,10 @@ export { RingoError } from './errors.js';
 const WRITE_SECONDS = 10;
 const READ_SECONDS = 30;
 const STATUS_SECONDS = 5;
-/** Milliseconds. While nothing new comes, the gateway sends a sign of life every few seconds. */
-const SILENCE = 15_000;
-/** Milliseconds before a list that was cut off goes on. */
-const RESUME_PAUSE = 200;
+/** Minimum idle timeout of a follow or watch stream. It spans several of the gateway's heartbeats. */
+const FOLLOW_TIMEOUT_MS = 15_000;
+/** Delay before a truncated scan resumes. */
+const RESUME_BACKOFF_MS = 200;
 const MIB = 1024 * 1024;
 const BATCH_ITEMS = 500;
 const STREAM_SECONDS = 60;
@@ -32,46 +32,46 @@ export class Ringo {
   }
 
   async delete(domain, { timeout } = {}) {
-    await this.json('DELETE', data(domain), {}, { timeout, canRepeat: didNothing });
+    await this.json('DELETE', data(domain), {}, { timeout, canRetry: hadNoEffect });
   }
 
   async put(domain, key, value, { idempotencyKey = randomKey(), timeout } = {}) {
     const isStream = !(value instanceof Blob) && typeof value?.[Symbol.asyncIterator] === 'function';
     const source = {};
-    const body = isStream ? smallParts(value, source) : value instanceof Blob ? value : toBytes(value);
-    const more = isStream ? STREAM_SECONDS : (2 * (body.size ?? body.length)) / MIB;
-    const options = { timeout, more, body, headers: { 'Idempotency-Key': idempotencyKey }, canRepeat: () => !isStream };
+    const body = isStream ? splitStream(value, source) : value instanceof Blob ? value : toBytes(value);
+    const extraSeconds = isStream ? STREAM_SECONDS : (2 * (body.size ?? body.length)) / MIB;
+    const options = { timeout, extraSeconds, body, headers: { 'Idempotency-Key': idempotencyKey }, canRetry: () => !isStream };
     try {
       const [, , id] = await this.#acknowledged('POST', pathOfKey(domain, key), {}, options);
       return id;
-    } catch (failed) {
+    } catch (error) {
       if (source.failure) {
         // fetch says only that the connection was lost.
         throw source.failure;
       }
-      if (failed instanceof RingoError) {
-        Object.assign(failed, { idempotencyKey });
+      if (error instanceof RingoError) {
+        Object.assign(error, { idempotencyKey });
       }
-      throw failed;
+      throw error;
     }
   }
 
   async putMany(domain, items, { idempotencyKey = randomKey(), timeout } = {}) {
     let stored = 0;
     for await (const batch of batches(items)) {
-      const options = { timeout, more: (2 * batch.size) / MIB, body: batch.lines.join('') };
+      const options = { timeout, extraSeconds: (2 * batch.size) / MIB, body: batch.lines.join('') };
       options.headers = { 'Idempotency-Key': `${idempotencyKey}-${stored}`, 'Content-Type': 'application/x-ndjson' };
       const read = async (reply) => {
         let item = stored;
-        for await (const answer of lines(reply)) {
-          if (answer[0] !== 'ok') {
-            throw Object.assign(errorOf(reply.status, reply.headers, JSON.stringify(answer)), { item });
+        for await (const result of lines(reply)) {
+          if (result[0] !== 'ok') {
+            throw Object.assign(errorOf(reply.status, reply.headers, JSON.stringify(result)), { item });
           }
           item++;
         }
       };
-      await this.call('POST', data(domain), { batch: true }, options, read).catch((failed) => {
-        throw failed instanceof RingoError ? Object.assign(failed, { item: failed.item ?? stored, idempotencyKey }) : failed;
+      await this.call('POST', data(domain), { batch: true }, options, read).catch((error) => {
+        throw error instanceof RingoError ? Object.assign(error, { item: error.item ?? stored, idempotencyKey }) : error;
       });
       stored += batch.lines.length;
     }
@@ -99,11 +99,11 @@ export class Ringo {
   }
 
   async *getStream(domain, key, { timeout } = {}) {
-    let place = 0;
+    let offset = 0;
     let tag;
     for (;;) {
-      const begin = place;
-      const headers = place ? { Range: `bytes=${place}-`, 'If-Range': tag } : {};
+      const begin = offset;
+      const headers = offset ? { Range: `bytes=${offset}-`, 'If-Range': tag } : {};
       const reply = await this.call(
         'GET',
         pathOfKey(domain, key),
@@ -111,22 +111,22 @@ export class Ringo {
         { timeout, headers },
         (opened) => opened,
       );
-      if (place && reply.status !== 206) {
+      if (offset && reply.status !== 206) {
         throw new RingoError(
           'value-changed',
-          'The key has another first value now: its domain was made anew. Begin again.',
+          'The value changed during the download because its domain was recreated. Restart the download.',
         );
       }
       tag = reply.headers.get('etag');
       try {
-        for await (const part of reply.parts(this.pause(timeout))) {
-          place += part.length;
+        for await (const part of reply.parts(this.idleTimeout(timeout))) {
+          offset += part.length;
           yield part;
         }
         return;
-      } catch (failed) {
-        if (!failed.isPassing || place === begin || !tag) {
-          throw failed;
+      } catch (error) {
+        if (!error.isRetriable || offset === begin || !tag) {
+          throw error;
         }
       }
     }
@@ -146,7 +146,7 @@ export class Ringo {
       query.from = line.next;
       query.limit = limit === undefined || !line.path ? query.limit : query.limit - 1;
     };
-    for await (const line of this.resumed(data(domain), query, lines, advance, { timeout, isEndless: follow })) {
+    for await (const line of this.resumable(data(domain), query, lines, advance, { timeout, isEndless: follow })) {
       if (line.path) {
         const { id, time, next } = line;
         yield { key: unquote(line.path), value: fromBase64(line.value), id, time: new Date(time * 1000), next };
@@ -157,7 +157,7 @@ export class Ringo {
   async domains({ timeout } = {}) {
     const found = [];
     const reply = await this.call('GET', '/mon/data', {}, { timeout }, (opened) => opened);
-    for await (const { path, table = false, chunks } of lines(reply, this.pause(timeout))) {
+    for await (const { path, table = false, chunks } of lines(reply, this.idleTimeout(timeout))) {
       found.push({ name: new TextDecoder().decode(unquote(path)), bytes: unquote(path), table, chunks });
     }
     return found;
@@ -171,8 +171,8 @@ export class Ringo {
     return this.json('GET', '/mon/ring/health', {}, { timeout });
   }
 
-  /** @internal The most milliseconds until the next part of a stream. */
-  pause(timeout) {
+  /** @internal Milliseconds to wait for the next part of a stream. */
+  idleTimeout(timeout) {
     return 1000 * (timeout ?? this.#timeout ?? READ_SECONDS);
   }
 
@@ -183,21 +183,21 @@ export class Ringo {
       query.after = unquote(line.path);
       query.limit = limit === undefined ? undefined : query.limit - 1;
     };
-    for await (const line of this.resumed(path, query, lines, advance, { timeout })) {
+    for await (const line of this.resumable(path, query, lines, advance, { timeout })) {
       yield unquote(line.path);
     }
   }
 
-  /** @internal A list or watch that goes on where it was after a lost connection. */
-  async *resumed(path, query, read, advance, { timeout, isEndless = false }) {
-    const patience = this.pause(timeout);
-    const pause = isEndless ? Math.max(patience, SILENCE) : patience;
+  /** @internal A scan or watch that resumes from its last cursor after a lost connection. */
+  async *resumable(path, query, read, advance, { timeout, isEndless = false }) {
+    const retryWindow = this.idleTimeout(timeout);
+    const idleTimeout = isEndless ? Math.max(retryWindow, FOLLOW_TIMEOUT_MS) : retryWindow;
     const headers = { Accept: query.watch ? 'text/event-stream' : 'application/x-ndjson' };
     let failingSince;
     while (query.limit !== 0) {
       try {
         const reply = await this.call('GET', path, query, { timeout, headers }, (opened) => opened);
-        for await (const item of read(reply, pause)) {
+        for await (const item of read(reply, idleTimeout)) {
           failingSince = undefined;
           if (item) {
             advance(item);
@@ -205,51 +205,51 @@ export class Ringo {
           }
         }
         return;
-      } catch (failed) {
+      } catch (error) {
         failingSince ??= Date.now();
-        if (!failed.isPassing || Date.now() - failingSince > patience) {
-          throw Object.assign(failed, { next: failed.next ?? query.from });
+        if (!error.isRetriable || Date.now() - failingSince > retryWindow) {
+          throw Object.assign(error, { next: error.next ?? query.from });
         }
-        await new Promise((resolve) => setTimeout(resolve, RESUME_PAUSE));
+        await new Promise((resolve) => setTimeout(resolve, RESUME_BACKOFF_MS));
       }
     }
   }
 
-  /** @internal The JSON that a request is answered with. */
+  /** @internal Sends a request and parses the JSON response. */
   async json(method, path, query, options) {
     return this.call(method, path, query, options, (reply) => reply.json());
   }
 
-  /** @internal Makes a request until it is answered and its reply is read. */
+  /** @internal Sends a request and reads its response, with retries. */
   async call(method, path, query, options, read) {
-    const { timeout, more = 0, headers, body, canRepeat } = options;
-    const seconds = timeout ?? this.#timeout ?? (method === 'GET' ? READ_SECONDS : WRITE_SECONDS) + more;
-    let isSurelyNotDone = true;
-    const attempt = async (limit, whole) => {
-      // The gateway answers before the client gives up.
-      const target = path + search({ ...query, timeout: Math.min(60_000, Math.ceil(limit * 0.9)) });
+    const { timeout, extraSeconds = 0, headers, body, canRetry } = options;
+    const seconds = timeout ?? this.#timeout ?? (method === 'GET' ? READ_SECONDS : WRITE_SECONDS) + extraSeconds;
+    let noAttemptApplied = true;
+    const attempt = async (readTimeout, totalTimeout) => {
+      // A shorter server-side timeout leaves time for the response to arrive.
+      const target = path + search({ ...query, timeout: Math.min(60_000, Math.ceil(readTimeout * 0.9)) });
       try {
-        return await read(await this.#gateways.open(method, target, { headers, body, limit, whole }));
-      } catch (failed) {
-        if (failed instanceof RingoError) {
+        return await read(await this.#gateways.open(method, target, { headers, body, readTimeout, totalTimeout }));
+      } catch (error) {
+        if (error instanceof RingoError) {
           // An earlier attempt may have done what this one could not.
-          isSurelyNotDone &&= didNothing(failed);
-          failed.stored = isSurelyNotDone ? false : null;
+          noAttemptApplied &&= hadNoEffect(error);
+          error.stored = noAttemptApplied ? false : null;
         }
-        throw failed;
+        throw error;
       }
     };
-    return this.#gateways.retry(seconds, attempt, canRepeat);
+    return this.#gateways.retry(seconds, attempt, canRetry);
   }
 
-  /** The parts behind "ok" in the answer to a write. */
+  /** Sends a write and returns the elements after "ok" in its response. */
   async #acknowledged(method, path, query, options) {
     return this.call(method, path, query, options, async (reply) => {
-      const answer = await reply.json();
-      if (answer[0] !== 'ok') {
-        throw errorOf(reply.status, reply.headers, JSON.stringify(answer));
+      const result = await reply.json();
+      if (result[0] !== 'ok') {
+        throw errorOf(reply.status, reply.headers, JSON.stringify(result));
       }
-      return answer.slice(1);
+      return result.slice(1);
     });
   }
 }
@@ -276,10 +276,10 @@ async function* batches(items) {
   let batch = { lines: [], size: 0 };
   for await (const [key, value] of items) {
     const bytes = toBytes(value);
-    // Strings take no more arguments than that at once.
+    // String.fromCharCode accepts only a limited number of arguments.
     const pieces = [];
-    for (let place = 0; place < bytes.length; place += 8192) {
-      pieces.push(String.fromCharCode(...bytes.subarray(place, place + 8192)));
+    for (let offset = 0; offset < bytes.length; offset += 8192) {
+      pieces.push(String.fromCharCode(...bytes.subarray(offset, offset + 8192)));
     }
     const line = `${JSON.stringify({ path: quote(key), value: btoa(pieces.join('')) })}\n`;
     if (batch.lines.length === BATCH_ITEMS || (batch.size > 0 && batch.size + line.length > MIB)) {

@@ -1,5 +1,5 @@
 import { crc32, fromBase64, segment, toBytes, unquote } from './bytes.js';
-import { didNothing, undefinedIfMissing } from './errors.js';
+import { hadNoEffect, undefinedIfMissing } from './errors.js';
 import { changes, lines } from './replies.js';
 
 export class Table {
@@ -17,7 +17,7 @@ export class Table {
   }
 
   async drop({ timeout } = {}) {
-    await this.#ringo.json('DELETE', this.#path, {}, { timeout, canRepeat: didNothing });
+    await this.#ringo.json('DELETE', this.#path, {}, { timeout, canRetry: hadNoEffect });
   }
 
   async get(key, options) {
@@ -50,7 +50,7 @@ export class Table {
 
   async *entries({ timeout } = {}) {
     const reply = await this.#ringo.call('GET', this.#path, {}, { timeout }, (opened) => opened);
-    for await (const { path, value, version } of lines(reply, this.#ringo.pause(timeout))) {
+    for await (const { path, value, version } of lines(reply, this.#ringo.idleTimeout(timeout))) {
       yield { key: unquote(path), value: fromBase64(value), version };
     }
   }
@@ -65,7 +65,7 @@ export class Table {
       query.from = change.next;
     };
     const path = key === undefined ? this.#path : this.#key(key);
-    for await (const change of this.#ringo.resumed(path, query, changes, advance, { timeout, isEndless: true })) {
+    for await (const change of this.#ringo.resumable(path, query, changes, advance, { timeout, isEndless: true })) {
       const { partition, partitions } = change;
       yield change.type === 'reset'
         ? { type: 'reset', next: change.next, covers: (name) => crc32(toBytes(name)) % partitions === partition }
@@ -76,13 +76,13 @@ export class Table {
   async #write(method, key, { version, timeout, body }) {
     if (typeof version === 'number' && version > Number.MAX_SAFE_INTEGER) {
       // Rounded, it could be the version of somebody else's write.
-      throw new RangeError(`The version ${version} is too large for JavaScript. Take a table whose name was dropped less often.`);
+      throw new RangeError(`The version ${version} is too large for JavaScript. Use a table whose name was dropped less often.`);
     }
     const headers = {};
     if (version !== undefined) {
       headers[version === 0 ? 'If-None-Match' : 'If-Match'] = version === 0 ? '*' : `"${version}"`;
     }
-    const options = { timeout, headers, body, canRepeat: didNothing };
+    const options = { timeout, headers, body, canRetry: hadNoEffect };
     return (await this.#ringo.json(method, this.#key(key), {}, options)).version;
   }
 

@@ -1,4 +1,4 @@
-/** Wrong arguments, which make no request. The scenarios cannot express them. */
+/** Invalid arguments, which fail before any request. The scenarios cannot express them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ringo } from '../src/ringo.js';
@@ -6,11 +6,11 @@ import { Ringo } from '../src/ringo.js';
 test('a missing key does not mean the whole domain', async () => {
   const ringo = new Ringo('127.0.0.1:1', { timeout: 100 });
   for (const call of ['erase', 'get', 'getOne']) {
-    await assert.rejects(async () => ringo[call]('users', undefined), /TypeError: Give text or bytes/, call);
+    await assert.rejects(async () => ringo[call]('users', undefined), /TypeError: Expected a string or bytes/, call);
   }
 });
 
-test('a version that may be rounded is no condition', async () => {
+test('a version that may be rounded is rejected', async () => {
   const table = new Ringo('127.0.0.1:1', { timeout: 100 }).table('sessions');
   await assert.rejects(table.put('k', 'v', { version: 2 ** 53 }), /RangeError: The version/);
 });

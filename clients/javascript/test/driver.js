@@ -1,4 +1,4 @@
-/** Makes the calls of the scenarios: a line of JSON for each call and each answer. */
+/** Executes the calls of the scenarios, with one line of JSON per call and per result. */
 import { createInterface } from 'node:readline';
 import { Ringo, RingoError } from 'ringo-client';
 
@@ -48,11 +48,11 @@ function reads({ since, until, any_replica: anyReplica }) {
   return { since: since && since * 1000, until: until && until * 1000, anyReplica };
 }
 
-async function all(source, most = Infinity) {
+async function all(source, limit = Infinity) {
   const found = [];
   for await (const item of source) {
     found.push(item);
-    if (found.length === most) {
+    if (found.length === limit) {
       break;
     }
   }
@@ -60,8 +60,8 @@ async function all(source, most = Infinity) {
 }
 
 async function* pieces(value) {
-  for (let place = 0; place < value.length; place += 100_000) {
-    yield value.subarray(place, place + 100_000);
+  for (let offset = 0; offset < value.length; offset += 100_000) {
+    yield value.subarray(offset, offset + 100_000);
   }
 }
 

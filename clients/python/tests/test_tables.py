@@ -84,7 +84,7 @@ class TableTest(unittest.TestCase):
 
     def test_tables_are_among_the_domains(self) -> None:
         found = [domain for domain in self.ringo.domains() if domain.name == self.name.encode()]
-        self.assertEqual([(True, 2)], [(domain.table, domain.chunks) for domain in found])
+        self.assertEqual([(True, 2, 1)], [(domain.table, domain.chunks, domain.replicas) for domain in found])
 
 
 class FailingGatewayTest(unittest.TestCase):

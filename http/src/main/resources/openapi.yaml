@@ -1,8 +1,7 @@
 openapi: 3.0.3
 info:
   title: Ringo
-  description: >-
-    The HTTP gateway of Ringo. docs/http-api.md says it in words. HEAD is answered wherever GET is.
+  description: Ringo's HTTP API; see docs/http-api.md for a guide. Every GET operation also supports HEAD.
   version: '1'
   license:
     name: Apache-2.0
@@ -22,10 +21,10 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/tokens:
     get:
-      summary: 'All tokens without their secrets, a line of JSON for each, and one at the end'
+      summary: Lists tokens without their secrets, as NDJSON with an end marker
       responses:
         '200':
-          description: Lines of JSON
+          description: NDJSON
           content:
             application/x-ndjson: {}
         default:
@@ -57,27 +56,27 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: It is revoked
+          description: The token was revoked
           content:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/data:
     get:
-      summary: 'All domains, a line of JSON for each, and one at the end'
+      summary: Lists domains and tables, as NDJSON with an end marker
       parameters:
         - $ref: '#/components/parameters/sizes'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: Lines of JSON
+          description: NDJSON
           content:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/data/{domain}:
     get:
-      summary: 'All entries of a domain or its keys, and a mark at the end'
+      summary: Streams the entries or keys of a domain, followed by an end marker
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/from'
@@ -93,7 +92,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'Lines of JSON, or entries in the format of Ringo'
+          description: NDJSON, or entries in the on-disk format
           content:
             application/x-ndjson: {}
             application/octet-stream: {}
@@ -121,39 +120,39 @@ paths:
           application/octet-stream: {}
       responses:
         '200':
-          description: 'What was created, or a line of JSON for each item and one at the end'
+          description: The new domain's owner and chunk id, or one line of JSON per item and an end marker
           content:
             text/plain: {}
             application/x-ndjson: {}
         default:
           $ref: '#/components/responses/Error'
     delete:
-      summary: Deletes a domain with all that it holds, for good
+      summary: Permanently deletes a domain and all its values
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'It is deleted, and its name is free'
+          description: Deleted; the name can be reused
           content:
             application/json: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/rules/{domain}:
     get:
-      summary: The rules of a domain
+      summary: Returns the retention policy of a domain
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: The rules
+          description: The retention policy
           content:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: Changes the rules of a domain
+      summary: Updates the retention policy of a domain
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/keep'
@@ -165,7 +164,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: The rules after the change
+          description: The updated retention policy
           content:
             text/plain: {}
         default:
@@ -183,17 +182,17 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'For each value its length in decimal, ok, and its bytes; with single the bytes alone; or JSON'
+          description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single`, or JSON
           content:
             application/octet-stream: {}
             application/json: {}
             application/x-ndjson: {}
         '206':
-          description: The part that Range asks for
+          description: The requested byte range
           content:
             application/octet-stream: {}
         '304':
-          description: The caller has the value
+          description: Not modified
         default:
           $ref: '#/components/responses/Error'
     post:
@@ -223,30 +222,32 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'How many values were counted in half of the timeout, and the nodes, all of which have erased them'
+          description: >-
+            All nodes have erased the key. Lists the nodes, and the number of values counted within half the timeout
           content:
             text/plain: {}
         '202':
-          description: The same if some nodes still have to erase them
+          description: Like 200, but some nodes have not finished erasing
           content:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/erasures:
     get:
-      summary: 'All erasures of keys, a line of JSON for each, and one at the end with the time that an erasure would get now'
+      summary: Lists erasures as NDJSON. The end marker has the timestamp that a new erasure would get
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: Lines of JSON
+          description: NDJSON
           content:
             application/x-ndjson: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/proofs/{domain}:
     get:
-      summary: 'A proof of what a domain has, and with an earlier state that it was only added to'
+      summary: >-
+        Returns a proof of a domain's contents and, given an earlier state, that it has only been appended to
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/chunk'
@@ -261,21 +262,23 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/proofs/{domain}/{key}:
     get:
-      summary: 'Proofs of the values of a key, a line of JSON for each chunk that has some, with its first 1,000 at most, up to 32 MiB in all'
+      summary: >-
+        Returns inclusion proofs for a key's values, one line of JSON per chunk, limited to the first 1,000 values per
+        chunk and 32 MiB in total
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: Lines of JSON
+          description: NDJSON
           content:
             application/x-ndjson: {}
         default:
           $ref: '#/components/responses/Error'
   /mon/table/{table}:
     get:
-      summary: 'All entries of a table, its keys or their number, and a mark at the end; or its changes, without an end'
+      summary: Lists the entries or keys of a table, counts its keys, or watches it
       parameters:
         - $ref: '#/components/parameters/table'
         - $ref: '#/components/parameters/watch'
@@ -289,7 +292,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'Lines of JSON, with size one object, with watch events'
+          description: NDJSON with an end marker, one object with `size`, or server-sent events with `watch`
           content:
             application/x-ndjson: {}
             text/event-stream: {}
@@ -307,26 +310,26 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '201':
-          description: What was created
+          description: The new table
           content:
             application/json: {}
         default:
           $ref: '#/components/responses/TableError'
     delete:
-      summary: Deletes a table with all that it holds, for good
+      summary: Permanently deletes a table and all its keys
       parameters:
         - $ref: '#/components/parameters/table'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'It is deleted, and its name is free'
+          description: Deleted; the name can be reused
           content:
             application/json: {}
         default:
           $ref: '#/components/responses/TableError'
   /mon/table/{table}/{key}:
     get:
-      summary: 'The value of a key. ETag is its version. Or its changes, without an end'
+      summary: Returns the value of a key with its version as ETag, or watches the key
       parameters:
         - $ref: '#/components/parameters/table'
         - $ref: '#/components/parameters/key'
@@ -338,13 +341,13 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: 'The bytes of the value, or JSON; with watch events'
+          description: The raw value, JSON, or server-sent events with `watch`
           content:
             application/octet-stream: {}
             application/json: {}
             text/event-stream: {}
         '304':
-          description: The caller has the value
+          description: Not modified
         default:
           $ref: '#/components/responses/TableError'
     put:
@@ -369,7 +372,7 @@ paths:
         default:
           $ref: '#/components/responses/TableError'
     delete:
-      summary: Takes the value of a key away
+      summary: Deletes a key
       parameters:
         - $ref: '#/components/parameters/table'
         - $ref: '#/components/parameters/key'
@@ -377,7 +380,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: The version above which the next one of the key is
+          description: A version below any that the key gets later
           content:
             application/json: {}
         '412':
@@ -408,7 +411,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: The same as get
+      summary: Equivalent to GET
       parameters:
         - $ref: '#/components/parameters/detail'
         - $ref: '#/components/parameters/timeout'
@@ -421,7 +424,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/ring/health:
     get:
-      summary: 'The state of the cluster: a word, a sentence, numbers, and what to do'
+      summary: Returns the cluster's health state, a summary, counters and advice
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -433,10 +436,10 @@ paths:
           $ref: '#/components/responses/Error'
   /ready:
     get:
-      summary: Whether this node reaches most of the others, and knows whether tokens are on
+      summary: Readiness probe. The node reaches a majority of the cluster and knows whether tokens are required
       responses:
         '200':
-          description: It does
+          description: The node is ready
           content:
             application/json: {}
         default:
@@ -458,17 +461,17 @@ paths:
           $ref: '#/components/responses/Error'
   /alive:
     get:
-      summary: Answers while the node serves
+      summary: Liveness probe
       responses:
         '200':
-          description: The node serves
+          description: The node is alive
           content:
             application/json: {}
         default:
           $ref: '#/components/responses/Error'
   /metrics:
     get:
-      summary: Figures of this node and of the cluster for Prometheus
+      summary: Prometheus metrics of this node and the cluster
       responses:
         '200':
           description: The text format of Prometheus, or that of OpenMetrics if the request accepts it
@@ -492,7 +495,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/ring/reset:
     get:
-      summary: Nothing; there are no caches to drop
+      summary: Does nothing; kept for clients of the original gateway
       responses:
         '200':
           description: JSON
@@ -501,7 +504,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: The same as get
+      summary: Equivalent to GET
       responses:
         '200':
           description: JSON
@@ -511,7 +514,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/domains/domain:
     get:
-      summary: 'The copies of the chunks of a domain (name), or what those of a chunk know of themselves (id)'
+      summary: Lists the replicas of a domain (`name`), or the state of each replica of a chunk (`id`)
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/id'
@@ -525,7 +528,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: The same as get
+      summary: Equivalent to GET
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/id'
@@ -540,7 +543,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/domains/node:
     get:
-      summary: The copies on a node
+      summary: Lists the replicas on a node
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/detail'
@@ -553,7 +556,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: The same as get
+      summary: Equivalent to GET
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/detail'
@@ -567,7 +570,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/domains/reset:
     get:
-      summary: Nothing; there are no caches to drop
+      summary: Does nothing; kept for clients of the original gateway
       responses:
         '200':
           description: JSON
@@ -576,7 +579,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: The same as get
+      summary: Equivalent to GET
       responses:
         '200':
           description: JSON
@@ -586,7 +589,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/ring/leave:
     get:
-      summary: 'Whether the node leaves, and what it waits for'
+      summary: Returns whether the node is leaving, and what it is waiting for
       responses:
         '200':
           description: JSON
@@ -595,7 +598,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: Has the node leave the cluster in good order
+      summary: Makes the node leave the cluster gracefully
       parameters:
         - $ref: '#/components/parameters/command'
       responses:
@@ -607,7 +610,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/ring/forget:
     post:
-      summary: Has the cluster go on without a node that is lost
+      summary: Makes the cluster continue without a lost node
       parameters:
         - $ref: '#/components/parameters/command'
         - name: name
@@ -624,7 +627,7 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/ring/scrub:
     get:
-      summary: How far all nodes are with reading their copies through
+      summary: Returns the scrub progress of all nodes
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -635,7 +638,7 @@ paths:
         default:
           $ref: '#/components/responses/Error'
     post:
-      summary: 'Has all nodes read their copies on disk through, and mend them'
+      summary: Starts a scrub, which verifies and repairs the on-disk replicas of all nodes
       parameters:
         - $ref: '#/components/parameters/command'
         - $ref: '#/components/parameters/timeout'
@@ -676,20 +679,20 @@ components:
     from:
       in: query
       name: from
-      description: 'Where to begin, as next said it: CHUNK:INDEX'
+      description: The cursor to start from, CHUNK:INDEX, as returned in `next`
       schema:
         type: string
     to:
       in: query
       name: to
-      description: 'The number of the chunk before which to end'
+      description: Stops before the chunk with this number
       schema:
         type: integer
         minimum: 1
     last:
       in: query
       name: last
-      description: 'The number of the last spans, of 5 s each; with hour up to 120, of 30 s each'
+      description: Number of most recent intervals, up to 60 of 5 s, or with `hour` up to 120 of 30 s
       schema:
         type: integer
         minimum: 1
@@ -697,20 +700,20 @@ components:
     hour:
       in: query
       name: hour
-      description: 'A flag: the last hour, in spans of 30 s'
+      description: A flag. Returns the last hour in intervals of 30 s
       allowEmptyValue: true
       schema:
         type: string
     limit:
       in: query
       name: limit
-      description: 'That many at most'
+      description: Maximum number of results
       schema:
         type: integer
     follow:
       in: query
       name: follow
-      description: 'A flag. Goes on as new entries come'
+      description: A flag. Keeps streaming new entries
       allowEmptyValue: true
       schema:
         type: string
@@ -724,32 +727,34 @@ components:
     watchFrom:
       in: query
       name: from
-      description: 'With watch: the id of the last event that the caller has. For all that is there start, of one key 0. Otherwise from now on'
+      description: >-
+        With `watch`, the id of the last event received. Use `start` (0 for a single key) to receive the current
+        contents first. By default, only new changes are sent
       schema:
         type: string
     lastEventId:
       in: header
       name: Last-Event-ID
-      description: 'With watch: the same as from, and counts before it'
+      description: With `watch`, like `from`, and takes precedence over it
       schema:
         type: string
     keys:
       in: query
       name: keys
-      description: 'A flag. The keys alone, in the order of their bytes'
+      description: A flag. Lists only the keys, in byte order
       allowEmptyValue: true
       schema:
         type: string
     prefix:
       in: query
       name: prefix
-      description: 'With keys: how they begin, percent-encoded'
+      description: With `keys`, only keys with this percent-encoded prefix
       schema:
         type: string
     after:
       in: query
       name: after
-      description: 'With keys: the path of the key behind which they begin'
+      description: With `keys`, only keys greater than this percent-encoded key
       schema:
         type: string
     since:
@@ -767,21 +772,21 @@ components:
     sizes:
       in: query
       name: size
-      description: 'A flag: entries and bytes of each domain too'
+      description: A flag. Includes the entry count and size of each domain
       allowEmptyValue: true
       schema:
         type: string
     size:
       in: query
       name: size
-      description: 'A flag. The number of keys alone'
+      description: A flag. Returns only the number of keys
       allowEmptyValue: true
       schema:
         type: string
     partitions:
       in: query
       name: partitions
-      description: 'Over how many owners the keys are spread'
+      description: Number of partitions
       schema:
         type: integer
         minimum: 1
@@ -804,19 +809,19 @@ components:
     ifMatch:
       in: header
       name: If-Match
-      description: 'The version that the key has to have, as ETag gave it'
+      description: Writes only if the key has this version, as returned in ETag
       schema:
         type: string
     ifNoneMatch:
       in: header
       name: If-None-Match
-      description: 'Get: the version that the caller has. Put: * if the key is to have no value'
+      description: For GET, the cached version. For PUT, `*` writes only if the key has no value
       schema:
         type: string
     read:
       in: query
       name: read
-      description: 'any has the nearest copy answer'
+      description: With `any`, reads from the nearest replica, which may be stale
       schema:
         type: string
     timeout:
@@ -835,25 +840,26 @@ components:
     readable:
       in: query
       name: read
-      description: 'Names that the token may read, and prefixes with *, percent-encoded and with commas'
+      description: >-
+        Grants read permission on these comma-separated, percent-encoded names. A trailing `*` matches a prefix
       schema:
         type: string
     appendable:
       in: query
       name: append
-      description: 'The same for domains that it may add values to'
+      description: Grants append permission on these domains, in the format of `read`
       schema:
         type: string
     writable:
       in: query
       name: write
-      description: 'The same for domains and tables that it may write to'
+      description: Grants write permission on these domains and tables, in the format of `read`
       schema:
         type: string
     administered:
       in: query
       name: admin
-      description: 'The same for all rights'
+      description: Grants all permissions on these names, in the format of `read`
       schema:
         type: string
     expires:
@@ -865,49 +871,50 @@ components:
     requests:
       in: query
       name: requests
-      description: 'Most requests a second on each node'
+      description: Maximum requests per second on each node
       schema:
         type: integer
     bytes:
       in: query
       name: bytes
-      description: 'Most bytes a second on each node, on average. A running request is not slowed; later ones get 429'
+      description: >-
+        Maximum average bytes per second on each node. Requests in flight are not throttled; later ones get 429
       schema:
         type: integer
     keep:
       in: query
       name: keep
-      description: 'How long values are kept, like 90d, 12h, 5m or 30s; off for good'
+      description: Age at which values expire, such as 90d, 12h, 5m or 30s; `off` keeps them forever
       schema:
         type: string
     keepSize:
       in: query
       name: keep-size
-      description: 'How many bytes are kept, like 500GB; off for any number'
+      description: Size above which the oldest values expire, such as 500GB; `off` removes the limit
       schema:
         type: string
     lock:
       in: query
       name: lock
-      description: 'Before this date nothing is removed, unless the lock is changed; off to end it'
+      description: Date before which nothing can be removed, unless the lock is changed; `off` removes the lock
       schema:
         type: string
     compliance:
       in: query
       name: compliance
-      description: 'The same, but nobody can take an earlier date'
+      description: Like `lock`, but not even an administrator can shorten it
       schema:
         type: string
     hold:
       in: query
       name: hold
-      description: 'A key that stays, percent-encoded'
+      description: A percent-encoded key to place under legal hold
       schema:
         type: string
     release:
       in: query
       name: release
-      description: 'A key whose hold ends, percent-encoded'
+      description: A percent-encoded key to release from legal hold
       schema:
         type: string
     create:
@@ -920,21 +927,23 @@ components:
     batch:
       in: query
       name: batch
-      description: 'A flag. The body has many values'
+      description: A flag. The body is a batch of values
       allowEmptyValue: true
       schema:
         type: string
     restore:
       in: query
       name: restore
-      description: 'For administrators: the entries of the body, as a read of a domain gives them, keep their ids and times. For one value it is the id'
+      description: >-
+        Requires admin permission. Stores entries, as returned by a domain scan, with their original ids and timestamps.
+        For a single value, this is its entry id
       allowEmptyValue: true
       schema:
         type: string
     summary:
       in: query
       name: summary
-      description: 'A flag, with batch. One answer at the end: 200 if all values are stored, otherwise an error'
+      description: A flag for `batch`. Returns a single response, which is 200 only if all values were stored
       allowEmptyValue: true
       schema:
         type: string
@@ -947,14 +956,14 @@ components:
     keycache:
       in: query
       name: keycache
-      description: 'A flag, kept with the domain'
+      description: A flag. The domain has no key index and can only be scanned
       allowEmptyValue: true
       schema:
         type: string
     noindex:
       in: query
       name: noindex
-      description: 'A flag, kept with the domain'
+      description: A flag. Clients cache which chunks of the domain contain a key
       allowEmptyValue: true
       schema:
         type: string
@@ -980,7 +989,7 @@ components:
     detail:
       in: query
       name: detail
-      description: 'A flag. Objects with more in them'
+      description: A flag. Returns additional fields
       allowEmptyValue: true
       schema:
         type: string
@@ -1010,7 +1019,7 @@ components:
         type: string
   responses:
     Error:
-      description: 'An error. Those of the Erlang gateway are JSON strings, all others this object'
+      description: An error. The original Erlang gateway's errors are JSON strings; all others use this object
       content:
         text/plain:
           schema:
@@ -1022,7 +1031,7 @@ components:
           schema:
             $ref: '#/components/schemas/Error'
     Conflict:
-      description: 'The key has another version, which ETag and version tell; 0 if it has no value'
+      description: Version conflict. ETag and `version` give the current version, or 0 if the key has no value
       content:
         application/json:
           schema:
@@ -1033,13 +1042,13 @@ components:
       required: [code, message]
       properties:
         message:
-          description: 'What is wrong, and what is right. It may change'
+          description: A human-readable description, which may change between releases
           type: string
         version:
-          description: 'Of a version-conflict, the version that the key has, 0 if it has no value'
+          description: For `version-conflict`, the current version, or 0 if the key has no value
           type: integer
         code:
-          description: It does not change
+          description: A stable error code
           type: string
           enum:
             - bad-condition

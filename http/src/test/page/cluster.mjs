@@ -1,4 +1,4 @@
-// A live cluster on this host: starts nodes on free ports, adds one, kills some, ends them all.
+// Runs a local cluster on free ports, and adds, kills and stops its nodes.
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const RINGO = fileURLToPath(new URL('../../../../ringo', import.meta.url));
-const PATIENCE = 60_000;
+const TIMEOUT_MS = 60_000;
 const run = promisify(execFile);
 // The nodes run only briefly, and perhaps on a busy machine.
 const ENVIRONMENT = {
@@ -20,12 +20,12 @@ const ENVIRONMENT = {
 
 export const pause = (millis) => new Promise((done) => setTimeout(done, millis));
 
-/** Waits until something holds. */
-export async function until(what, holds, patience = PATIENCE) {
-  const end = Date.now() + patience;
+/** Waits for a condition. */
+export async function until(what, condition, timeoutMs = TIMEOUT_MS) {
+  const end = Date.now() + timeoutMs;
   for (;;) {
-    if (await holds()) return;
-    if (Date.now() > end) throw new Error(`in ${patience / 1000} s not: ${what}`);
+    if (await condition()) return;
+    if (Date.now() > end) throw new Error(`timed out after ${timeoutMs / 1000} s waiting until ${what}`);
     await pause(50);
   }
 }
@@ -43,11 +43,11 @@ async function isFree(port) {
   }
 }
 
-/** The first of so many ports in a row that are free, in a range that no other test script uses. */
-async function freePorts(many) {
+/** Finds consecutive free ports in a range that no other test script uses, and returns the first. */
+async function freePorts(count) {
   for (;;) {
     const first = 21_000 + Math.floor(Math.random() * 4_900);
-    const free = await Promise.all(Array.from({ length: many }, (_, i) => isFree(first + i)));
+    const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(first + i)));
     if (free.every(Boolean)) return first;
   }
 }
@@ -60,22 +60,22 @@ export class Cluster {
     await Promise.all(Array.from({ length: size }, () => run(RINGO, ['create-node', cluster.directory])));
     const first = await freePorts(2 * (size + 1));
     cluster.ports = { cluster: first + size, spare: first + 2 * size };
-    cluster.fleet = spawn(RINGO, ['start-nodes', '--http-port', first,
+    cluster.launcher = spawn(RINGO, ['start-nodes', '--http-port', first,
       '--port', cluster.ports.cluster, ...settings, cluster.directory].map(String),
       { env: ENVIRONMENT, stdio: ['ignore', 'pipe', 'pipe'] });
-    process.on('exit', () => cluster.fleet.kill('SIGTERM'));
+    process.on('exit', () => cluster.launcher.kill('SIGTERM'));
     for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
     cluster.output = '';
     let log = '';
-    cluster.fleet.stdout.on('data', (part) => { cluster.output += part; });
-    cluster.fleet.stderr.on('data', (part) => { log = (log + part).slice(-4000); });
-    cluster.ended = once(cluster.fleet, 'exit');
-    // The first start of a build prepares quick ones.
+    cluster.launcher.stdout.on('data', (part) => { cluster.output += part; });
+    cluster.launcher.stderr.on('data', (part) => { log = (log + part).slice(-4000); });
+    cluster.ended = once(cluster.launcher, 'exit');
+    // The first start after a build creates the CDS archive.
     await until('the nodes serve', () => {
-      if (cluster.fleet.exitCode !== null) throw new Error(`the nodes did not start:\n${log}`);
+      if (cluster.launcher.exitCode !== null) throw new Error(`the nodes did not start:\n${log}`);
       return cluster.output.split('\n').length > size + 1;
-    }, 3 * PATIENCE).catch((error) => {
-      cluster.fleet.kill('SIGTERM');
+    }, 3 * TIMEOUT_MS).catch((error) => {
+      cluster.launcher.kill('SIGTERM');
       throw error;
     });
     cluster.nodes = cluster.output.split('\n').slice(1, size + 1).map((row) => {
@@ -103,7 +103,7 @@ export class Cluster {
     return stdout.trim().split('/').pop();
   }
 
-  /** Has the added node leave in good order. */
+  /** Makes the added node leave gracefully. */
   async removeAdded() {
     const left = once(this.added, 'exit');
     await fetch(`http://127.0.0.1:${this.ports.spare + 1}/mon/ring/leave`, { method: 'POST', headers: { 'Ringo-Command': 'leave' } });
@@ -116,7 +116,7 @@ export class Cluster {
 
   async end() {
     this.added?.kill('SIGKILL');
-    if (this.fleet.exitCode === null) this.fleet.kill('SIGTERM');
+    if (this.launcher.exitCode === null) this.launcher.kill('SIGTERM');
     await this.ended;
     rmSync(this.directory, { recursive: true, force: true });
   }

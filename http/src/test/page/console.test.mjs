@@ -1,4 +1,4 @@
-// The console in Chromium, on a live cluster. The order counts: the tests of states break the cluster, one node after the other.
+// Tests the console in Chromium against a live cluster. Order matters: states.mjs kills the nodes one by one.
 
 import './use.mjs';
 import './sizes.mjs';

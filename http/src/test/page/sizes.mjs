@@ -1,4 +1,4 @@
-// Other screens, other colours, many of everything, and pages of other sites.
+// Screen sizes, colour schemes, large clusters, polling, and cross-site requests.
 
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
@@ -14,7 +14,7 @@ test('axe finds nothing serious in light, dark and on a phone', async (t) => {
     await isAccessible(page, 'the whole cluster');
     await fits(page);
     await page.goto(`${url}/#/events/2026-12-12`);
-    await page.getByText('Where its copies are').click();
+    await page.getByText('Replica placement').click();
     await page.locator('.scroll tbody tr').nth(2).waitFor();
     await page.locator('.values pre').first().waitFor();
     await isAccessible(page, 'a key');
@@ -22,7 +22,7 @@ test('axe finds nothing serious in light, dark and on a phone', async (t) => {
   }
 });
 
-test('a thousand domains and fifty nodes are shown at once', async (t) => {
+test('a thousand domains and fifty nodes can be browsed', async (t) => {
   const [one] = await (await fetch(`${url}/mon/ring/nodes?detail`)).json();
   const nodes = Array.from({ length: 50 }, (_, i) => ({
     ...one, node: `ringo-${(i * 83886080).toString(16).padStart(8, '0')}${'0'.repeat(24)}@10.0.0.${i}`, ok: i !== 42, disk_growth: 1e9, disk_full_in: 12,
@@ -35,7 +35,7 @@ test('a thousand domains and fifty nodes are shown at once', async (t) => {
     await page.route(/mon\/data\?size$/, (route) => route.fulfill({ body: `${domains.join('\n')}\n{"end":true,"domains":1000}\n` }));
     await page.reload();
     await page.getByText('Show more of 50').waitFor();
-    assert.match(await page.locator('.nodes tbody tr').first().textContent(), /does not answer/);
+    assert.match(await page.locator('.nodes tbody tr').first().textContent(), /unreachable/);
     assert.match(await page.locator('.nodes tbody tr').nth(1).textContent(), /full in 12 days/);
     await fits(page);
     await page.getByRole('button', { name: 'Size' }).click();
@@ -46,13 +46,13 @@ test('a thousand domains and fifty nodes are shown at once', async (t) => {
   }
 });
 
-test('nobody is asked while the page is hidden, and less often while nobody answers', async (t) => {
+test('polling pauses while the page is hidden and backs off on errors', async (t) => {
   const page = await open(t);
   await state(page, 'ok');
   page.mayFail = true;
   let asked = 0;
   await page.route(/mon\/ring\/health/, (route) => { asked += 1; route.abort(); });
-  await page.getByRole('alert').getByText(/does not answer\. What you see is as of/).waitFor();
+  await page.getByRole('alert').getByText(/not responding\. Last updated at/).waitFor();
   await page.waitForTimeout(5000);
   assert.ok(asked <= 3, `asked ${asked} times`);
   await page.unroute(/mon\/ring\/health/);

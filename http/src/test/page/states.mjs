@@ -1,4 +1,4 @@
-// What the console says when the cluster is well, a disk is full, a node is dead, and most nodes are; with pictures for the documentation.
+// The console with a healthy cluster, a full disk, a failed node and a lost majority. Also takes the docs' screenshots.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -7,7 +7,7 @@ import { IMAGES, cluster, image, isAccessible, open, post, state } from './suppo
 
 const row = async (page, title) => (await page.locator(`dt:text-is("${title}") + dd`).textContent()).trim();
 
-/** Puts and gets for some minutes, so that the picture has lines. */
+/** Generates load for a few minutes, so that the screenshot's charts have data. */
 async function work() {
   const end = Date.now() + Number(process.env.PAGE_IMAGES_AFTER ?? 300_000);
   for (let i = 0; Date.now() < end; i += 1) {
@@ -36,7 +36,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   assert.match(await row(page, 'Where'), new RegExp(`^${full} 127.0.0.1$`));
   assert.match(await row(page, 'Still works'), /^Everything can be read\. Values can be put/);
   assert.match(await row(page, 'What to do'), /^Make room.*\.\/ringo ring Step by step: disk full$/);
-  await page.locator('.nodes [data-state=bad]', { hasText: /takes no values.*full/ }).waitFor();
+  await page.locator('.nodes [data-state=bad]', { hasText: /read-only.*full/ }).waitFor();
   await isAccessible(page, 'a full disk');
   await image(page, 'console-full-disk');
 
@@ -46,7 +46,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   cluster.kill(2);
   await state(page, 'under-replicated');
   await page.locator('.nodes [data-state=bad]', { hasText: new RegExp(`^${dead.slice(0, 8)}.*missing since`) }).waitFor();
-  assert.match(await row(page, 'Where'), new RegExp(`^${dead.slice(0, 8)} 127.0.0.1 does not answer since`));
+  assert.match(await row(page, 'Where'), new RegExp(`^${dead.slice(0, 8)} 127.0.0.1 unreachable since`));
   assert.match(await row(page, 'What to do'), new RegExp(`ringo start --data DIRECTORY/${dead}`));
   await image(page, 'console-dead-node');
 
@@ -59,5 +59,5 @@ test('each state says what is wrong, since when, where, what works, and what to 
 
   page.mayFail = true;
   cluster.kill(0);
-  await page.getByRole('alert').getByText(/does not answer\. What you see is as of/).waitFor();
+  await page.getByRole('alert').getByText(/not responding\. Last updated at/).waitFor();
 });

@@ -1,4 +1,4 @@
-// What the tests share: a live cluster of three nodes, a browser, and names that others might choose.
+// Shared fixtures: a three-node cluster, a browser, and hostile names.
 
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
@@ -10,12 +10,12 @@ import { Cluster } from './cluster.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 export const IMAGES = process.env.PAGE_IMAGES;
-export const PATIENCE = 90_000;
+export const TIMEOUT_MS = 90_000;
 
 export const DESK = { viewport: { width: 1180, height: 900 } };
 export const PHONE = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true };
 
-/** Names that others might choose. */
+/** Names that an attacker might choose. */
 export const HOSTILE = [
   '<img src=x onerror="globalThis.broken=1">',
   '"><script>globalThis.broken=1</script>',
@@ -32,7 +32,7 @@ export let browser;
 export let url;
 
 before(async () => {
-  // The domains whose copies are mostly lost wait for them until the tests are over.
+  // Postpone forced recovery until the tests are over.
   cluster = await Cluster.start(3, ['--set', 'ringo.replication.forced-recovery-after=10m']);
   url = cluster.nodes[0].url;
   browser = await chromium.launch({
@@ -49,36 +49,36 @@ after(async () => {
 
 export async function post(to, path, body) {
   const reply = await fetch(to + path, { method: 'POST', body });
-  const [said] = await reply.json();
-  assert.equal(said, 'ok', path);
+  const [status] = await reply.json();
+  assert.equal(status, 'ok', path);
 }
 
 export const create = (path) => post(url, `/mon/data/${path}?create`);
 
-/** Opens the console, and fails the test if it complains, or asks anybody else. */
-export async function open(t, options = DESK, place = '/') {
+/** Opens the console. The test fails if the page logs an error or contacts another origin. */
+export async function open(t, options = DESK, path = '/') {
   const context = await browser.newContext({ ...options, reducedMotion: 'reduce' });
   const page = await context.newPage();
-  page.setDefaultTimeout(PATIENCE);
-  const wrong = [];
-  page.on('console', (message) => { if (message.type() === 'error') wrong.push(message.text()); });
-  page.on('pageerror', (error) => wrong.push(String(error)));
-  page.on('dialog', (dialog) => { wrong.push(`dialog ${dialog.message()}`); dialog.dismiss(); });
+  page.setDefaultTimeout(TIMEOUT_MS);
+  const errors = [];
+  page.on('console', (message) => { if (message.type() === 'error') errors.push(message.text()); });
+  page.on('pageerror', (error) => errors.push(String(error)));
+  page.on('dialog', (dialog) => { errors.push(`dialog ${dialog.message()}`); dialog.dismiss(); });
   page.on('request', (request) => {
-    if (!/^(blob|data):/.test(request.url()) && !request.url().startsWith(`${url}/`)) wrong.push(`asked for ${request.url()}`);
+    if (!/^(blob|data):/.test(request.url()) && !request.url().startsWith(`${url}/`)) errors.push(`asked for ${request.url()}`);
   });
   page.mayFail = false;
   t.after(async () => {
     const broken = await page.evaluate(() => globalThis.broken);
     await context.close();
     assert.equal(broken, undefined, 'a name ran as a script');
-    if (!page.mayFail) assert.deepEqual(wrong, []);
+    if (!page.mayFail) assert.deepEqual(errors, []);
   });
-  await page.goto(url + place);
+  await page.goto(url + path);
   return page;
 }
 
-export const state = (page, wanted) => page.waitForSelector(`.verdict[data-state="${wanted}"]`);
+export const state = (page, wanted) => page.waitForSelector(`.health[data-state="${wanted}"]`);
 
 export async function fits(page) {
   const [wide, window] = await page.evaluate(() =>
@@ -86,7 +86,7 @@ export async function fits(page) {
   assert.ok(wide <= window, `the page is ${wide} wide in a window of ${window}`);
 }
 
-/** Fails if something serious keeps people from using the page. */
+/** Fails on serious accessibility violations. */
 export async function isAccessible(page, what) {
   await page.evaluate(AXE);
   const found = await page.evaluate(async () => (await globalThis.axe.run()).violations
@@ -95,7 +95,7 @@ export async function isAccessible(page, what) {
   assert.deepEqual(found, [], what);
 }
 
-/** Takes a picture for the documentation, if they are wanted. */
+/** Takes a screenshot for the documentation if PAGE_IMAGES is set. */
 export async function image(page, name, options = {}) {
   if (!IMAGES) return;
   mkdirSync(IMAGES, { recursive: true });

@@ -1,9 +1,9 @@
-// Signing in to a cluster of its own that wants tokens: wrong ones, one that expires, and rights that are missing.
+// Signing in to a separate cluster that requires tokens: invalid tokens, expiry, and missing permissions.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from './cluster.mjs';
-import { DESK, PATIENCE, browser, isAccessible, state } from './support.mjs';
+import { DESK, TIMEOUT_MS, browser, isAccessible, state } from './support.mjs';
 
 test('the console asks for a token, and shows what it may see', async (t) => {
   const own = await Cluster.start(1, ['--set', 'ringo.http.tokens=on']);
@@ -17,7 +17,7 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   };
   const context = await browser.newContext(DESK);
   t.after(() => context.close());
-  context.setDefaultTimeout(PATIENCE);
+  context.setDefaultTimeout(TIMEOUT_MS);
   const page = await context.newPage();
   const signIn = async (token) => {
     await page.getByLabel('Token').fill(token);
@@ -30,11 +30,11 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await signIn('admin.wrong');
   await page.getByText('This token is invalid or has been revoked.').waitFor();
   await signIn(admin);
-  await page.locator('.verdict').waitFor();
+  await page.locator('.health').waitFor();
   await page.reload();
-  await page.locator('.verdict').waitFor();
+  await page.locator('.health').waitFor();
   const other = await (await browser.newContext(DESK)).newPage();
-  other.setDefaultTimeout(PATIENCE);
+  other.setDefaultTimeout(TIMEOUT_MS);
   await other.goto(url);
   await other.getByRole('heading', { name: 'Sign in' }).waitFor();
   await other.context().close();
@@ -59,9 +59,9 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await page.getByLabel('Token').waitFor();
   const { token: brief } = await ask('POST', '/mon/tokens/brief?read=events&expires=20s');
   await signIn(brief);
-  await page.locator('.verdict').waitFor();
+  await page.locator('.health').waitFor();
   await page.getByText('This token has expired.').waitFor();
-  assert.equal(await page.locator('.verdict').count(), 0);
+  assert.equal(await page.locator('.health').count(), 0);
   await signIn(admin);
   await state(page, 'under-replicated');
 });

@@ -1,4 +1,4 @@
-// What people do with the console of a cluster that is well.
+// Everyday use of the console on a healthy cluster.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -8,16 +8,16 @@ import { DESK, HOSTILE, PHONE, cluster, create, fits, open, post, state, url } f
 const PICTURE = Buffer.from(
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==', 'base64');
 
-test('a cluster that is well says so, with its nodes, domains and load', async (t) => {
+test('a healthy cluster is shown with its nodes, domains and load', async (t) => {
   const page = await open(t);
   await state(page, 'ok');
-  assert.equal(await page.textContent('h1'), 'Everything is well.');
+  assert.equal(await page.textContent('h1'), 'The cluster is healthy.');
   assert.match(await page.textContent('.lead'), /^All 3 nodes are up, and \d+ chunks are fully replicated\.$/);
   const nodes = page.locator('.nodes tbody tr');
-  // A node says nothing of its load until it has counted for a while.
-  await nodes.filter({ hasText: 'a second' }).nth(2).waitFor();
+  // A node reports its load only after the first interval.
+  await nodes.filter({ hasText: 'per second' }).nth(2).waitFor();
   assert.deepEqual((await nodes.locator('button').allTextContents()).sort(), cluster.nodes.map((node) => node.id.slice(0, 8)).sort());
-  for (const row of await nodes.allTextContents()) assert.match(row, /up.* left, forecast after an hour.* of .*a second0\.1\.0$/);
+  for (const row of await nodes.allTextContents()) assert.match(row, /up.* left, forecast after an hour.* of .*per second0\.1\.0$/);
   const events = page.locator('.domains tr', { hasText: 'events' });
   assert.match(await events.textContent(), /^events[\d.]+ kB303$/);
   await page.locator('#load ~ .charts canvas').nth(1).waitFor();
@@ -27,7 +27,7 @@ test('a domain is created, and its values are put, looked at and downloaded', as
   const page = await open(t);
   await page.getByText('New domain or table').click();
   await page.getByLabel('Name', { exact: true }).fill('made here/ü');
-  await page.getByLabel('Copies').fill('3');
+  await page.getByLabel('Replicas').fill('3');
   await page.getByRole('button', { name: 'Create' }).click();
   await page.getByText('Created.').waitFor();
   await page.getByLabel('Name', { exact: true }).fill('made here/ü');
@@ -59,7 +59,7 @@ test('a domain is created, and its values are put, looked at and downloaded', as
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).nth(2).click()]);
   assert.deepEqual([...readFileSync(await download.path())], [0, 1, 0xff, 0x41]);
 
-  await page.getByText('Where its copies are').click();
+  await page.getByText('Replica placement').click();
   await page.waitForFunction(() => document.querySelectorAll('.scroll tbody tr').length === 3);
   page.mayFail = true; // Chromium writes each 404 to the console.
   await page.getByRole('searchbox', { name: 'Key' }).fill('none');
@@ -67,7 +67,7 @@ test('a domain is created, and its values are put, looked at and downloaded', as
   await page.getByText('This key has no value.').waitFor();
 });
 
-test('keys are found by how they begin, page by page', async (t) => {
+test('keys are found by prefix, page by page', async (t) => {
   await create('pages');
   const lines = Array.from({ length: 250 }, (_, i) => JSON.stringify({ key: `${i % 2 ? 'odd' : 'even'}/${1000 + i}`, text: 'v' }));
   const put = await fetch(`${url}/mon/data/pages?batch&summary`, { method: 'POST', headers: { 'Content-Type': 'application/x-ndjson' }, body: lines.join('\n') });
@@ -85,7 +85,7 @@ test('keys are found by how they begin, page by page', async (t) => {
   assert.equal(await keys.last().textContent(), 'odd/1249');
   assert.equal(await page.getByRole('button', { name: 'More keys' }).count(), 0);
   await page.getByRole('searchbox', { name: 'Key' }).fill('none');
-  await page.getByText('No key begins so.').waitFor();
+  await page.getByText('No keys match this prefix.').waitFor();
 });
 
 test('a key of a table is changed only if nobody else has changed it', async (t) => {
@@ -94,7 +94,7 @@ test('a key of a table is changed only if nobody else has changed it', async (t)
   await page.getByText('New domain or table').click();
   await page.getByLabel('Name', { exact: true }).fill('<i>sessions</i>');
   await page.getByLabel('Kind').selectOption('table');
-  await page.getByText('Rarely needed').click();
+  await page.getByText('Advanced options').click();
   await page.getByLabel('Partitions').fill('2');
   await page.getByRole('button', { name: 'Create' }).click();
   await page.getByRole('link', { name: '<i>sessions</i>' }).click();

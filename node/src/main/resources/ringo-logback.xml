@@ -9,11 +9,11 @@
       <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} ${ringo.log.tag:-}%-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Warns of each connection to a node that ends; the cluster's own log says what that means. -->
+  <!-- Warns about every closed connection; the cluster log already reports the cause. -->
   <logger name="akka.stream.Materializer" level="ERROR"/>
-  <!-- What it says with a stack trace, the start says in a line. -->
+  <!-- Startup reports the same error in one line, without a stack trace. -->
   <logger name="akka.io.TcpListener" level="OFF"/>
-  <!-- What holders of tokens create, delete and revoke. -->
+  <!-- The audit log: what token holders create, delete and revoke. -->
   <logger name="ringo.audit" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>

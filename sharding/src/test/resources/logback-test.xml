@@ -5,7 +5,7 @@
       <pattern>%date{HH:mm:ss.SSS} %-5level %logger{24} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Tells of every connection that ends when a cluster is torn down. -->
+  <!-- Logs every connection that closes when a cluster is torn down. -->
   <logger name="akka.stream.Materializer" level="ERROR"/>
   <logger name="dev.ringo.client.HealthLog" level="INFO"/>
   <root level="WARN">

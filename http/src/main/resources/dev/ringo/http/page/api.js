@@ -1,14 +1,14 @@
-// Questions to the gateway. Names and keys are bytes; in a path they are percent-encoded.
+// Requests to the gateway. Names and keys are bytes, percent-encoded in paths.
 
-const PATIENCE = 5000;
-const READ_PATIENCE = 15000;
-const WRITE_PATIENCE = 65000;
+const TIMEOUT_MS = 5000;
+const READ_TIMEOUT_MS = 15000;
+const WRITE_TIMEOUT_MS = 65000;
 
-/** The most characters of one line that are kept: a value of 4 MiB in base64. */
-const LONGEST_LINE = 5_600_000;
+/** Maximum characters buffered per line: a 4 MiB value in base64. */
+const MAX_LINE_LENGTH = 5_600_000;
 
-/** A refusal in words, with the gateway's code for it if there is one. */
-export class Refused extends Error {
+/** An error with a message for the user, and the gateway's error code if there is one. */
+export class ApiError extends Error {
   constructor(message, code) {
     super(message);
     this.code = code;
@@ -17,58 +17,58 @@ export class Refused extends Error {
 
 export const encode = (text) =>
   encodeURIComponent(text.isWellFormed?.() === false ? text.toWellFormed() : text)
-    .replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+    .replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
 
-/** Whether a text is one part of a path. Browsers would take any other text for several parts. */
-export const isPart = (text) => /^(?:[A-Za-z0-9\-._~]|%[0-9A-Fa-f]{2})+$/.test(text);
+/** Whether a string is a single percent-encoded path segment. Browsers might split any other string. */
+export const isSegment = (text) => /^(?:[A-Za-z0-9\-._~]|%[0-9A-Fa-f]{2})+$/.test(text);
 
-/** Turns a typed name or key into a part of a path. */
+/** Converts a name or key entered by the user to a path segment. */
 export function pathOf(text, isEncoded) {
   if (!isEncoded) return encode(text);
-  if (!isPart(text)) {
-    throw new Refused('A percent-encoded name has only letters, digits, - . _ ~ and %XX.');
+  if (!isSegment(text)) {
+    throw new ApiError('A percent-encoded name has only letters, digits, - . _ ~ and %XX.');
   }
   return text;
 }
 
-async function refusalIn(response) {
+async function parseError(response) {
   const text = (await response.text()).slice(0, 2000);
   try {
     const body = JSON.parse(text);
-    return new Refused(String(body.message ?? body), body.code);
+    return new ApiError(String(body.message ?? body), body.code);
   } catch {
-    return new Refused(text || `status ${response.status}`);
+    return new ApiError(text || `status ${response.status}`);
   }
 }
 
-/** The place of the token, which lasts as long as the tab. */
+/** The sessionStorage key of the token, which lasts as long as the tab. */
 const TOKEN = 'ringo-token';
 
 let onUnauthorized = () => {};
 
-/** Sets the function that is given the reason when the gateway wants another token. */
+/** Registers a callback that receives the error message when the gateway requires a new token. */
 export const whenUnauthorized = (call) => { onUnauthorized = call; };
 
 export const isSignedIn = () => sessionStorage.getItem(TOKEN) !== null;
 
 export const signOut = () => sessionStorage.removeItem(TOKEN);
 
-/** Sends a request; fails if the node refuses it, or does not begin to answer in time. */
-async function send(path, options = {}, patience = PATIENCE) {
+/** Sends a request. Throws on an error status, or if the response does not start within the timeout. */
+async function send(path, options = {}, timeoutMs = TIMEOUT_MS) {
   const abort = new AbortController();
-  const timer = setTimeout(() => abort.abort(), patience);
+  const timer = setTimeout(() => abort.abort(), timeoutMs);
   const token = sessionStorage.getItem(TOKEN);
   const headers = { ...(token && { Authorization: `Bearer ${token}` }), ...options.headers };
   try {
     const response = await fetch(path, { cache: 'no-store', ...options, headers, signal: abort.signal });
     if (!response.ok) {
-      const refusal = await refusalIn(response);
-      // Not for a token that is tried, or if the user has signed in with another one meanwhile.
+      const error = await parseError(response);
+      // Ignore sign-in attempts, and requests made with a previous token.
       if (response.status === 401 && !options.headers?.Authorization && token === sessionStorage.getItem(TOKEN)) {
         signOut();
-        onUnauthorized(refusal.message);
+        onUnauthorized(error.message);
       }
-      throw refusal;
+      throw error;
     }
     return response;
   } finally {
@@ -80,8 +80,8 @@ const json = async (path) => (await send(path)).json();
 
 /** Keeps a token if the gateway accepts it. */
 export async function signIn(token) {
-  if (!/^[!-~]+$/.test(token)) throw new Refused('A token has no blanks, and only ASCII characters.');
-  await send('/mon/ring/leave', { headers: { Authorization: `Bearer ${token}` } }, READ_PATIENCE);
+  if (!/^[!-~]+$/.test(token)) throw new ApiError('A token contains only ASCII characters and no spaces.');
+  await send('/mon/ring/leave', { headers: { Authorization: `Bearer ${token}` } }, READ_TIMEOUT_MS);
   sessionStorage.setItem(TOKEN, token);
 }
 
@@ -91,10 +91,10 @@ export const health = () => json('/mon/ring/health?timeout=2000');
 export const nodes = () => json('/mon/ring/nodes?detail&timeout=2000');
 export const lastMinute = () => json('/mon/ring/load?last=12&timeout=2000');
 export const lastHour = () => json('/mon/ring/load?hour&timeout=2000');
-export const copiesOf = (path) => json(`/mon/domains/domain?name=${path}&detail&timeout=3000`);
-export const copiesOn = (node) => json(`/mon/domains/node?name=${encode(node)}&detail&timeout=3000`);
+export const replicasOf = (path) => json(`/mon/domains/domain?name=${path}&detail&timeout=3000`);
+export const replicasOn = (node) => json(`/mon/domains/node?name=${encode(node)}&detail&timeout=3000`);
 
-/** Reads the lines of a reply, of a very long one the beginning, until the caller has enough. */
+/** Yields the lines of a response. An oversized line is truncated and ends the iteration. */
 async function* linesOf(response) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
@@ -107,7 +107,7 @@ async function* linesOf(response) {
         const lines = rest.split('\n');
         rest = lines.pop();
         yield* lines;
-      } else if (rest.length > LONGEST_LINE) {
+      } else if (rest.length > MAX_LINE_LENGTH) {
         yield rest;
         return;
       }
@@ -117,83 +117,83 @@ async function* linesOf(response) {
   }
 }
 
-/** Collects the items of a reply whose last line says whether all came. */
-async function itemsOf(response, most = Infinity, read = JSON.parse) {
+/** Collects the items of an NDJSON response. Its end marker shows whether the list is complete. */
+async function itemsOf(response, limit = Infinity, read = JSON.parse) {
   const items = [];
   for await (const line of linesOf(response)) {
     const item = read(line);
-    if (item.end === false) throw new Refused(item.message);
-    if (item.end) return { items, isWhole: true };
-    if (items.length === most) break;
+    if (item.end === false) throw new ApiError(item.message);
+    if (item.end) return { items, isComplete: true };
+    if (items.length === limit) break;
     items.push(item);
   }
-  return { items, isWhole: false };
+  return { items, isComplete: false };
 }
 
 export async function domains() {
-  const { items, isWhole } = await itemsOf(await send('/mon/data?size', {}, 15000));
-  if (!isWhole) throw new Refused('The list of domains broke off.');
+  const { items, isComplete } = await itemsOf(await send('/mon/data?size', {}, 15000));
+  if (!isComplete) throw new ApiError('The list of domains was truncated.');
   return items;
 }
 
 const kindOf = (domain) => (domain.table ? 'table' : 'data');
 
-/** Lists the first keys that begin with a text, behind one that is on the list already. */
-export async function keys(domain, prefix, after, most) {
-  const path = `/mon/${kindOf(domain)}/${domain.path}?keys&prefix=${encode(prefix)}&after=${after}&limit=${most + 1}`;
-  return itemsOf(await send(path, {}, READ_PATIENCE), most);
+/** Lists one page of the keys with a prefix, starting after the given key. */
+export async function keys(domain, prefix, after, limit) {
+  const path = `/mon/${kindOf(domain)}/${domain.path}?keys&prefix=${encode(prefix)}&after=${after}&limit=${limit + 1}`;
+  return itemsOf(await send(path, {}, READ_TIMEOUT_MS), limit);
 }
 
-/** Reads one value; of one that is too long to be shown only what stands before it. */
-function valueIn(line) {
+/** Parses a value. For one that is too large to display, returns only the metadata. */
+function parseValue(line) {
   const head = /^\{"id":"(\w+)","time":(\d+),"size":(\d+)/.exec(line);
   return head && !line.endsWith('}') ? { id: head[1], time: Number(head[2]), size: Number(head[3]) } : JSON.parse(line);
 }
 
-/** Gets the values of a key, of a table's key one with its version. */
-export async function values(domain, key, most) {
+/** Returns the values of a domain's key, or the value and version of a table's key. */
+export async function values(domain, key, limit) {
   try {
     const path = `/mon/${kindOf(domain)}/${domain.path}/${key}?timeout=10000`;
-    const response = await send(path, { headers: { Accept: 'application/json' } }, READ_PATIENCE);
-    return domain.table ? { items: [await response.json()], isWhole: true } : await itemsOf(response, most, valueIn);
+    const response = await send(path, { headers: { Accept: 'application/json' } }, READ_TIMEOUT_MS);
+    return domain.table ? { items: [await response.json()], isComplete: true } : await itemsOf(response, limit, parseValue);
   } catch (error) {
-    if (error.code === 'no-such-key') return { items: [], isWhole: true };
+    if (error.code === 'no-such-key') return { items: [], isComplete: true };
     throw error;
   }
 }
 
-/** The gateway answers a create or a put that failed with status 200 too. */
-async function accepted(response) {
-  const [word, ...rest] = await response.json();
-  if (word !== 'ok') throw new Refused(rest.join(' '));
+/** Checks the body, because the gateway reports some failed creates and puts with status 200. */
+async function requireOk(response) {
+  const [status, ...rest] = await response.json();
+  if (status !== 'ok') throw new ApiError(rest.join(' '));
   return rest;
 }
 
 export async function createDomain(path, options) {
-  const response = await send(`/mon/data/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_PATIENCE);
-  await accepted(response);
+  const response = await send(`/mon/data/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
+  await requireOk(response);
   return response.headers.get('Ringo-Replicas');
 }
 
 export const createTable = (path, options) =>
-  send(`/mon/table/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_PATIENCE);
+  send(`/mon/table/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
 
 /** Puts a value; one that is sent again with the same idempotency key is stored once. */
 export const put = async (domain, key, body, idempotencyKey) =>
-  accepted(await send(`/mon/data/${domain.path}/${key}`, {
+  requireOk(await send(`/mon/data/${domain.path}/${key}`, {
     method: 'POST',
     body,
     headers: { 'Content-Type': 'application/octet-stream', 'Idempotency-Key': idempotencyKey },
-  }, WRITE_PATIENCE));
+  }, WRITE_TIMEOUT_MS));
 
-/** The condition that a table's key still has a version, 0 if it had no value; none if it was not looked up. */
-const ifStill = (version) =>
+/** Precondition headers for a version: 0 requires a missing key, undefined means unconditional. */
+const precondition = (version) =>
   (version === undefined ? {} : version === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${version}"` });
 
 export const set = async (table, key, body, version) =>
   (await send(`/mon/table/${table.path}/${key}`, {
-    method: 'PUT', body, headers: { 'Content-Type': 'application/octet-stream', ...ifStill(version) },
-  }, WRITE_PATIENCE)).json();
+    method: 'PUT', body, headers: { 'Content-Type': 'application/octet-stream', ...precondition(version) },
+  }, WRITE_TIMEOUT_MS)).json();
 
 export const remove = (table, key, version) =>
-  send(`/mon/table/${table.path}/${key}`, { method: 'DELETE', headers: ifStill(version) }, WRITE_PATIENCE);
+  send(`/mon/table/${table.path}/${key}`, { method: 'DELETE', headers: precondition(version) }, WRITE_TIMEOUT_MS);

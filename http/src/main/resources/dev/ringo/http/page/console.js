@@ -1,32 +1,32 @@
-// The console: what the node that serves it knows of the cluster.
+// The console's entry point. It shows the cluster as seen by the node that serves it.
 
 import * as api from './api.js';
 import { Domain } from './domain.js';
 import { Domains } from './domains.js';
 import { time } from './format.js';
-import { Lines } from './lines.js';
+import { Charts } from './charts.js';
 import { Nodes } from './nodes.js';
-import { Field, Form, usePoll, wordsOf } from './parts.js';
+import { Field, Form, usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
-import { Verdict } from './verdict.js';
+import { Health } from './health.js';
 
-/** The domain and the key that the address names, as parts of a path. Anybody may have made the link to it. */
-function usePlace() {
-  const read = () => location.hash.slice(2).split('/').filter(api.isPart);
-  const [place, setPlace] = useState(read);
+/** Returns the domain and key in the URL fragment as path segments. The URL is untrusted input. */
+function useRoute() {
+  const read = () => location.hash.slice(2).split('/').filter(api.isSegment);
+  const [route, setRoute] = useState(read);
   useEffect(() => {
-    const change = () => setPlace(read());
+    const change = () => setRoute(read());
     addEventListener('hashchange', change);
     return () => removeEventListener('hashchange', change);
   }, []);
-  return place;
+  return route;
 }
 
-const Lost = ({ error, at }) => html`
-  <p class="lost" role="alert">${wordsOf(error)} ${at ? `What you see is as of ${time(at)}. ` : ''}Open the console of another node, or wait: this page keeps trying.</p>`;
+const ConnectionAlert = ({ error, at }) => html`
+  <p class="lost" role="alert">${errorMessage(error)} ${at ? `Last updated at ${time(at)}. ` : ''}Open the console of another node, or wait: this page keeps retrying.</p>`;
 
 function Cluster() {
-  const [path, key] = usePlace();
+  const [path, key] = useRoute();
   const [node, setNode] = useState(null);
   const health = usePoll(api.health, 2000);
   const nodes = usePoll(api.nodes, 5000);
@@ -43,18 +43,18 @@ function Cluster() {
   };
   return html`
     <main data-stale=${Boolean(health.error)}>
-      ${health.error && html`<${Lost} ...${health} />`}
-      ${health.value ? html`<${Verdict} health=${health.value} />` : !health.error && html`<p role="status">Asking the nodes …</p>`}
+      ${health.error && html`<${ConnectionAlert} ...${health} />`}
+      ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
       ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${choose} />`}
       ${opened ? html`<${Domain} key=${path} domain=${opened} path=${key} />`
-        : html`<${Domains} key=${node} all=${domains.value} error=${domains.error} again=${domains.again} node=${node} onAnyNode=${() => setNode(null)} />`}
-      ${hour.value && html`<${Lines} nodes=${hour.value} />`}
+        : html`<${Domains} key=${node} all=${domains.value} error=${domains.error} refresh=${domains.refresh} node=${node} onAnyNode=${() => setNode(null)} />`}
+      ${hour.value && html`<${Charts} nodes=${hour.value} />`}
     </main>`;
 }
 
 /** Asks for a token, which is kept until the tab is closed. */
 function SignIn({ reason, onDone }) {
-  const work = async ({ token }) => {
+  const action = async ({ token }) => {
     await api.signIn(token.value.trim());
     onDone();
   };
@@ -63,7 +63,7 @@ function SignIn({ reason, onDone }) {
       <section aria-labelledby="sign-in">
         <h1 id="sign-in">Sign in</h1>
         <p>${reason} <a href="/page/guide.html?run/tokens" target="_blank">How to get a token</a></p>
-        <${Form} label="Sign in" buttons=${['Sign in']} work=${work}>
+        <${Form} label="Sign in" buttons=${['Sign in']} action=${action}>
           <${Field} label="Token"><input name="token" type="password" required autofocus autocomplete="off" /><//>
         <//>
       </section>

@@ -1,9 +1,9 @@
-// One domain or table: its keys, the values of a key, a form to put one, and its copies.
+// The page of a domain or table: its keys, a key's values, a put form, and its replicas.
 
 import * as api from './api.js';
 import { linkTo } from './domains.js';
 import { bytes, count, counted, nameIn, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, useMore, usePoll, wordsOf } from './parts.js';
+import { Check, Field, Form, useMore, usePoll, errorMessage } from './components.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { Value } from './value.js';
 
@@ -13,16 +13,16 @@ const VALUES = 100;
 const newIdempotencyKey = () =>
   [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** The keys that begin with what is typed, page by page. */
+/** A paginated list of the keys with the entered prefix. */
 function Keys({ domain, chosen, changes }) {
   const [find, setFind] = useState('');
-  const [{ items = [], isWhole = true, error }, setKeys] = useState({});
+  const [{ items = [], isComplete = true, error }, setKeys] = useState({});
   const request = useRef(0);
-  /** Shows the keys behind some that are shown; an answer to an earlier request comes too late. */
+  /** Appends the next page. Responses to superseded requests are ignored. */
   const load = (before) => {
     request.current += 1;
-    const mine = request.current;
-    const show = (change) => request.current === mine && setKeys(change);
+    const requestId = request.current;
+    const show = (change) => request.current === requestId && setKeys(change);
     api.keys(domain, find, before.at(-1)?.path ?? '', KEYS).then(
       (page) => show({ ...page, items: [...before, ...page.items] }),
       (failure) => show((old) => ({ ...old, error: failure })));
@@ -35,7 +35,7 @@ function Keys({ domain, chosen, changes }) {
   return html`
     <div class="keys">
       <form class="find" onSubmit=${open}>
-        <input type="search" aria-label="Key" placeholder="Type a key or its beginning" autocomplete="off" spellcheck="false"
+        <input type="search" aria-label="Key" placeholder="Key or prefix" autocomplete="off" spellcheck="false"
           value=${find} onInput=${(event) => setFind(event.currentTarget.value)} />
         <button>Open</button>
       </form>
@@ -43,34 +43,34 @@ function Keys({ domain, chosen, changes }) {
         ${items.map(({ key, path }) => html`
           <li key=${path}><a href=${linkTo(domain, path)} aria-current=${path === chosen && 'true'}><bdi>${nameOf(key, path)}</bdi></a></li>`)}
       </ul>
-      ${!isWhole && html`<button type="button" class="quiet" onClick=${() => load(items)}>More keys</button>`}
-      <p role="status">${error ? wordsOf(error) : items.length === 0 && (find ? 'No key begins so.' : 'No keys yet.')}</p>
+      ${!isComplete && html`<button type="button" class="quiet" onClick=${() => load(items)}>More keys</button>`}
+      <p role="status">${error ? errorMessage(error) : items.length === 0 && (find ? 'No keys match this prefix.' : 'No keys yet.')}</p>
     </div>`;
 }
 
 function Values({ domain, path, values }) {
-  if (values.error) return html`<p role="status">${wordsOf(values.error)}</p>`;
-  if (!values.items) return html`<p role="status">One moment …</p>`;
+  if (values.error) return html`<p role="status">${errorMessage(values.error)}</p>`;
+  if (!values.items) return html`<p role="status">Loading …</p>`;
   return html`
     <p role="status">${values.items.length === 0 ? 'This key has no value.'
-      : `${domain.table ? `Version ${values.items[0].version}` : counted(values.items.length, 'value')}${values.isWhole ? '' : ', and more that are not shown'}`}</p>
+      : `${domain.table ? `Version ${values.items[0].version}` : counted(values.items.length, 'value')}${values.isComplete ? '' : ', and more that are not shown'}`}</p>
     <ol class="values">
       ${values.items.map((value, i) => html`<${Value} key=${value.id ?? value.version} ...${{ value, name: `${nameIn(path)}${i > 0 ? `-${i + 1}` : ''}` }}
         first=${i === 0 && `/mon/data/${domain.path}/${path}?single`} />`)}
     </ol>`;
 }
 
-/** Puts a value, or sets and deletes the key of a table if nobody has changed it since it was looked up. */
+/** Puts a value. For a table, sets or deletes a key on condition that its version has not changed. */
 function Put({ domain, path, version, onDone }) {
   const pending = useRef({});
-  /** Puts a value; the same one that is sent again after no answer is stored once. */
+  /** Resubmitting the same value after a failure reuses the idempotency key. */
   const put = async (at, body) => {
     const what = `${at}\n${body instanceof File ? `${body.name} ${body.size} ${body.lastModified}` : body}`;
     if (pending.current.what !== what) pending.current = { what, id: newIdempotencyKey() };
     await api.put(domain, at, body, pending.current.id);
     pending.current = {};
   };
-  const work = async ({ key, value, file, encoded }, button) => {
+  const action = async ({ key, value, file, encoded }, button) => {
     const at = key.dataset.path && key.dataset.shown === key.value ? key.dataset.path : api.pathOf(key.value, encoded.checked);
     const body = file.files[0] ?? value.value;
     const seen = at === path ? version : undefined;
@@ -78,14 +78,14 @@ function Put({ domain, path, version, onDone }) {
       if (button === 'Delete') await api.remove(domain, at, seen || undefined);
       else await (domain.table ? api.set(domain, at, body, seen) : put(at, body));
     } finally {
-      // Also after a conflict: then somebody else has set another value.
+      // Reload after a conflict too, to show the other writer's value.
       onDone();
     }
     return `${button === 'Delete' ? 'Deleted' : 'Stored'}: ${nameIn(at)}.`;
   };
   const name = path && nameIn(path);
   return html`
-    <${Form} label="Put a value" buttons=${domain.table ? ['Set', 'Delete'] : ['Put']} work=${work}>
+    <${Form} label="Put a value" buttons=${domain.table ? ['Set', 'Delete'] : ['Put']} action=${action}>
       <h4>${domain.table ? 'Set a key' : path ? 'Add a value' : 'Put a value'}</h4>
       <${Field} label="Key"><input name="key" required autocomplete="off" spellcheck="false"
         key=${path} defaultValue=${name ?? ''} data-path=${path} data-shown=${name} /><//>
@@ -97,27 +97,27 @@ function Put({ domain, path, version, onDone }) {
     <//>`;
 }
 
-function roleOf(copy) {
-  if (copy.owner) return 'owner';
-  if (!copy.voter) return copy.assigned ? 'being filled' : 'to be dropped';
-  if (!copy.assigned) return 'moves away';
-  return copy.behind > 0 ? `catches up: ${count(copy.behind)} to go` : 'in order';
+function roleOf(replica) {
+  if (replica.owner) return 'owner';
+  if (!replica.voter) return replica.assigned ? 'learner' : 'to be dropped';
+  if (!replica.assigned) return 'moving away';
+  return replica.behind > 0 ? `catching up: ${count(replica.behind)} behind` : 'in sync';
 }
 
-function Copies({ domain }) {
-  const { value = [], error } = usePoll(() => api.copiesOf(domain.path), 5000);
+function Replicas({ domain }) {
+  const { value = [], error } = usePoll(() => api.replicasOf(domain.path), 5000);
   const ordered = [...value].sort((one, other) => other.chunk - one.chunk || other.owner - one.owner);
   const [shown, more] = useMore(ordered, 12);
   const titles = [domain.table ? 'Partition' : 'Chunk', 'Node', 'State', 'Entries', 'Size', 'Log', 'Epoch'];
   return html`
-    <p role="status">${error && wordsOf(error)}</p>
-    <div class="scroll" tabindex="0" role="region" aria-label="Copies">
+    <p role="status">${error && errorMessage(error)}</p>
+    <div class="scroll" tabindex="0" role="region" aria-label="Replicas">
       <table>
         <thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
-        <tbody>${shown.map((copy) => html`
-          <tr key=${copy.id + copy.node}>
-            <td title=${copy.id}>${copy.chunk}${copy.open ? '' : ', sealed'}</td><td title=${copy.node}>${nodeName(copy.node)}</td><td>${roleOf(copy)}</td>
-            <td>${count(copy.num_entries)}</td><td>${bytes(copy.size)}</td><td>${count(copy.last)}</td><td>${copy.epoch}</td>
+        <tbody>${shown.map((replica) => html`
+          <tr key=${replica.id + replica.node}>
+            <td title=${replica.id}>${replica.chunk}${replica.open ? '' : ', sealed'}</td><td title=${replica.node}>${nodeName(replica.node)}</td><td>${roleOf(replica)}</td>
+            <td>${count(replica.num_entries)}</td><td>${bytes(replica.size)}</td><td>${count(replica.last)}</td><td>${replica.epoch}</td>
           </tr>`)}</tbody>
       </table>
     </div>
@@ -128,7 +128,7 @@ export function Domain({ domain, path }) {
   const heading = useRef();
   const [changes, setChanges] = useState(0);
   const [values, setValues] = useState({});
-  const [showsCopies, setShowsCopies] = useState(false);
+  const [showsReplicas, setShowsReplicas] = useState(false);
   useEffect(() => heading.current.focus(), [path]);
   useEffect(() => {
     let isCurrent = true;
@@ -142,10 +142,10 @@ export function Domain({ domain, path }) {
   const name = nameOf(domain.domain, domain.path);
   return html`
     <section aria-labelledby="domain" class="domain">
-      <nav aria-label="Place"><a href="#/">Domains and tables</a></nav>
+      <nav aria-label="Breadcrumb"><a href="#/">Domains and tables</a></nav>
       <h2 id="domain" tabindex="-1" ref=${heading}><bdi>${name}</bdi>${path && html` <span class="dim">/</span> <bdi>${nameIn(path)}</bdi>`}</h2>
       <p class="dim">${domain.table ? 'Table' : 'Domain'}${domain.size !== undefined && `, ${counted(domain.entries, domain.table ? 'key' : 'entry', domain.table ? 'keys' : 'entries')}, ${bytes(domain.size)}`},
-        ${domain.replicas === 'all' ? ' a copy on every node' : ` ${counted(domain.replicas, 'copy', 'copies')}`}</p>
+        ${domain.replicas === 'all' ? ' a replica on every node' : ` ${counted(domain.replicas, 'replica', 'replicas')}`}</p>
       <div class="split">
         <${Keys} domain=${domain} chosen=${path} changes=${changes} />
         <div>
@@ -153,9 +153,9 @@ export function Domain({ domain, path }) {
           <${Put} ...${{ domain, path, version }} onDone=${() => setChanges((many) => many + 1)} />
         </div>
       </div>
-      <details onToggle=${(event) => setShowsCopies(event.currentTarget.open)}>
-        <summary>Where its copies are</summary>
-        ${showsCopies && html`<${Copies} domain=${domain} />`}
+      <details onToggle=${(event) => setShowsReplicas(event.currentTarget.open)}>
+        <summary>Replica placement</summary>
+        ${showsReplicas && html`<${Replicas} domain=${domain} />`}
       </details>
     </section>`;
 }

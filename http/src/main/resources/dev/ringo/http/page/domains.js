@@ -2,10 +2,10 @@
 
 import * as api from './api.js';
 import { bytes, count, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, useMore, usePoll, wordsOf } from './parts.js';
+import { Check, Field, Form, useMore, usePoll, errorMessage } from './components.js';
 import { html, useMemo, useState } from './preact.js';
 
-const FIRST = 10;
+const PAGE_SIZE = 10;
 
 const ORDERS = {
   name: () => 0,
@@ -13,41 +13,41 @@ const ORDERS = {
   entries: (one, other) => (other.entries ?? -1) - (one.entries ?? -1),
 };
 
-const copiesOf = (domain) => (domain.replicas === 'all' ? 'every node' : count(domain.replicas));
+const replicasOf = (domain) => (domain.replicas === 'all' ? 'every node' : count(domain.replicas));
 
 export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? '' : `/${key}`}`;
 
-async function create({ name, kind, copies, partitions, everywhere, keycache, noindex, encoded }) {
+async function create({ name, kind, replicas, partitions, everywhere, keycache, noindex, encoded }) {
   const path = api.pathOf(name.value, encoded.checked);
   const isTable = kind.value === 'table';
   const options = [
-    copies.value && !(isTable && everywhere.checked) && `replicas=${copies.value}`,
+    replicas.value && !(isTable && everywhere.checked) && `replicas=${replicas.value}`,
     isTable && everywhere.checked && 'replicas=all',
     isTable && partitions.value && `partitions=${partitions.value}`,
     !isTable && keycache.checked && 'keycache',
     !isTable && noindex.checked && 'noindex'].filter(Boolean);
   const fewer = await (isTable ? api.createTable : api.createDomain)(path, options);
-  return typeof fewer === 'string' ? `Created with ${fewer} copies: there are too few nodes.` : 'Created.';
+  return typeof fewer === 'string' ? `Created with ${fewer} replicas: there are too few nodes.` : 'Created.';
 }
 
 const New = ({ onCreated }) => html`
   <details class="new">
     <summary>New domain or table</summary>
-    <${Form} label="New domain or table" buttons=${['Create']} work=${async (fields) => {
-      const said = await create(fields);
+    <${Form} label="New domain or table" buttons=${['Create']} action=${async (fields) => {
+      const message = await create(fields);
       onCreated();
-      return said;
+      return message;
     }}>
       <div class="fields">
         <${Field} label="Name"><input name="name" required autocomplete="off" spellcheck="false" /><//>
-        <${Field} label="Kind"><select name="kind"><option value="domain">domain: values never change</option><option value="table">table: values change</option></select><//>
-        <${Field} label="Copies"><input name="copies" type="number" min="1" max="100" placeholder="as configured" /><//>
+        <${Field} label="Kind"><select name="kind"><option value="domain">domain: immutable values</option><option value="table">table: mutable values</option></select><//>
+        <${Field} label="Replicas"><input name="replicas" type="number" min="1" max="100" placeholder="default" /><//>
       </div>
       <details>
-        <summary>Rarely needed</summary>
+        <summary>Advanced options</summary>
         <div class="fields">
-          <${Field} label="Partitions of a table"><input name="partitions" type="number" min="1" max="1024" placeholder="as configured" /><//>
-          <${Check} name="everywhere" label="table with a copy on every node" />
+          <${Field} label="Partitions of a table"><input name="partitions" type="number" min="1" max="1024" placeholder="default" /><//>
+          <${Check} name="everywhere" label="table with a replica on every node" />
           <${Check} name="keycache" label="domain with keycache" />
           <${Check} name="noindex" label="domain with noindex" />
           <${Check} name="encoded" label="the name is percent-encoded" />
@@ -63,25 +63,25 @@ function Row({ domain }) {
       <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${domain.table && html`<span class="tag">table</span>`}</div></th>
       <td>${domain.size === undefined ? '–' : bytes(domain.size)}</td>
       <td class="wide">${domain.entries === undefined ? '–' : count(domain.entries)}</td>
-      <td>${copiesOf(domain)}</td>
+      <td>${replicasOf(domain)}</td>
     </tr>`;
 }
 
-/** Keeps asking which domains have a copy on a node. */
+/** Polls the set of domains with a replica on a node. */
 const useOnNode = (node) =>
-  usePoll(async () => (node ? new Set((await api.copiesOn(node)).map((copy) => copy.path)) : null), 15000);
+  usePoll(async () => (node ? new Set((await api.replicasOn(node)).map((replica) => replica.path)) : null), 15000);
 
-export function Domains({ all, error, node, onAnyNode, again }) {
+export function Domains({ all, error, node, onAnyNode, refresh }) {
   const [find, setFind] = useState('');
   const [order, setOrder] = useState('name');
-  const { value: here, error: refusal } = useOnNode(node);
+  const { value: here, error: nodeError } = useOnNode(node);
   const found = useMemo(() => {
-    const wanted = find.trim().toLowerCase();
-    const isFound = ({ domain, path }) => (!node || here?.has(path))
-      && (domain.toLowerCase().includes(wanted) || path.toLowerCase().includes(wanted));
-    return (all ?? []).filter(isFound).sort(ORDERS[order]);
+    const query = find.trim().toLowerCase();
+    const matches = ({ domain, path }) => (!node || here?.has(path))
+      && (domain.toLowerCase().includes(query) || path.toLowerCase().includes(query));
+    return (all ?? []).filter(matches).sort(ORDERS[order]);
   }, [all, find, order, node, here]);
-  const [shown, more] = useMore(found, FIRST);
+  const [shown, more] = useMore(found, PAGE_SIZE);
   const head = (title, by, wide) => html`
     <th scope="col" class=${wide && 'wide'} aria-sort=${order === by ? (by === 'name' ? 'ascending' : 'descending') : 'none'}>
       <button type="button" class="link" onClick=${() => setOrder(by)}>${title}</button>
@@ -96,12 +96,12 @@ export function Domains({ all, error, node, onAnyNode, again }) {
       </div>
       ${found.length > 0 && html`
         <table class="domains">
-          <thead><tr>${head('Name', 'name')}${head('Size', 'size')}${head('Entries', 'entries', true)}<th scope="col">Copies</th></tr></thead>
+          <thead><tr>${head('Name', 'name')}${head('Size', 'size')}${head('Entries', 'entries', true)}<th scope="col">Replicas</th></tr></thead>
           <tbody>${shown.map((domain) => html`<${Row} key=${domain.path} domain=${domain} />`)}</tbody>
         </table>`}
       ${more}
-      <p role="status">${refusal ? wordsOf(refusal) : error ? `The list is not up to date: ${wordsOf(error)}`
-        : !all ? 'One moment …' : all.length === 0 ? 'There are none yet.' : found.length === 0 ? 'None has such a name.' : ''}</p>
-      <${New} onCreated=${again} />
+      <p role="status">${nodeError ? errorMessage(nodeError) : error ? `The list is not up to date: ${errorMessage(error)}`
+        : !all ? 'Loading …' : all.length === 0 ? 'There are none yet.' : found.length === 0 ? 'No matches.' : ''}</p>
+      <${New} onCreated=${refresh} />
     </section>`;
 }

@@ -1,14 +1,14 @@
-// Numbers, times and names as people read them.
+// Formats numbers, times and names for display.
 
-const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
+const INTEGER = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const UNITS = ['kB', 'MB', 'GB', 'TB', 'PB'];
 const INVISIBLE = /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/g;
 
-export const count = (value) => WHOLE.format(value);
+export const count = (value) => INTEGER.format(value);
 
 export const counted = (value, one, many = `${one}s`) => `${count(value)} ${value === 1 ? one : many}`;
 
-/** Writes a number with a decimal if it is small. */
+/** Formats a number, with decimals only if it is small. */
 export const short = (value) => (value >= 10 || value === 0 ? count(value) : value.toFixed(value >= 0.1 ? 1 : 2));
 
 export function bytes(value) {
@@ -19,31 +19,31 @@ export function bytes(value) {
 
 export const millis = (value) => (value >= 1000 ? `${short(value / 1000)} s` : `${short(value)} ms`);
 
-/** Writes a local time such as 2026-12-20 14:02:11, of today without the date. */
+/** Formats a local time such as 2026-12-20 14:02:11, omitting the date if it is today. */
 export function time(date) {
   const [day, clock] = date.toLocaleString('sv-SE').split(' ');
   return day === new Date().toLocaleDateString('sv-SE') ? clock : `${day} ${clock}`;
 }
 
-/** Writes a span of time in its largest unit. */
+/** Formats a duration in its largest unit. */
 export function span(seconds) {
   const [unit, size] = [['day', 86400], ['hour', 3600], ['minute', 60], ['second', 1]].find(([, one]) => seconds >= 1.5 * one) ?? ['second', 1];
   return counted(Math.max(1, Math.round(seconds / size)), unit);
 }
 
-/** The first digits of a node's id, which tell the nodes of a cluster apart; an address as it is. */
+/** Abbreviates a node name to the first digits of its id. Addresses are returned unchanged. */
 export const nodeName = (name) => name.replace(/^ringo-(\w{8}).*/, '$1');
 
 export const hostOf = (name) => (name.startsWith('ringo-') ? name.slice(name.indexOf('@') + 1) : '');
 
-/** Replaces signs that cannot be seen, or that turn the text around them, by their numbers. */
+/** Replaces invisible and bidirectional control characters with their code points. */
 const visible = (text) =>
-  text.replace(INVISIBLE, (sign) => `[U+${sign.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}]`);
+  text.replace(INVISIBLE, (char) => `[U+${char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}]`);
 
-/** A domain's or key's name: one that is no UTF-8 as it stands in a path. */
+/** The display name of a domain or key: percent-encoded if it is not valid UTF-8. */
 export const nameOf = (text, path) => visible(text.includes('\ufffd') ? path : text);
 
-/** The name that a part of a path stands for. */
+/** The display name of a path segment. */
 export function nameIn(path) {
   try {
     return nameOf(decodeURIComponent(path), path);

@@ -3,15 +3,15 @@
 import { marked } from './marked.js';
 
 const page = location.search.slice(1);
-const place = document.querySelector('main');
+const container = document.querySelector('main');
 const response = /^[a-z/-]+$/.test(page) ? await fetch(`/page/docs/${page}.md`) : { ok: false };
 if (response.ok) {
-  place.innerHTML = marked.parse(await response.text());
-  document.title = `${place.querySelector('h1')?.textContent} – Ringo`;
-  for (const heading of place.querySelectorAll('h2, h3')) {
+  container.innerHTML = marked.parse(await response.text());
+  document.title = `${container.querySelector('h1')?.textContent} – Ringo`;
+  for (const heading of container.querySelectorAll('h2, h3')) {
     heading.id = heading.textContent.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
   }
-  for (const link of place.querySelectorAll('a[href]')) {
+  for (const link of container.querySelectorAll('a[href]')) {
     const target = new URL(link.getAttribute('href'), `${location.origin}/page/docs/${page}.md`);
     const other = /^\/page\/docs\/([a-z/-]+)\.md$/.exec(target.pathname);
     if (other) link.href = `/page/guide.html?${other[1]}${target.hash}`;
@@ -19,5 +19,5 @@ if (response.ok) {
   }
   document.getElementById(location.hash.slice(1))?.scrollIntoView();
 } else {
-  place.textContent = 'There is no such page.';
+  container.textContent = 'There is no such page.';
 }

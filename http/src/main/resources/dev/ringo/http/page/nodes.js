@@ -1,23 +1,23 @@
-// The nodes: state, disk, memory, requests, version; and the copies that move between them.
+// The node table (state, disk, memory, requests, version) and the replicas that are catching up.
 
 import { bytes, counted, hostOf, nameOf, nodeName, short, span, time } from './format.js';
-import { Bar, useMore } from './parts.js';
+import { Bar, useMore } from './components.js';
 import { html } from './preact.js';
 
-const FIRST = 8;
+const PAGE_SIZE = 8;
 
-/** The state of a node in words, the worse the sooner in the list. */
+/** Returns the severity and label of a node's state, checking the worst conditions first. */
 function stateOf(node) {
   if (node.missing) return ['bad', `missing since ${time(new Date(node.missing))}`];
-  if (!node.ok) return ['bad', 'does not answer'];
-  if (node.disk_error) return ['bad', 'takes no values'];
-  if (!node.on_ring) return ['warn', 'joins or leaves'];
-  return node.damaged > 0 ? ['warn', counted(node.damaged, 'damaged place')] : ['ok', 'up'];
+  if (!node.ok) return ['bad', 'unreachable'];
+  if (node.disk_error) return ['bad', 'read-only'];
+  if (!node.on_ring) return ['warn', 'joining or leaving'];
+  return node.damaged > 0 ? ['warn', counted(node.damaged, 'damaged region')] : ['ok', 'up'];
 }
 
 const RANKS = ['bad', 'warn', 'ok'];
 
-/** Joins the members with the missing nodes, which may be members no more; troubled ones come first. */
+/** Merges the members with the missing nodes, which may no longer be members. Unhealthy nodes come first. */
 function all(nodes, health) {
   const missing = (health?.missing_nodes ?? []).map(({ node, since }) => ({ node, missing: since }));
   return [...missing, ...nodes.filter(({ node }) => !missing.some((one) => one.node === node))]
@@ -27,7 +27,7 @@ function all(nodes, health) {
 
 function forecast(node) {
   if (node.disk_growth === undefined) return 'forecast after an hour';
-  if (node.disk_full_in === undefined) return 'does not grow';
+  if (node.disk_full_in === undefined) return 'not growing';
   return node.disk_full_in > 365 ? 'not full within a year' : `full in ${span(node.disk_full_in * 86400)}`;
 }
 
@@ -46,7 +46,7 @@ function requests(node, load) {
   if (!report) return '–';
   const seconds = report.seconds * report.puts.length;
   const rate = (counts) => short(counts.reduce((sum, number) => sum + number, 0) / seconds);
-  return `${rate(report.puts)} puts, ${rate(report.gets)} gets a second`;
+  return `${rate(report.puts)} puts, ${rate(report.gets)} gets per second`;
 }
 
 const Row = ({ node, load, onChoose }) => html`
@@ -65,12 +65,12 @@ const Row = ({ node, load, onChoose }) => html`
 function Moving({ health }) {
   const [shown, more] = useMore(health.moving, 3);
   return health.catching_up > 0 && html`
-    <h3>${counted(health.catching_up, 'copy is', 'copies are')} being filled</h3>
+    <h3>${counted(health.catching_up, 'replica is', 'replicas are')} catching up</h3>
     <ul class="moving">
-      ${shown.map((copy) => html`
-        <li key=${copy.id + copy.node}>
-          <${Bar} share=${copy.entries / Math.max(1, copy.entries + copy.behind)} />
-          <bdi>${nameOf(copy.domain, copy.path)}</bdi> on ${nodeName(copy.node)}: ${copy.behind > 0 ? `${counted(copy.behind, 'entry', 'entries')} to go` : 'begins'}
+      ${shown.map((replica) => html`
+        <li key=${replica.id + replica.node}>
+          <${Bar} share=${replica.entries / Math.max(1, replica.entries + replica.behind)} />
+          <bdi>${nameOf(replica.domain, replica.path)}</bdi> on ${nodeName(replica.node)}: ${replica.behind > 0 ? `${counted(replica.behind, 'entry', 'entries')} behind` : 'starting'}
         </li>`)}
     </ul>
     ${more}`;
@@ -78,13 +78,13 @@ function Moving({ health }) {
 
 export function Nodes({ nodes, health, load, onChoose }) {
   const rows = all(nodes, health);
-  const answering = rows.filter((node) => node.ok).length;
-  const [shown, more] = useMore(rows, FIRST);
+  const reachable = rows.filter((node) => node.ok).length;
+  const [shown, more] = useMore(rows, PAGE_SIZE);
   return html`
     <section aria-labelledby="nodes">
-      <h2 id="nodes">Nodes <small>${answering === rows.length ? rows.length : `${answering} of ${rows.length} answer`}</small></h2>
+      <h2 id="nodes">Nodes <small>${reachable === rows.length ? rows.length : `${reachable} of ${rows.length} reachable`}</small></h2>
       <table class="nodes">
-        <thead><tr>${['Node', 'State', 'Disk', 'Memory for copies', 'Requests', 'Version'].map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
+        <thead><tr>${['Node', 'State', 'Disk', 'Replica memory', 'Requests', 'Version'].map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
         <tbody>${shown.map((node) => html`<${Row} key=${node.node} ...${{ node, load, onChoose }} />`)}</tbody>
       </table>
       ${more}

@@ -1,23 +1,23 @@
-// A value with its time and size: a picture, JSON, text, or bytes.
+// Displays a value with its time and size, as an image, JSON, text or a hex dump.
 
 import * as api from './api.js';
 import { bytes, time } from './format.js';
-import { wordsOf } from './parts.js';
+import { errorMessage } from './components.js';
 import { html, useState } from './preact.js';
 
-const SHOWN = 4000;
-const SHOWN_BYTES = 256;
+const MAX_PREVIEW_CHARS = 4000;
+const MAX_PREVIEW_BYTES = 256;
 
-/** How pictures begin, in base64. */
-const PICTURES = { png: /^iVBORw0KGgo/, jpeg: /^\/9j\//, gif: /^R0lGOD/, webp: /^UklG.{8}RUJQ/ };
+/** Magic numbers of image formats, in base64. */
+const IMAGE_TYPES = { png: /^iVBORw0KGgo/, jpeg: /^\/9j\//, gif: /^R0lGOD/, webp: /^UklG.{8}RUJQ/ };
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
 
-/** Breaks as much of JSON into lines as can be shown, and leaves its numbers and names as they are written. */
+/** Pretty-prints the displayed part of a JSON text, preserving its numbers and strings verbatim. */
 function indented(json) {
   let depth = 0;
   const line = () => `\n${'  '.repeat(depth)}`;
-  return json.match(TOKEN).slice(0, SHOWN + 1).reduce((text, token) => {
+  return json.match(TOKEN).slice(0, MAX_PREVIEW_CHARS + 1).reduce((text, token) => {
     if ('[{'.includes(token)) {
       depth += 1;
       return text + token + line();
@@ -39,7 +39,7 @@ function isJson(text) {
 
 function hex(data) {
   const rows = [];
-  for (let at = 0; at < Math.min(data.length, SHOWN_BYTES); at += 8) {
+  for (let at = 0; at < Math.min(data.length, MAX_PREVIEW_BYTES); at += 8) {
     const row = [...data.subarray(at, at + 8)];
     rows.push(`${row.map((byte) => byte.toString(16).padStart(2, '0')).join(' ').padEnd(26)}${row.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.')).join('')}`);
   }
@@ -55,14 +55,14 @@ function textOf(data) {
   }
 }
 
-/** What is shown of a value, and whether that is all. */
+/** Returns the preview of a value and whether it is truncated. */
 function previewOf(base64, data) {
-  const picture = Object.keys(PICTURES).find((type) => PICTURES[type].test(base64));
-  if (picture) return { picture: `data:image/${picture};base64,${base64}` };
+  const image = Object.keys(IMAGE_TYPES).find((type) => IMAGE_TYPES[type].test(base64));
+  if (image) return { image: `data:image/${image};base64,${base64}` };
   const text = textOf(data);
-  if (text === null) return { text: hex(data), isCut: data.length > SHOWN_BYTES };
-  const whole = isJson(text) ? indented(text) : text;
-  return { text: whole.slice(0, SHOWN), isCut: whole.length > SHOWN };
+  if (text === null) return { text: hex(data), isTruncated: data.length > MAX_PREVIEW_BYTES };
+  const formatted = isJson(text) ? indented(text) : text;
+  return { text: formatted.slice(0, MAX_PREVIEW_CHARS), isTruncated: formatted.length > MAX_PREVIEW_CHARS };
 }
 
 function download(data, name) {
@@ -73,32 +73,32 @@ function download(data, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10000);
 }
 
-/** A link to a long value. With a token it is a button, as the browser sends none with a link. */
-function Whole({ path, name }) {
+/** A download link for a large value. With a token it is a button, because a link cannot send the token. */
+function DownloadLink({ path, name }) {
   const [error, setError] = useState(null);
   const get = () => api.download(path).then((data) => download(data, name), setError);
   return api.isSignedIn()
-    ? html`<button type="button" class="quiet" onClick=${get}>Download</button><span role="status">${error && wordsOf(error)}</span>`
+    ? html`<button type="button" class="quiet" onClick=${get}>Download</button><span role="status">${error && errorMessage(error)}</span>`
     : html`<a href=${path} download=${name}>Download</a>`;
 }
 
 /**
  * One value.
  *
- * @param first where the gateway has the first value of a key, however long it is
+ * @param first the download URL, if this is the key's first value
  */
 export function Value({ value, name, first }) {
-  const isHere = value.value !== undefined;
-  const data = isHere && Uint8Array.from(atob(value.value), (sign) => sign.charCodeAt(0));
-  const { picture, text, isCut } = isHere ? previewOf(value.value, data) : {};
+  const isLoaded = value.value !== undefined;
+  const data = isLoaded && Uint8Array.from(atob(value.value), (char) => char.charCodeAt(0));
+  const { image, text, isTruncated } = isLoaded ? previewOf(value.value, data) : {};
   return html`
     <li>
       <p>
-        ${value.time && html`<time>${time(new Date(value.time * 1000))}</time> `}<span class="dim">${bytes(value.size)}${isCut && ', its beginning'}</span>
-        ${isHere ? html`<button type="button" class="quiet" onClick=${() => download(data, name)}>Download</button>`
-          : first ? html`<${Whole} path=${first} name=${name} />` : html`<span>is too long to be shown: <code>./ringo get</code> prints it</span>`}
+        ${value.time && html`<time>${time(new Date(value.time * 1000))}</time> `}<span class="dim">${bytes(value.size)}${isTruncated && ', preview truncated'}</span>
+        ${isLoaded ? html`<button type="button" class="quiet" onClick=${() => download(data, name)}>Download</button>`
+          : first ? html`<${DownloadLink} path=${first} name=${name} />` : html`<span>too large to display: use <code>./ringo get</code></span>`}
       </p>
-      ${picture && html`<img src=${picture} alt="The value is a picture" />`}
+      ${image && html`<img src=${image} alt="Image preview of the value" />`}
       ${text && html`<pre tabindex="0" aria-label="Value">${text}</pre>`}
     </li>`;
 }

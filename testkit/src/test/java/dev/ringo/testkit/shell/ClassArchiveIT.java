@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClassArchiveIT {
 
   private static final int MIB = 1024 * 1024;
-  private static final String PREPARING = "preparing quick starts";
+  private static final String PREPARING = "creating the CDS archive";
 
   @TempDir private Path directory;
 

@@ -1,31 +1,31 @@
-// Whether everything is well, and if not: what is wrong, since when, where, what still works, and what to do.
+// The health summary: what is wrong, since when and where, what still works, and what to do.
 
 import { counted, hostOf, nodeName, span, time } from './format.js';
 import { html } from './preact.js';
 
 const HEADLINES = {
-  ok: 'Everything is well.',
-  'node missing': 'All data has its copies, but a node is missing.',
-  'under-replicated': 'All data is there, but in too few copies.',
-  'read-only': 'All data can be read, but not every node takes new values.',
+  ok: 'The cluster is healthy.',
+  'node missing': 'All data is fully replicated, but a node is missing.',
+  'under-replicated': 'All data is available, but some is under-replicated.',
+  'read-only': 'All data can be read, but some nodes reject writes.',
   'some domains unavailable': 'Some domains cannot be read or written.',
   unavailable: 'No domain can be read or written.',
 };
 
 const ago = (text) => `${time(new Date(text))}, ${span((Date.now() - new Date(text)) / 1000)} ago`;
 
-/** The nodes that the trouble is on, each with a reason or a time. */
+/** The affected nodes, each with a reason. */
 function nodesOf(health) {
   return [
-    ...health.missing_nodes.map(({ node, since }) => ({ node, reason: `does not answer since ${time(new Date(since))}` })),
+    ...health.missing_nodes.map(({ node, since }) => ({ node, reason: `unreachable since ${time(new Date(since))}` })),
     ...health.away.filter((node) => !health.missing_nodes.some((missing) => missing.node === node))
-      .map((node) => ({ node, reason: 'does not answer' })),
-    // The sentence has the reasons of the first three.
+      .map((node) => ({ node, reason: 'unreachable' })),
+    // The summary already gives the reasons for the first three.
     ...health.read_only_nodes.map(({ node, reason }, i) => ({ node, reason: i > 2 && reason })),
   ];
 }
 
-/** The guide's name is in its address. */
+/** Derives a guide's title from its path. */
 const titleOf = (page) => page.replace('run/', '').replaceAll('-', ' ');
 
 const Advice = ({ advice }) => html`
@@ -37,17 +37,17 @@ const Advice = ({ advice }) => html`
     <p><a href=${`/page/guide.html?${advice.page}`} target="_blank">Step by step: ${titleOf(advice.page)}</a></p>
   </dd>`;
 
-export function Verdict({ health }) {
+export function Health({ health }) {
   const nodes = nodesOf(health);
   // The full names of nodes have a row of their own.
-  const sentence = health.summary.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
+  const summary = health.summary.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
   const state = health.state === 'ok' && health.advice ? 'node missing' : health.state;
   return html`
-    <section class="verdict" data-state=${state}>
+    <section class="health" data-state=${state}>
       <div role="status">
         <h1>${HEADLINES[state] ?? state}</h1>
-        <p class="lead">${sentence}</p>
-        ${health.insecure && html`<p><b>Insecure:</b> whoever reaches this node can read and change everything.</p>`}
+        <p class="lead">${summary}</p>
+        ${health.insecure && html`<p><b>Insecure:</b> anyone who can reach this node can read and change everything.</p>`}
       </div>
       ${state !== 'ok' && html`
         <dl>

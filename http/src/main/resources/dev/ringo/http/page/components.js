@@ -1,0 +1,100 @@
+// Components and hooks shared by the sections of the console.
+
+import { ApiError } from './api.js';
+import { count } from './format.js';
+import { html, useEffect, useRef, useState } from './preact.js';
+
+const MAX_BACKOFF_MS = 30000;
+
+/**
+ * Polls a request. Pauses while the page is hidden, and backs off exponentially on errors.
+ *
+ * @param intervalMs delay between a response and the next request
+ * @return the last response and its time, any error since then, and a function that refreshes immediately
+ */
+export function usePoll(request, intervalMs) {
+  const [state, setState] = useState({});
+  const refresh = useRef();
+  useEffect(() => {
+    let timer;
+    let failures = 0;
+    let newest = 0;
+    const run = async () => {
+      clearTimeout(timer);
+      if (document.hidden) return;
+      newest += 1;
+      const requestId = newest;
+      try {
+        const value = await request();
+        if (requestId !== newest) return;
+        failures = 0;
+        setState({ value, at: new Date() });
+      } catch (error) {
+        if (requestId !== newest) return;
+        failures += 1;
+        setState(({ value, at }) => ({ value, at, error }));
+      }
+      timer = setTimeout(run, Math.min(MAX_BACKOFF_MS, intervalMs * 2 ** Math.max(0, failures - 1)));
+    };
+    refresh.current = run;
+    document.addEventListener('visibilitychange', run);
+    run();
+    return () => {
+      newest = Infinity;
+      clearTimeout(timer);
+      document.removeEventListener('visibilitychange', run);
+    };
+  }, []);
+  return { ...state, refresh: () => refresh.current() };
+}
+
+/** Returns the message to display for a failed request. */
+export const errorMessage = (error) => (error instanceof ApiError ? error.message : 'The node is not responding.');
+
+/** Shows the first items of a long list, and more at the press of a button. */
+export function useMore(items, first) {
+  const [limit, setLimit] = useState(first);
+  const button = items.length > limit && html`
+    <button type="button" class="quiet" onClick=${() => setLimit(limit * 5)}>Show more of ${count(items.length)}</button>`;
+  return [items.slice(0, limit), button];
+}
+
+/** A progress bar; `share` is between 0 and 1. */
+export const Bar = ({ share }) => html`
+  <span class="bar" data-full=${share > 0.9}><span style=${{ width: `${100 * Math.min(1, Math.max(0, share))}%` }} /></span>`;
+
+export const Field = ({ label, children }) => html`<label class="field"><span>${label}</span>${children}</label>`;
+
+export const Check = ({ label, name }) => html`<label class="check"><input type="checkbox" name=${name} /> ${label}</label>`;
+
+/**
+ * A form that submits without navigating and displays the result.
+ *
+ * @param buttons the button labels, the default first
+ * @param action receives the fields and the label of the pressed button, and returns the message to display
+ */
+export function Form({ label, buttons, action, children }) {
+  const [status, setStatus] = useState({});
+  const submit = async (event) => {
+    event.preventDefault();
+    if (status.state === 'busy') return;
+    const form = event.currentTarget;
+    const button = event.submitter?.value ?? buttons[0];
+    setStatus({ state: 'busy', message: 'Working …' });
+    try {
+      setStatus({ state: 'done', message: await action(form.elements, button) });
+      form.reset();
+    } catch (error) {
+      const isKnown = error instanceof ApiError;
+      setStatus({ state: 'failed', message: isKnown ? error.message : 'The node did not respond. The request may still have succeeded.' });
+    }
+  };
+  return html`
+    <form aria-label=${label} onSubmit=${submit}>
+      ${children}
+      <div class="buttons">
+        ${buttons.map((name, i) => html`<button class=${i > 0 && 'quiet'} value=${name} aria-disabled=${status.state === 'busy'}>${name}</button>`)}
+        <span role="status" data-state=${status.state}>${status.message}</span>
+      </div>
+    </form>`;
+}
