@@ -36,9 +36,10 @@
     <!-- Placeholder until the project has a public address. Set it before the first release: Maven Central shows it. -->
     <project.address>https://ringo.example/ringo</project.address>
 
-    <!-- Before raising one of these three, read docs/decisions/0001-akka-version.md. -->
+    <!-- Before raising one of these, read docs/decisions/0001-akka-version.md. -->
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
+    <akka-management.version>1.4.0</akka-management.version>
     <scala.binary.version>2.13</scala.binary.version>
   </properties>
 
@@ -122,6 +123,16 @@
         <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-parsing_${scala.binary.version}</artifactId>
         <version>${akka-http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka.management</groupId>
+        <artifactId>akka-management_${scala.binary.version}</artifactId>
+        <version>${akka-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka.management</groupId>
+        <artifactId>akka-management-cluster-http_${scala.binary.version}</artifactId>
+        <version>${akka-management.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

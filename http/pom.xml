@@ -56,6 +56,22 @@
       <artifactId>akka-stream_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.lightbend.akka.management</groupId>
+      <artifactId>akka-management-cluster-http_${scala.binary.version}</artifactId>
+      <exclusions>
+        <!-- It depends on older versions, and Akka refuses to start with mixed ones. -->
+        <exclusion>
+          <groupId>com.typesafe.akka</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-http-spray-json_${scala.binary.version}</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -649,12 +649,121 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+  /cluster/members:
+    get:
+      summary: Lists the members of the Akka cluster
+      responses:
+        '200':
+          description: 'selfNode, members, unreachable, leader, oldest and oldestPerRole'
+          content:
+            application/json: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /cluster/members/{address}:
+    get:
+      summary: Describes one member
+      parameters:
+        - $ref: '#/components/parameters/address'
+      responses:
+        '200':
+          description: 'node, nodeUid, status and roles'
+          content:
+            application/json: {}
+        '404':
+          description: No member has this address
+        default:
+          $ref: '#/components/responses/Error'
+    put:
+      summary: Makes a member leave or downs it
+      parameters:
+        - $ref: '#/components/parameters/address'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              $ref: '#/components/schemas/MemberOperation'
+          multipart/form-data:
+            schema:
+              $ref: '#/components/schemas/MemberOperation'
+      responses:
+        '200':
+          description: The operation has started
+          content:
+            application/json: {}
+        '404':
+          description: No member has this address
+        '409':
+          description: The operation is unsafe, and the message says why
+        default:
+          $ref: '#/components/responses/Error'
+    delete:
+      summary: Makes a member hand over its replicas and leave
+      parameters:
+        - $ref: '#/components/parameters/address'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The member is leaving
+          content:
+            application/json: {}
+        '404':
+          description: No member has this address
+        '409':
+          description: The operation is unsafe, and the message says why
+        default:
+          $ref: '#/components/responses/Error'
+  /cluster/shards/{name}:
+    get:
+      summary: Lists the shards on this node
+      parameters:
+        - name: name
+          in: path
+          description: The entity type. Ringo's is "domain"
+          required: true
+          schema:
+            type: string
+      responses:
+        '200':
+          description: 'regions, each with shardId and numEntities'
+          content:
+            application/json: {}
+        '404':
+          description: Unknown entity type
+        default:
+          $ref: '#/components/responses/Error'
+  /cluster/domain-events:
+    get:
+      summary: Streams membership events
+      parameters:
+        - name: type
+          in: query
+          description: 'Event types to include, such as MemberUp. Default: all'
+          schema:
+            type: array
+            items:
+              type: string
+      responses:
+        '200':
+          description: 'The current state as events, then every change'
+          content:
+            text/event-stream: {}
+        default:
+          $ref: '#/components/responses/Error'
 components:
   securitySchemes:
     token:
       type: http
       scheme: bearer
   parameters:
+    address:
+      in: path
+      name: address
+      description: 'ringo@HOST:PORT or akka://ringo@HOST:PORT'
+      required: true
+      schema:
+        type: string
     domain:
       in: path
       name: domain
@@ -1037,6 +1146,16 @@ components:
           schema:
             $ref: '#/components/schemas/Error'
   schemas:
+    MemberOperation:
+      type: object
+      required: [operation]
+      properties:
+        operation:
+          type: string
+          enum: [leave, down]
+        confirm:
+          description: Downs an unreachable node even if data may be lost
+          type: boolean
     Error:
       type: object
       required: [code, message]
@@ -1077,6 +1196,7 @@ components:
             - no-nodes
             - no-such-domain
             - no-such-key
+            - no-such-member
             - no-such-path
             - no-such-table
             - no-such-token
@@ -1090,6 +1210,7 @@ components:
             - unauthorized
             - unavailable
             - unreadable
+            - unsafe-operation
             - unsupported-encoding
             - unsupported-type
             - uri-too-long

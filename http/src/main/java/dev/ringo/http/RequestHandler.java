@@ -20,6 +20,7 @@ import dev.ringo.http.exchange.RequestId;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.exchange.Uploads;
+import dev.ringo.http.management.ClusterManagement;
 import dev.ringo.http.monitoring.Metrics;
 import dev.ringo.http.monitoring.Monitoring;
 import dev.ringo.http.token.Access;
@@ -55,6 +56,7 @@ final class RequestHandler {
   private final TokenRequests tokens;
   private final Metrics metrics;
   private final Monitoring monitoring;
+  private final ClusterManagement management;
 
   RequestHandler(GatewayContext context, Metrics metrics) {
     this.context = context;
@@ -68,6 +70,7 @@ final class RequestHandler {
     Tokens known = Tokens.get(system);
     this.access = new Access(known);
     this.tokens = new TokenRequests(known);
+    this.management = new ClusterManagement(context);
     this.metrics = metrics;
     this.monitoring =
         new Monitoring(context.client(), metrics, known.areOn(), system.settings().config());
@@ -142,6 +145,7 @@ final class RequestHandler {
       case STATE, PROOF -> proofs.of(call);
       case ERASURES -> erasures.list(call, () -> ClusterClock.get(system).now());
       case TOKENS, TOKEN -> tokens.of(call);
+      case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> management.of(call);
       default -> monitoring.of(call);
     };
   }

@@ -12,6 +12,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.RingoStore;
 import dev.ringo.cluster.Membership;
 import dev.ringo.http.exchange.Budgets;
+import dev.ringo.http.exchange.Route;
 import dev.ringo.http.token.Tokens;
 import dev.ringo.ring.NodeId;
 import java.nio.charset.StandardCharsets;
@@ -109,9 +110,13 @@ final class RealNode implements AutoCloseable {
     return gateway.end(PATIENCE);
   }
 
-  /** Sends a request on a new connection. Does not wait for the body of a reply to a HEAD. */
+  /** Sends a request on a new connection. Skips the body of a HEAD and of the cluster's events. */
   Reply send(String method, String target, String body, String... headers) {
     try (Wire wire = connect()) {
+      if (method.equals("GET") && target.startsWith(Route.CLUSTER_EVENTS.path())) {
+        wire.head(method, target, headers);
+        return wire.readUnlessChunked();
+      }
       return method.equals("HEAD")
           ? wire.request(method, target, headers)
           : wire.request(method, target, body.getBytes(StandardCharsets.UTF_8), headers);

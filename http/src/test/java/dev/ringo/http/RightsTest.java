@@ -113,6 +113,7 @@ final class RightsTest {
     return path.replace("DOMAIN", "mine")
         .replace("TABLE", "mine")
         .replace("KEY", "k")
+        .replace("ADDRESS", "nobody")
         .replace("NODE", FakeRingo.NODE.toString())
         .replace("CHUNK", "0x1")
         .replace("/NAME", "/nobody");
@@ -184,7 +185,7 @@ final class RightsTest {
     for (String path : Route.paths()) {
       String target =
           target(path.replaceAll("<(domain|table)>", "mine").replace("<key>", "k"))
-              .replace("<name>", "nobody");
+              .replaceAll("<(name|address)>", "nobody");
       List<Request> documented =
           requests.stream().filter(one -> one.target().split("\\?", 2)[0].equals(target)).toList();
       assertThat(documented).as(path).isNotEmpty();

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.LoggerFactory;
 
 /** The creation, the limits and the revocation of tokens. */
@@ -130,6 +131,7 @@ final class TokensTest {
 
   /** A key may be erased later, and the log would keep it. */
   @Test
+  @ResourceLock("ringo.audit")
   void theAuditLogNamesDomainsButNoKeys() {
     Logger audit = (Logger) LoggerFactory.getLogger("ringo.audit");
     ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -250,6 +250,18 @@ final class Wire implements Closeable {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
+  /** Reads a reply, but only its head if the body is chunked and so may be endless. */
+  Reply readUnlessChunked() {
+    Reply head = readHead();
+    try {
+      byte[] body = readExactly(Integer.parseInt(head.header("content-length").orElse("0")));
+      return new Reply(
+          head.status(), head.headers(), new String(body, StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public void close() {
     try {

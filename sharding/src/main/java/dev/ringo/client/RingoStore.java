@@ -10,6 +10,7 @@ import akka.cluster.sharding.ClusterShardingHealthCheck;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.erase.Eraser;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.health.HealthHost;
@@ -51,6 +52,7 @@ public final class RingoStore {
     Mending.start(system, host);
     Contact.get(system);
     HandOver.install(system);
+    LeaveRequests.start(system);
     Owners.get(system);
     Eraser.start(system, host);
     RootRecorder.start(system);

@@ -1,5 +1,6 @@
 package dev.ringo.http.exchange;
 
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntity;
@@ -58,6 +59,10 @@ public final class Replies {
 
   /** A header that keeps browsers and proxies from storing a reply. */
   public static final HttpHeader NOT_KEPT = RawHeader.create("Cache-Control", "no-store");
+
+  /** Names the operation for the audit log if the method and URI of the request do not. */
+  public static final AttributeKey<String> AUDIT_DETAIL =
+      AttributeKey.create("audit-detail", String.class);
 
   private static final String POLICY = "Content-Security-Policy";
 

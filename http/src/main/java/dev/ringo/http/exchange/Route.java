@@ -47,6 +47,10 @@ public enum Route {
   ERASURES("/mon/erasures", GET, HEAD),
   TOKENS("/mon/tokens", GET, HEAD),
   TOKEN("/mon/tokens/<name>", POST, DELETE),
+  MEMBERS("/cluster/members", GET, HEAD),
+  MEMBER("/cluster/members/<address>", GET, HEAD, PUT, DELETE),
+  SHARDS("/cluster/shards/<name>", GET, HEAD),
+  CLUSTER_EVENTS("/cluster/domain-events", GET, HEAD),
   METRICS("/metrics", GET, HEAD),
   READY("/ready", GET, HEAD),
   ALIVE("/alive", GET, HEAD),
@@ -100,6 +104,12 @@ public enum Route {
       return hasMore(path, Call.TABLES) ? ENTRY : TABLE;
     } else if (isNamed(path, Call.TOKENS)) {
       return TOKEN;
+    } else if (path.equals(MEMBERS.path + "/")) {
+      return MEMBERS;
+    } else if (isNamed(path, MEMBERS.path)) {
+      return MEMBER;
+    } else if (isNamed(path, "/cluster/shards")) {
+      return SHARDS;
     }
     return path.startsWith("/page/") ? PAGE : UNKNOWN;
   }
@@ -150,7 +160,9 @@ public enum Route {
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);
-      case LEAVE, FORGET, SCRUB -> call.isGet() ? RequiredRight.TOKEN : RequiredRight.forAll(ADMIN);
+      case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredRight.TOKEN;
+      case LEAVE, FORGET, SCRUB, MEMBER ->
+          call.isGet() ? RequiredRight.TOKEN : RequiredRight.forAll(ADMIN);
       case COPIES -> copies(call);
       case COPIES_ON_NODE -> RequiredRight.forAll(READ);
       case TOKENS, TOKEN, ERASURES -> RequiredRight.forAll(ADMIN);

@@ -110,7 +110,10 @@ public record Access(Tokens tokens) {
 
   /** Returns the operation for a call without a token. Its streams end when tokens come on. */
   private Operation whileOff(Call call, Function<Call, Operation> asked) {
-    boolean isEndless = call.parameters().flag("follow") || call.parameters().flag("watch");
+    boolean isEndless =
+        call.route() == Route.CLUSTER_EVENTS
+            || call.parameters().flag("follow")
+            || call.parameters().flag("watch");
     if (!isEndless && call.request().entity() instanceof HttpEntity.Strict) {
       return asked.apply(call);
     }
@@ -203,10 +206,11 @@ public record Access(Tokens tokens) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
     if (need.right().filter(Right.ADMIN::equals).isPresent() && !call.isGet()) {
       AUDIT.info(
-          "{} {} {}: {}",
+          "{} {} {}{}: {}",
           holder.name(),
           call.request().method().value(),
           uriForLog(call),
+          reply.getAttribute(Replies.AUDIT_DETAIL).map(detail -> " (" + detail + ")").orElse(""),
           reply.status().intValue());
     }
     OptionalLong length = reply.entity().getContentLengthOption();

@@ -1,0 +1,2 @@
+/** Akka Management's cluster endpoints, served on the gateway's port. */
+package dev.ringo.http.management;

@@ -1,0 +1,74 @@
+package dev.ringo.http.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.cluster.MissingNode;
+import dev.ringo.health.ClusterHealth;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class RemovalSafetyTest {
+
+  private static final NodeName LOST = new NodeName(NodeId.random(), "lost");
+
+  private int nodes = 5;
+  private List<NodeName> unresponsive = List.of(LOST);
+  private long missing;
+  private long unavailable;
+  private long moving;
+
+  private ClusterHealth health() {
+    return new ClusterHealth(
+        3, nodes, unresponsive, 0, 0, 10, missing, 0, unavailable, 0, moving, 0, 0, 0, 0, 0, 0, 0,
+        List.of(), List.of(), List.of(new MissingNode(LOST.toString(), Instant.EPOCH)), true,
+        Map.of());
+  }
+
+  private String down() {
+    return RemovalSafety.checkDown(health()).orElse("safe");
+  }
+
+  private String leave(int otherNodes) {
+    return RemovalSafety.checkLeave(health(), otherNodes).orElse("safe");
+  }
+
+  @Test
+  void leaveNeedsOtherNodesThatCanTakeOver() {
+    assertThat(leave(4)).contains("do not respond");
+    unresponsive = List.of();
+    assertThat(leave(4)).isEqualTo("safe");
+    assertThat(leave(0)).contains("no other node");
+    unavailable = 2;
+    assertThat(leave(4)).contains("2 chunks have no quorum");
+  }
+
+  @Test
+  void downNeedsAMajority() {
+    nodes = 3;
+    assertThat(down()).isEqualTo("safe");
+    nodes = 2;
+    assertThat(down()).contains("no majority", "confirm=true");
+  }
+
+  @Test
+  void downReportsWhatWouldBeLost() {
+    missing = 2;
+    assertThat(down()).contains("2 chunks have no replica left");
+    missing = 0;
+    unavailable = 3;
+    assertThat(down()).contains("3 may lose");
+  }
+
+  @Test
+  void downIsRefusedWhileTheLossIsUnknown() {
+    moving = 1;
+    assertThat(down()).contains("cannot be ruled out");
+    moving = 0;
+    unresponsive = List.of(LOST, new NodeName(NodeId.random(), "slow"));
+    assertThat(down()).contains("cannot be ruled out");
+  }
+}
