@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * The options of a new domain.
+ * The options of a new domain. Values out of range cause an {@link IllegalArgumentException}.
  *
- * @param replicas total number of replicas, 1 to {@link #MAX_REPLICAS}; empty takes {@code
+ * @param replicas total number of replicas, 1 to {@link #MAX_REPLICAS}; by default {@code
  *     ringo.domain.replicas}
- * @param timeout longest time for the request, retries included
+ * @param timeout request timeout, including retries
  */
 public record CreateOptions(
     OptionalInt replicas, boolean keycache, boolean noindex, Duration timeout) {

@@ -9,10 +9,11 @@ import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 
 /**
- * The proofs that processes of cluster members are dead, not only silent. A process is proven dead
- * when a connection to its cluster port ended and the port then refused some connects in a row. A
- * cut network, a stalled process or a lost host prove nothing. Watches other members from the first
- * {@link #get} on, unless {@code ringo.failure-detection.detect-process-exit} is off.
+ * Tracks members whose process is proven to have exited, as opposed to being unresponsive. The
+ * proof is that a connection to its cluster port closed and the port then refused several
+ * consecutive connections. A network partition, a stalled process or a lost host prove nothing.
+ * Monitoring starts with the first {@link #get}, unless {@code
+ * ringo.failure-detection.detect-process-exit} is off.
  */
 public final class ProvenDead implements Extension {
 

@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * The options of a new table.
+ * The options of a new table. Values out of range cause an {@link IllegalArgumentException}.
  *
- * @param partitions by default one for each node with copies, at least {@code
- *     ringo.table.partitions}
+ * @param partitions 1 to {@link #MAX_PARTITIONS}; by default one per storage node, but at least
+ *     {@code ringo.table.partitions}
  * @param replicas total number of replicas, or {@link #ALL_NODES}; by default {@code
  *     ringo.domain.replicas}
+ * @param timeout request timeout, including retries
  */
 public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duration timeout) {
 
