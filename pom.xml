@@ -18,6 +18,7 @@
 
   <modules>
     <module>bom</module>
+    <module>core</module>
     <module>journal</module>
     <module>sharding</module>
     <module>http</module>
@@ -117,7 +118,7 @@
 
     <!-- Has the listeners that note how long each test class takes, for scripts/test-times, and set how often tests check a
          condition. -->
-    <test.times>${maven.multiModuleProjectDirectory}/journal/target/test-times</test.times>
+    <test.times>${maven.multiModuleProjectDirectory}/core/target/test-times</test.times>
 
     <!-- JVMs that run a module's tests at the same time: those that take long wait most of the time. The system tests start
          several more each. -->

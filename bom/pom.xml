@@ -47,6 +47,11 @@
     <dependencies>
       <dependency>
         <groupId>dev.ringo</groupId>
+        <artifactId>ringo-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.ringo</groupId>
         <artifactId>ringo-journal</artifactId>
         <version>${project.version}</version>
       </dependency>

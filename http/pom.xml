@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.ringo</groupId>
+      <artifactId>ringo-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.ringo</groupId>
       <artifactId>ringo-journal</artifactId>
     </dependency>
     <dependency>

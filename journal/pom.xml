@@ -11,9 +11,13 @@
 
   <artifactId>ringo-journal</artifactId>
   <name>Ringo journal</name>
-  <description>Ringo's file format, and plugins of Akka Persistence that keep events and snapshots in it</description>
+  <description>Akka Persistence plugins, and the log, indexes and blobs of a replica</description>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.ringo</groupId>
+      <artifactId>ringo-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor_${scala.binary.version}</artifactId>
@@ -89,34 +93,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <!-- All modules' tests have this directory on their class path, and none of the other classes of these tests. -->
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>listener-of-test-times</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/test-times</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.build.testOutputDirectory}</directory>
-                  <includes>
-                    <include>dev/ringo/times/*</include>
-                    <include>META-INF/services/*</include>
-                  </includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -22,6 +22,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.ringo</groupId>
+      <artifactId>ringo-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.ringo</groupId>
       <artifactId>ringo-journal</artifactId>
     </dependency>
     <dependency>

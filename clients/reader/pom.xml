@@ -18,11 +18,7 @@
     <!-- The jar has the classes of these three that it needs, under names of its own. None of them needs Akka. -->
     <dependency>
       <groupId>dev.ringo</groupId>
-      <artifactId>ringo-journal</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.ringo</groupId>
-      <artifactId>ringo-sharding</artifactId>
+      <artifactId>ringo-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe</groupId>
@@ -61,8 +57,7 @@
               <minimizeJar>true</minimizeJar>
               <artifactSet>
                 <includes>
-                  <include>dev.ringo:ringo-journal</include>
-                  <include>dev.ringo:ringo-sharding</include>
+                  <include>dev.ringo:ringo-core</include>
                   <include>com.typesafe:config</include>
                 </includes>
               </artifactSet>

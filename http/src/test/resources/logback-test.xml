@@ -4,7 +4,7 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n</pattern></encoder>
   </appender>
   <!-- A test makes it log a bug on purpose. -->
-  <logger name="dev.ringo.http.RequestHandler" level="OFF"/>
+  <logger name="dev.ringo.http.gateway.RequestHandler" level="OFF"/>
   <logger name="akka.actor.ActorSystemImpl" level="OFF"/>
   <root level="WARN"><appender-ref ref="err"/></root>
 </configuration>

@@ -7,7 +7,7 @@
   </appender>
   <!-- Logs every connection that closes when a cluster is torn down. -->
   <logger name="akka.stream.Materializer" level="ERROR"/>
-  <logger name="dev.ringo.client.HealthLog" level="INFO"/>
+  <logger name="dev.ringo.embedded.HealthLog" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,8 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Deletion;
+import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

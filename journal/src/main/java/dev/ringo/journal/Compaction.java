@@ -1,5 +1,9 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Deletion;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,11 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.Frame;
-import dev.ringo.journal.EventReader.State;
+import dev.ringo.format.file.Deletion;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader.State;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.InfoFile;
+import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,10 +27,10 @@ import org.slf4j.LoggerFactory;
  */
 final class DataFile {
 
-  static final String NAME = "data";
+  static final String NAME = EventReader.DATA_FILE;
 
   /** Length of the frame that every data file begins with. */
-  static final int FIRST = Frame.OVERHEAD + Long.BYTES;
+  static final int FIRST = EventReader.HEADER_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(DataFile.class);
   private static final long WORTH_COMPACTING = 1024 * 1024;

@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.InfoFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

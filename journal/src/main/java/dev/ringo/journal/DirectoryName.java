@@ -1,6 +1,7 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.Digests;
+import dev.ringo.format.file.InfoFile;
+import dev.ringo.format.Digests;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

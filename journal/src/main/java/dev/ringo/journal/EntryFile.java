@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
 import akka.actor.ClassicActorSystemProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.DamagedEntryException;
-import dev.ringo.entry.EntryScan;
-import dev.ringo.entry.ErasedEntry;
-import dev.ringo.entry.ExternalValue;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.ExternalValue;
 import java.util.Optional;
 
 /**

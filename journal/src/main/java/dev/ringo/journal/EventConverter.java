@@ -1,5 +1,8 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import akka.actor.ActorSystem;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.Tagged;

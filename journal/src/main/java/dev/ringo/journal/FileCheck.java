@@ -1,8 +1,12 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Deletion;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FrameReader;
+import dev.ringo.format.file.Trailer;
 import akka.actor.ClassicActorSystemProvider;
-import dev.ringo.entry.Frame;
-import dev.ringo.entry.FrameCorrection;
+import dev.ringo.format.Frame;
+import dev.ringo.format.FrameCorrection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

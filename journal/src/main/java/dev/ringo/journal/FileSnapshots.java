@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.InfoFile;
 import akka.actor.ClassicActorSystemProvider;
 import akka.japi.pf.ReceiveBuilder;
 import akka.persistence.SaveSnapshotFailure;

@@ -1,9 +1,10 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.DamagedEntryException;
-import dev.ringo.entry.FieldReader;
-import dev.ringo.entry.FieldWriter;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.FieldReader;
+import dev.ringo.format.FieldWriter;
+import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Files;

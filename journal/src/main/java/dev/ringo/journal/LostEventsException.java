@@ -1,6 +1,6 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.DamagedEntryException;
+import dev.ringo.format.DamagedEntryException;
 import java.io.IOException;
 
 /** The failure to read a file from which events are lost to damage; the message says where. */

@@ -1,7 +1,8 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.DamagedEntryException;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

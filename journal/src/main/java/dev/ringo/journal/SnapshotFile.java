@@ -1,8 +1,11 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.FieldReader;
-import dev.ringo.entry.FieldWriter;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FrameReader;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.FieldReader;
+import dev.ringo.format.FieldWriter;
+import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;

@@ -1,11 +1,14 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
-import dev.ringo.journal.EventReader.State;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.EventReader.State;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

@@ -2,7 +2,7 @@ package dev.ringo.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.journal.EventReader.State;
+import dev.ringo.format.file.EventReader.State;
 import dev.ringo.journal.JournalSettings.Fsync;
 import dev.ringo.journal.WrittenEvents.Found;
 import java.io.IOException;

@@ -1,9 +1,12 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
@@ -19,7 +20,7 @@ import akka.persistence.journal.Tagged;
 import akka.serialization.SerializerWithStringManifest;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

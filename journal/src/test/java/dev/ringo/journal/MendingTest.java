@@ -3,8 +3,10 @@ package dev.ringo.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.Deletion;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.JournalSettings.Fsync;
 import dev.ringo.journal.WrittenEvents.Found;
 import java.io.IOException;

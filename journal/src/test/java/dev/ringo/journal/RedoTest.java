@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,7 +1,11 @@
 package dev.ringo.journal;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

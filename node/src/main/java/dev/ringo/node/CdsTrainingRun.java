@@ -2,8 +2,8 @@ package dev.ringo.node;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.fleet.ChildNode;
-import dev.ringo.node.start.Endpoint;
+import dev.ringo.node.server.local.ChildNode;
+import dev.ringo.node.server.Endpoint;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.RuleChange;
 import static dev.ringo.catalog.Catalog.DECIDE_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 

@@ -1,11 +1,11 @@
 package dev.ringo.catalog;
 
+import akka.cluster.ddata.DurableStore.LoadAll$;
+import akka.cluster.ddata.DurableStore.LoadAllCompleted$;
 import akka.actor.AbstractActor;
 import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
-import akka.cluster.ddata.DurableStore.LoadAll$;
-import akka.cluster.ddata.DurableStore.LoadAllCompleted$;
 import akka.cluster.ddata.DurableStore.LoadData;
 import akka.cluster.ddata.DurableStore.Store;
 import akka.cluster.ddata.DurableStore.StoreReply;
@@ -13,7 +13,7 @@ import akka.cluster.ddata.GSet;
 import akka.cluster.ddata.ReplicatedData;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.journal.CheckedFile;
+import dev.ringo.format.file.CheckedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package dev.ringo.catalog;
 
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RuleChange;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -12,7 +15,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator.Subscribe;
 import akka.cluster.ddata.typed.javadsl.Replicator.SubscribeResponse;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.ring.DomainName;
-import dev.ringo.wire.ControlMessage;
+import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package dev.ringo.catalog;
 
+import dev.ringo.retention.DomainRules;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.Collections;

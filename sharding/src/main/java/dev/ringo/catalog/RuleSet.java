@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RuleChange;
 import akka.cluster.ddata.AbstractReplicatedData;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;

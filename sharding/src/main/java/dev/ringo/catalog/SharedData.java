@@ -24,7 +24,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.copy.NodeMemory;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.ringo.client;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeName;
-import dev.ringo.store.ReplicaHost.CopyList;
+import dev.ringo.replica.ReplicaHost.CopyList;
 
 /**
  * A copy of a chunk on a node.

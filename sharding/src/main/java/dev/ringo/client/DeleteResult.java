@@ -1,7 +1,5 @@
 package dev.ringo.client;
 
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
 
 public sealed interface DeleteResult {
 

@@ -5,13 +5,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
-import dev.ringo.request.GetOptions;
-import dev.ringo.request.ReadException;
-import dev.ringo.request.RequestFlow;
-import dev.ringo.request.RequestSender;
-import dev.ringo.request.ValueResult;
 import dev.ringo.ring.DomainName;
-import dev.ringo.table.Table;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -26,35 +20,21 @@ import java.util.function.Function;
  * <p>A value of more than {@code ringo.client.max-reply-bytes} (16 MiB) can be put, but only {@link
  * RingoClient#stream} reads it.
  */
-public final class Domain<K, V> {
+public interface Domain<K, V> {
 
   /** Default number of puts that a stream has under way. */
-  public static final int PUTS_UNDER_WAY = RequestFlow.PUTS;
+  int PUTS_UNDER_WAY = 256;
 
   /** Default number of gets that a stream has under way. */
-  public static final int GETS_UNDER_WAY = RequestFlow.GETS;
+  int GETS_UNDER_WAY = 64;
 
-  private final DomainReader<K, V> reader;
-  private final PutOptions puts;
-
-  Domain(DomainReader<K, V> reader, PutOptions puts) {
-    this.reader = reader;
-    this.puts = puts;
-  }
-
-  public DomainName name() {
-    return reader.name();
-  }
+  DomainName name();
 
   /** Returns the domain with other options for puts. */
-  public Domain<K, V> withPuts(PutOptions options) {
-    return new Domain<>(reader, options);
-  }
+  Domain<K, V> withPuts(PutOptions options);
 
   /** Returns the domain with other options for reads. */
-  public Domain<K, V> withGets(GetOptions options) {
-    return new Domain<>(reader.with(options), puts);
-  }
+  Domain<K, V> withGets(GetOptions options);
 
   /**
    * Returns the domain with streams of entries, and subscriptions, that skip entries which no retry
@@ -64,62 +44,38 @@ public final class Domain<K, V> {
    *
    * @param report receives the failure of each skipped entry, of some more than once
    */
-  public Domain<K, V> skipping(Consumer<ReadException> report) {
-    return new Domain<>(reader.skipping(report), puts);
-  }
+  Domain<K, V> skipping(Consumer<ReadException> report);
 
   /** Creates the domain, with {@code ringo.domain.replicas} replicas. */
-  public CompletionStage<CreateResult> create() {
-    return create(CreateOptions.within(puts.timeout()));
-  }
+  CompletionStage<CreateResult> create();
 
-  public CompletionStage<CreateResult> create(CreateOptions options) {
-    return reader.client().create(name(), options);
-  }
+  CompletionStage<CreateResult> create(CreateOptions options);
 
   /** Deletes the domain with all of its values, for good. */
-  public CompletionStage<DeleteResult> delete() {
-    return reader.client().delete(name(), puts.timeout());
-  }
+  CompletionStage<DeleteResult> delete();
 
   /** Adds a value under a key. */
-  public CompletionStage<PutResult> put(K key, V value) {
-    return put(key, value, puts);
-  }
+  CompletionStage<PutResult> put(K key, V value);
 
-  public CompletionStage<PutResult> put(K key, V value, PutOptions options) {
-    return request(Pair.create(key, value), options, NotUsed.getInstance())
-        .send()
-        .apply(options.timeout());
-  }
+  CompletionStage<PutResult> put(K key, V value, PutOptions options);
 
   /** Returns all values of a key. */
-  public CompletionStage<ValuesResult<V>> get(K key) {
-    return reader.get(key, reader.options().timeout());
-  }
+  CompletionStage<ValuesResult<V>> get(K key);
 
   /** Continues a get whose answer had more values. */
-  public CompletionStage<ValuesResult<V>> next(ValuesResult.Cursor cursor) {
-    return reader.next(cursor);
-  }
+  CompletionStage<ValuesResult<V>> next(ValuesResult.Cursor cursor);
 
   /** Returns the first value of a key. */
-  public CompletionStage<ValueResult<V>> getOne(K key) {
-    return reader.getOne(key, reader.options().timeout());
-  }
+  CompletionStage<ValueResult<V>> getOne(K key);
 
   /**
    * Streams all values of a key, however many, at the pace of the consumer. Fails with a {@link
    * ReadException} if they cannot be read.
    */
-  public Source<V, NotUsed> values(K key) {
-    return reader.allValues(key);
-  }
+  Source<V, NotUsed> values(K key);
 
   /** Streams the entries from the start; see {@link #entries(ScanCursor)}. */
-  public Source<DomainEntry<K, V>, NotUsed> entries() {
-    return entries(ScanCursor.START);
-  }
+  Source<DomainEntry<K, V>, NotUsed> entries();
 
   /**
    * Streams the entries from a place on, in the order of their acknowledgement, up to the last one
@@ -127,14 +83,10 @@ public final class Domain<K, V> {
    * a {@link ReadException} if an entry cannot be read; {@link DomainEntry#next} of the last entry
    * is the place from which another stream can continue.
    */
-  public Source<DomainEntry<K, V>, NotUsed> entries(ScanCursor from) {
-    return reader.entries(Scan.of(from), false);
-  }
+  Source<DomainEntry<K, V>, NotUsed> entries(ScanCursor from);
 
   /** Streams entries as {@link #entries(ScanCursor)} does, and continues with new ones for ever. */
-  public Source<DomainEntry<K, V>, NotUsed> follow(ScanCursor from) {
-    return reader.entries(Scan.of(from), true);
-  }
+  Source<DomainEntry<K, V>, NotUsed> follow(ScanCursor from);
 
   /**
    * Returns a reader of all entries that continues at its last place after a restart.
@@ -142,19 +94,13 @@ public final class Domain<K, V> {
    * @param name of the subscription, and its key in the table
    * @param places table that stores the subscription's place
    */
-  public Subscription<K, V> subscription(String name, Table<String, byte[]> places) {
-    return new Subscription<>(reader, name, places);
-  }
+  Subscription<K, V> subscription(String name, Table<String, byte[]> places);
 
   /** Streams all keys; see {@link #keys(Object, Optional, long)}. */
-  public Source<K, NotUsed> keys() {
-    return reader.allKeys(Optional.empty(), Optional.empty(), Long.MAX_VALUE);
-  }
+  Source<K, NotUsed> keys();
 
   /** Streams the keys that begin with the bytes of {@code prefix}. */
-  public Source<K, NotUsed> keys(K prefix) {
-    return keys(prefix, Optional.empty(), Long.MAX_VALUE);
-  }
+  Source<K, NotUsed> keys(K prefix);
 
   /**
    * Streams the keys that begin with the bytes of {@code prefix} and come after {@code after}: each
@@ -163,14 +109,10 @@ public final class Domain<K, V> {
    *
    * @param most number of keys after which the stream ends
    */
-  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long most) {
-    return reader.allKeys(Optional.of(prefix), after, most);
-  }
+  Source<K, NotUsed> keys(K prefix, Optional<K> after, long most);
 
   /** Puts pairs of a key and a value; see {@link #puts(int)}. */
-  public Flow<Pair<K, V>, PutResult, NotUsed> puts() {
-    return puts(PUTS_UNDER_WAY);
-  }
+  Flow<Pair<K, V>, PutResult, NotUsed> puts();
 
   /**
    * Puts pairs of a key and a value, and emits the outcome of each, in the order of the pairs. They
@@ -180,22 +122,15 @@ public final class Domain<K, V> {
    *
    * @param parallelism most puts under way; fewer if their keys and values make up 2 MiB
    */
-  public Flow<Pair<K, V>, PutResult, NotUsed> puts(int parallelism) {
-    return puts(parallelism, pair -> puts);
-  }
+  Flow<Pair<K, V>, PutResult, NotUsed> puts(int parallelism);
 
   /**
    * Puts pairs as {@link #puts(int)} does, with options for each, such as an idempotency key.
    *
    * @param parallelism most puts under way
    */
-  public Flow<Pair<K, V>, PutResult, NotUsed> puts(
-      int parallelism, Function<Pair<K, V>, PutOptions> options) {
-    return Flow.<Pair<K, V>>create()
-        .map(pair -> request(pair, options.apply(pair), NotUsed.getInstance()))
-        .via(RequestFlow.puts(parallelism))
-        .map(Pair::first);
-  }
+  Flow<Pair<K, V>, PutResult, NotUsed> puts(
+      int parallelism, Function<Pair<K, V>, PutOptions> options);
 
   /**
    * Puts pairs as {@link #puts(int)} does, each with a context, such as the offset in a queue that
@@ -203,48 +138,19 @@ public final class Domain<K, V> {
    *
    * @param parallelism most puts under way
    */
-  public <C> FlowWithContext<Pair<K, V>, C, PutResult, C, NotUsed> putsWithContext(
-      int parallelism) {
-    return putsWithContext(parallelism, pair -> puts);
-  }
+  <C> FlowWithContext<Pair<K, V>, C, PutResult, C, NotUsed> putsWithContext(
+      int parallelism);
 
   /**
    * Puts pairs with their contexts, and with options for each, such as an idempotency key.
    *
    * @param parallelism most puts under way
    */
-  public <C> FlowWithContext<Pair<K, V>, C, PutResult, C, NotUsed> putsWithContext(
-      int parallelism, Function<Pair<K, V>, PutOptions> options) {
-    return FlowWithContext.fromPairs(
-        Flow.<Pair<Pair<K, V>, C>>create()
-            .map(
-                element ->
-                    request(element.first(), options.apply(element.first()), element.second()))
-            .via(RequestFlow.puts(parallelism)));
-  }
-
-  private <C> RequestFlow.Request<PutResult, C> request(
-      Pair<K, V> pair, PutOptions options, C context) {
-    return RequestSender.encode(
-        () ->
-            Pair.create(reader.keys().encode(pair.first()), reader.values().encode(pair.second())),
-        failure -> RequestFlow.Request.done(new PutResult.NotStored(failure), context),
-        bytes ->
-            new RequestFlow.Request<>(
-                (long) bytes.first().length + bytes.second().length,
-                options.timeout(),
-                Optional.empty(),
-                left ->
-                    reader
-                        .client()
-                        .put(name(), bytes.first(), bytes.second(), options.withTimeout(left)),
-                context));
-  }
+  <C> FlowWithContext<Pair<K, V>, C, PutResult, C, NotUsed> putsWithContext(
+      int parallelism, Function<Pair<K, V>, PutOptions> options);
 
   /** Gets all values of each key; see {@link #gets(int)}. */
-  public Flow<K, ValuesResult<V>, NotUsed> gets() {
-    return gets(GETS_UNDER_WAY);
-  }
+  Flow<K, ValuesResult<V>, NotUsed> gets();
 
   /**
    * Gets all values of each key, in the order of the keys, at the pace of the consumer. Gets that
@@ -252,12 +158,8 @@ public final class Domain<K, V> {
    *
    * @param parallelism most gets under way and outcomes not yet consumed
    */
-  public Flow<K, ValuesResult<V>, NotUsed> gets(int parallelism) {
-    return RequestFlow.gets(parallelism, reader.options().timeout(), reader::get);
-  }
+  Flow<K, ValuesResult<V>, NotUsed> gets(int parallelism);
 
   /** Gets the first value of each key; see {@link #gets(int)}. */
-  public Flow<K, ValueResult<V>, NotUsed> getOnes(int parallelism) {
-    return RequestFlow.gets(parallelism, reader.options().timeout(), reader::getOne);
-  }
+  Flow<K, ValueResult<V>, NotUsed> getOnes(int parallelism);
 }

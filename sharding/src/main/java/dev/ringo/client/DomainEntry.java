@@ -1,6 +1,6 @@
 package dev.ringo.client;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 
 /**
  * An entry of a domain.

@@ -1,8 +1,6 @@
 package dev.ringo.client;
 
-import dev.ringo.read.KeyPage;
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
+import dev.ringo.replica.KeyPage;
 
 /** The outcome of a search for keys. */
 public sealed interface KeysResult {

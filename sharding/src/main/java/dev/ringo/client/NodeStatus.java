@@ -1,7 +1,7 @@
 package dev.ringo.client;
 
 import dev.ringo.ring.NodeName;
-import dev.ringo.store.ReplicaHost;
+import dev.ringo.replica.ReplicaHost;
 import java.util.Optional;
 
 /**

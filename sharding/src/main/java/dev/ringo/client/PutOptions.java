@@ -1,7 +1,6 @@
 package dev.ringo.client;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.request.PutSequence;
+import dev.ringo.format.EntryId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;

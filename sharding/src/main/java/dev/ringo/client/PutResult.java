@@ -1,9 +1,7 @@
 package dev.ringo.client;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
-import dev.ringo.request.Failure.Reason;
+import dev.ringo.format.EntryId;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 

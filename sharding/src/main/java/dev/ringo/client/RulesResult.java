@@ -1,8 +1,6 @@
 package dev.ringo.client;
 
-import dev.ringo.catalog.DomainRules;
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
+import dev.ringo.retention.DomainRules;
 import java.time.Instant;
 import java.util.Optional;
 

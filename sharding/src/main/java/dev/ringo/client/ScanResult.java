@@ -1,8 +1,6 @@
 package dev.ringo.client;
 
-import dev.ringo.entry.Frame;
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
+import dev.ringo.format.Frame;
 import java.util.List;
 import java.util.Optional;
 

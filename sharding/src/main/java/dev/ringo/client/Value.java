@@ -1,7 +1,7 @@
 package dev.ringo.client;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.ExternalValue;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.ExternalValue;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class Value {
 
   /** The place of a large value. */
-  record Elsewhere(ChunkId chunk, ExternalValue value) {}
+  public record Elsewhere(ChunkId chunk, ExternalValue value) {}
 
   private final EntryId entry;
   private final byte[] bytes;
@@ -56,7 +56,7 @@ public final class Value {
     return bytes;
   }
 
-  Optional<Elsewhere> elsewhere() {
+  public Optional<Elsewhere> elsewhere() {
     return Optional.ofNullable(elsewhere);
   }
 }

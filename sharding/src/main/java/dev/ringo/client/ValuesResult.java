@@ -1,7 +1,5 @@
 package dev.ringo.client;
 
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.Failure;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -30,16 +28,9 @@ public sealed interface ValuesResult<V> {
   record Failed<V>(Failure failure) implements ValuesResult<V>, FailedResult {}
 
   /** The place where a get with many values continues; later puts are not included. */
-  final class Cursor {
+  interface Cursor {
 
-    private final Supplier<CompletionStage<ValuesResult<Value>>> rest;
-
-    Cursor(Supplier<CompletionStage<ValuesResult<Value>>> rest) {
-      this.rest = rest;
-    }
-
-    CompletionStage<ValuesResult<Value>> next() {
-      return rest.get();
-    }
+    /** Requests the next page of values. */
+    CompletionStage<ValuesResult<Value>> next();
   }
 }

@@ -12,7 +12,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.NodeId;
-import dev.ringo.wire.ControlMessage;
+import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -10,7 +10,7 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import dev.ringo.extension.LastingActor;
 import dev.ringo.ring.NodeId;
-import dev.ringo.wire.ControlMessage;
+import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

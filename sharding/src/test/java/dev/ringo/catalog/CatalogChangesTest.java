@@ -1,8 +1,11 @@
 package dev.ringo.catalog;
 
-import static dev.ringo.client.LocalCluster.PATIENCE;
-import static dev.ringo.client.LocalCluster.await;
-import static dev.ringo.client.LocalCluster.bytes;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RuleChange;
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorSelection;
@@ -14,12 +17,12 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.DeleteResult;
-import dev.ringo.client.LocalCluster;
+import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.client.RingoClient;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.store.LocalCopies;
+import dev.ringo.replica.LocalCopies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,9 @@
 package dev.ringo.catalog;
 
-import static dev.ringo.client.LocalCluster.PATIENCE;
-import static dev.ringo.client.LocalCluster.await;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.RuleChange;
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.BootstrapSetup;
@@ -10,9 +12,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.client.LocalCluster;
+import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.Membership;
-import dev.ringo.copy.NodeMemory;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;

@@ -1,9 +1,12 @@
 package dev.ringo.catalog;
 
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RuleChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.catalog.DomainRules.Register;
+import dev.ringo.retention.DomainRules.Register;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

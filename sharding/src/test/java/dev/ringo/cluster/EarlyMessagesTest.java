@@ -11,7 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.client.LocalCluster;
+import dev.ringo.client.internal.LocalCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

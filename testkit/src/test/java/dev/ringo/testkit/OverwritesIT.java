@@ -2,14 +2,14 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
-import dev.ringo.request.GetOptions;
-import dev.ringo.table.CreateTableResult.TableCreated;
-import dev.ringo.table.FetchResult.Present;
-import dev.ringo.table.Table;
-import dev.ringo.table.TableOptions;
-import dev.ringo.table.WriteResult.Written;
-import dev.ringo.table.WriteResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult.Written;
+import dev.ringo.client.WriteResult;
 import dev.ringo.testkit.harness.LiveHeap;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -22,7 +22,7 @@ final class PackagesTest {
   static final ArchRule nodesPrintWholeLines =
       noClasses()
           .that()
-          .resideInAnyPackage("dev.ringo.node.fleet", "dev.ringo.node.start")
+          .resideInAnyPackage("dev.ringo.node.server..")
           .should()
           .callMethod(PrintStream.class, "printf", String.class, Object[].class);
 }

@@ -1,9 +1,9 @@
 package dev.ringo.reader;
 
-import dev.ringo.backup.Encryption;
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
-import dev.ringo.log.Erasure;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.backup.Encryption;
+import dev.ringo.format.file.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;

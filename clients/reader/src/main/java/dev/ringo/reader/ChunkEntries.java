@@ -1,14 +1,14 @@
 package dev.ringo.reader;
 
-import dev.ringo.entry.DamagedEntryException;
-import dev.ringo.log.ChunkFile;
-import dev.ringo.log.EntryReader;
-import dev.ringo.log.ErasureList;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EntryReader;
+import dev.ringo.format.file.ErasureList;
+import dev.ringo.format.file.StoredValue;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.DomainName;
-import dev.ringo.value.StoredValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.ringo.reader;
 
-import dev.ringo.entry.TimeSpan;
-import dev.ringo.log.IndexHead;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.format.file.IndexHead;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package dev.ringo.reader;
 
-import dev.ringo.log.ChunkFile;
-import dev.ringo.log.EntryReader;
-import dev.ringo.log.EntryReader.Gap;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EntryReader;
+import dev.ringo.format.file.EntryReader.Gap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.ringo.reader;
 
-import dev.ringo.entry.TimeSpan;
+import dev.ringo.format.TimeSpan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

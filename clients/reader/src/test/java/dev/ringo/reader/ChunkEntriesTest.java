@@ -2,7 +2,7 @@ package dev.ringo.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.log.ChunkFile;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Files;

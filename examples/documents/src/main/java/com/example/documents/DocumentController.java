@@ -4,10 +4,10 @@ import static org.springframework.http.HttpStatus.NOT_FOUND;
 import static org.springframework.http.HttpStatus.SERVICE_UNAVAILABLE;
 
 import dev.ringo.client.Domain;
-import dev.ringo.request.FailedResult;
-import dev.ringo.request.ValueResult;
-import dev.ringo.request.ValueResult.Found;
-import dev.ringo.table.Table;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValueResult.Found;
+import dev.ringo.client.Table;
 import java.util.concurrent.CompletionStage;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;

@@ -1,6 +1,6 @@
 package dev.ringo.http.exchange;
 
-import dev.ringo.request.Failure;
+import dev.ringo.client.Failure;
 
 /**
  * The bytes of a budget that one request holds. Thread-safe. An endless reply always holds {@link

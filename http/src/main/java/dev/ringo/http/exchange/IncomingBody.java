@@ -2,9 +2,9 @@ package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
-import dev.ringo.request.ValueLimits;
-import dev.ringo.value.IncomingValue;
-import dev.ringo.value.SpooledValue;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.storage.blob.IncomingValue;
+import dev.ringo.storage.blob.SpooledValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -2,12 +2,12 @@ package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.GetOptions.Read;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.entry.EntryId;
-import dev.ringo.load.LoadSpan;
-import dev.ringo.request.GetOptions.Read;
-import dev.ringo.table.TableOptions;
+import dev.ringo.client.TableOptions;
+import dev.ringo.format.EntryId;
+import dev.ringo.monitoring.LoadSpan;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;

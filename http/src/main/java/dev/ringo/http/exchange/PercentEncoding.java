@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ringo.codec.Codec;
+import dev.ringo.client.Codec;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class PercentEncoding {
    * Decodes a text once, and encodes its other characters in UTF-8.
    *
    * @throws IllegalArgumentException if an escape is broken
-   * @throws dev.ringo.codec.CodecException if the text has half of a surrogate pair
+   * @throws dev.ringo.client.CodecException if the text has half of a surrogate pair
    */
   public static byte[] decodeText(String text) {
     // URLDecoder would accept "%-0".

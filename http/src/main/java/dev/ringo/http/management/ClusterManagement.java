@@ -28,7 +28,7 @@ import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.request.ValueLimits;
+import dev.ringo.client.ValueLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

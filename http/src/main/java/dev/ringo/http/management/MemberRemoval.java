@@ -9,7 +9,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.cluster.Membership;
-import dev.ringo.health.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;

@@ -1,7 +1,7 @@
 package dev.ringo.http.management;
 
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.health.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth;
 import java.util.List;
 import java.util.Optional;
 

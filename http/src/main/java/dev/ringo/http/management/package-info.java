@@ -1,2 +1,2 @@
-/** Akka Management's cluster endpoints, served on the gateway's port. */
+/** Cluster management, health, status and metrics endpoints. */
 package dev.ringo.http.management;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
-import dev.ringo.entry.EntryId;
-import dev.ringo.request.ValueLimits;
-import dev.ringo.value.ValueFiles;
+import dev.ringo.format.EntryId;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.storage.blob.ValueFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

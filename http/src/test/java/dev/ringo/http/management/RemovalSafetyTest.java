@@ -3,7 +3,7 @@ package dev.ringo.http.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.health.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;

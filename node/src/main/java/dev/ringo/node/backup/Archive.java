@@ -1,11 +1,11 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.backup.Encryption;
-import dev.ringo.entry.Digests;
+import dev.ringo.format.backup.Encryption;
+import dev.ringo.format.Digests;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.KnownBackups;
+import dev.ringo.node.cli.remote.KnownBackups;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package dev.ringo.node.backup;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
-import dev.ringo.node.request.Reply;
+import dev.ringo.node.cli.remote.Reply;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

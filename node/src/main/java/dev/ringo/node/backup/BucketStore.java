@@ -1,9 +1,9 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.entry.Digests;
+import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

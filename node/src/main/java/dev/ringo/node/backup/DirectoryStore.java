@@ -1,6 +1,6 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.journal.Disk;
+import dev.ringo.format.file.Disk;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
@@ -10,10 +10,10 @@ import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Progress;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Reply;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

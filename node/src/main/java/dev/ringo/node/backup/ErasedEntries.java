@@ -2,9 +2,9 @@ package dev.ringo.node.backup;
 
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.log.Erasure;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.node.bulk.Entry;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Reply;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

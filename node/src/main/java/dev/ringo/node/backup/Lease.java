@@ -1,8 +1,8 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.entry.Digests;
+import dev.ringo.format.Digests;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.ringo.node.backup;
 
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,17 +1,17 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.entry.Frame;
+import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.request.Connections;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Request;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.Connections;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Request;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.zip.CRC32C;

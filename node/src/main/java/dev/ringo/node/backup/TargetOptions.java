@@ -1,6 +1,6 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.backup.Encryption;
+import dev.ringo.format.backup.Encryption;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
 import java.net.URI;

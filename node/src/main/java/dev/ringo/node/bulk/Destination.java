@@ -1,9 +1,9 @@
 package dev.ringo.node.bulk;
 
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.DomainCommands;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Paths;
+import dev.ringo.node.cli.remote.DomainCommands;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
 
 /** The domain or table that an import writes to. */
 record Destination(String name, boolean isTable, String creation, GatewayClient gateway) {

@@ -2,7 +2,7 @@ package dev.ringo.node.bulk;
 
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Connections;
+import dev.ringo.node.cli.remote.Connections;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

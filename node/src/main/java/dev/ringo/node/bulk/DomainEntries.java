@@ -1,10 +1,10 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Request;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Request;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

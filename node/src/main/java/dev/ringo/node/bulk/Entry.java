@@ -1,7 +1,7 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

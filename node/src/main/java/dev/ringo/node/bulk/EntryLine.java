@@ -2,11 +2,11 @@ package dev.ringo.node.bulk;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.ringo.codec.Codec;
-import dev.ringo.codec.CodecException;
-import dev.ringo.entry.EntryId;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.PercentEncoding;
-import dev.ringo.node.request.Reply;
+import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Reply;
+import dev.ringo.node.cli.remote.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.codec.Codec;
-import dev.ringo.codec.CodecException;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.Reply;
+import dev.ringo.node.cli.remote.Reply;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package dev.ringo.node.bulk;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
-import dev.ringo.node.request.Reply;
+import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

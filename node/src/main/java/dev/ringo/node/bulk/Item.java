@@ -1,6 +1,6 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.entry.Digests;
+import dev.ringo.format.Digests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

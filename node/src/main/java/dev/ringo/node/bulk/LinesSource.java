@@ -1,6 +1,6 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.http.data.JsonItem;
+import dev.ringo.http.gateway.data.JsonItem;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Path;

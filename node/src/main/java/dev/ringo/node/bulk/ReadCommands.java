@@ -1,15 +1,15 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.log.EntryReader;
+import dev.ringo.format.file.EntryReader;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.StandardOutput;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Reply;
-import dev.ringo.node.request.TimeOptions;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.TimeOptions;
 import dev.ringo.ring.DomainName;
-import dev.ringo.store.NodeDirectory;
-import dev.ringo.value.StoredValue;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.format.file.StoredValue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

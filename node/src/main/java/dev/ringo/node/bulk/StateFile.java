@@ -1,6 +1,6 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.journal.Disk;
+import dev.ringo.format.file.Disk;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.request.GatewayClient;
-import dev.ringo.node.request.Paths;
-import dev.ringo.node.request.Reply;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

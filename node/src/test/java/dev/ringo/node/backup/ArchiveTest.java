@@ -2,7 +2,7 @@ package dev.ringo.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.backup.Encryption;
+import dev.ringo.format.backup.Encryption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.Json;
-import dev.ringo.node.request.GatewayClient;
+import dev.ringo.node.cli.remote.GatewayClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package dev.ringo.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
-import dev.ringo.log.Erasure;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.bulk.Entries;

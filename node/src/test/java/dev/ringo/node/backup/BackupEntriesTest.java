@@ -3,8 +3,8 @@ package dev.ringo.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.EntryStream;

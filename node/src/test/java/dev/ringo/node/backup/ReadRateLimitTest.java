@@ -2,7 +2,7 @@ package dev.ringo.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 import dev.ringo.node.bulk.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

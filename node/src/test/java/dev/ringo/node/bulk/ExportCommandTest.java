@@ -7,7 +7,7 @@ import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.request.Retries;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.ringo.node.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.node.fleet.ChildNode;
+import dev.ringo.node.server.local.ChildNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import dev.ringo.node.start.NodeLog;
+import dev.ringo.node.server.NodeLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import akka.japi.function.Function;
 import akka.stream.Materializer;
 import akka.stream.SystemMaterializer;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.node.start.NodeLog;
+import dev.ringo.node.server.NodeLog;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

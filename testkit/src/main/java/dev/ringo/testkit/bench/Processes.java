@@ -1,7 +1,7 @@
 package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.start.Endpoint;
+import dev.ringo.node.server.Endpoint;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;

@@ -1,6 +1,6 @@
 package dev.ringo.testkit.bench;
 
-import dev.ringo.node.start.NodeLog;
+import dev.ringo.node.server.NodeLog;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

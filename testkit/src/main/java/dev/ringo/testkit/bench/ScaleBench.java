@@ -2,14 +2,14 @@ package dev.ringo.testkit.bench;
 
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import dev.ringo.health.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.InParallel;
 import dev.ringo.testkit.history.DomainChecker;
-import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
+import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainReport;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.ringo.testkit.chaos;
 
-import dev.ringo.request.GetOptions;
+import dev.ringo.client.GetOptions;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package dev.ringo.testkit.chaos;
 
-import dev.ringo.table.FetchResult.Absent;
-import dev.ringo.table.FetchResult.Present;
-import dev.ringo.table.UpdateResult;
-import dev.ringo.table.UpdateResult.UnknownUpdate;
-import dev.ringo.table.UpdateResult.Updated;
-import dev.ringo.table.WriteResult;
-import dev.ringo.table.WriteResult.Conflict;
-import dev.ringo.table.WriteResult.UnknownWrite;
-import dev.ringo.table.WriteResult.Written;
+import dev.ringo.client.FetchResult.Absent;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.UpdateResult;
+import dev.ringo.client.UpdateResult.UnknownUpdate;
+import dev.ringo.client.UpdateResult.Updated;
+import dev.ringo.client.WriteResult;
+import dev.ringo.client.WriteResult.Conflict;
+import dev.ringo.client.WriteResult.UnknownWrite;
+import dev.ringo.client.WriteResult.Written;
 import dev.ringo.testkit.harness.RecordingTable;
 import java.util.concurrent.ThreadLocalRandom;
 

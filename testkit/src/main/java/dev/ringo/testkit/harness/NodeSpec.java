@@ -2,7 +2,7 @@ package dev.ringo.testkit.harness;
 
 import dev.ringo.node.Main;
 import dev.ringo.ring.NodeId;
-import dev.ringo.store.NodeDirectory;
+import dev.ringo.replica.NodeDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package dev.ringo.testkit.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
-import dev.ringo.node.tls.OwnCertificates;
+import dev.ringo.node.server.tls.OwnCertificates;
 import dev.ringo.ring.NodeId;
-import dev.ringo.tls.Authority;
-import dev.ringo.tls.Pem;
-import dev.ringo.tls.Trust;
+import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.Pem;
+import dev.ringo.rpc.tls.Trust;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 import dev.ringo.replication.ConfirmedRead;
 import dev.ringo.replication.ConfirmedRead.Standing;
 import dev.ringo.replication.Epoch;

@@ -1,16 +1,16 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.core.Attendance;
-import dev.ringo.core.Attendance.Attendant;
-import dev.ringo.core.Attendance.Stage;
-import dev.ringo.core.Change;
-import dev.ringo.core.MembershipVote;
-import dev.ringo.core.MembershipVote.Message;
-import dev.ringo.core.MembershipVote.News;
-import dev.ringo.core.MembershipVote.Sent;
-import dev.ringo.core.MutualReach.Cut;
-import dev.ringo.core.Roster;
-import dev.ringo.core.Voter;
+import dev.ringo.membership.Attendance.Attendant;
+import dev.ringo.membership.Attendance.Stage;
+import dev.ringo.membership.Attendance;
+import dev.ringo.membership.Change;
+import dev.ringo.membership.MembershipVote.Message;
+import dev.ringo.membership.MembershipVote.News;
+import dev.ringo.membership.MembershipVote.Sent;
+import dev.ringo.membership.MembershipVote;
+import dev.ringo.membership.MutualReach.Cut;
+import dev.ringo.membership.Roster;
+import dev.ringo.membership.Voter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

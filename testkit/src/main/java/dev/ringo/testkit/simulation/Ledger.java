@@ -1,7 +1,7 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.EntryScan;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.Copies;

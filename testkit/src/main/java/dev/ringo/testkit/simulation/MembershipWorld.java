@@ -1,11 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.core.MembershipVote;
-import dev.ringo.core.MembershipVote.Message;
-import dev.ringo.core.MembershipVote.Sent;
-import dev.ringo.core.MembershipVote.State;
-import dev.ringo.core.Roster;
-import dev.ringo.core.Voter;
+import dev.ringo.membership.MembershipVote.Message;
+import dev.ringo.membership.MembershipVote.Sent;
+import dev.ringo.membership.MembershipVote.State;
+import dev.ringo.membership.MembershipVote;
+import dev.ringo.membership.Roster;
+import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.copy.Promises;
+import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.NodeId;

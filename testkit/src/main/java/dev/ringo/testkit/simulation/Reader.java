@@ -1,6 +1,6 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 import java.util.List;
 
 /** A client that reads a whole chunk repeatedly, from any owner. */

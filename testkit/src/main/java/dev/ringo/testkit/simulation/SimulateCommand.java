@@ -1,15 +1,15 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.core.MembershipVote;
-import dev.ringo.node.start.NodeLog;
+import dev.ringo.membership.MembershipVote;
+import dev.ringo.node.server.NodeLog;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 /** The command that runs simulations. Its exit code is 1 if a promise was broken. */
 @Command(

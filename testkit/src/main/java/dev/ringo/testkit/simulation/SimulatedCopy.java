@@ -1,11 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.copy.Promises.Reserved;
-import dev.ringo.copy.ReplicaState;
-import dev.ringo.copy.StorageLimit;
-import dev.ringo.log.MemoryEntries;
-import dev.ringo.log.PersistedEvent;
-import dev.ringo.log.StoredLog;
+import dev.ringo.replica.memory.Promises.Reserved;
+import dev.ringo.replica.ReplicaState;
+import dev.ringo.replica.StorageLimit;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.StoredLog;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Append;

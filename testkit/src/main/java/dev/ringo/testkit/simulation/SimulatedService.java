@@ -1,11 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.EntryScan;
-import dev.ringo.entry.ExternalValue;
-import dev.ringo.entry.Frame;
-import dev.ringo.replication.Appender;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ExternalValue;
+import dev.ringo.format.Frame;
 import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.Appender;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;

@@ -2,7 +2,7 @@ package dev.ringo.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.log.ChunkFile;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.GatewayClient;
@@ -10,12 +10,12 @@ import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.history.DomainChecker;
-import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
+import dev.ringo.testkit.history.DomainHistory;
 import java.io.IOException;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ringo.node.tls.OwnCertificates;
+import dev.ringo.node.server.tls.OwnCertificates;
 import dev.ringo.testkit.harness.Access;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
-import dev.ringo.tls.Authority;
-import dev.ringo.tls.Certificates;
+import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.Certificates;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.health.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.node.Main;
 import dev.ringo.testkit.harness.ApplicationMember;
 import dev.ringo.testkit.harness.NodeSpec;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.entry.Frame;
+import dev.ringo.format.Frame;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.log.ChunkFile;
-import dev.ringo.node.files.VerifyCommand;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.node.cli.files.VerifyCommand;
 import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.NodeSpec;

@@ -3,15 +3,15 @@ package dev.ringo.testkit.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ringo.log.ChunkFile;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.node.Main;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
 import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
-import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
+import dev.ringo.testkit.history.DomainHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

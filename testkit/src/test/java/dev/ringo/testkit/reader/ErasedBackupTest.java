@@ -2,10 +2,10 @@ package dev.ringo.testkit.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.entry.Digests;
-import dev.ringo.entry.EntryId;
-import dev.ringo.entry.Frame;
-import dev.ringo.log.Erasure;
+import dev.ringo.format.Digests;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
 import java.io.ByteArrayOutputStream;

@@ -2,14 +2,14 @@ package dev.ringo.testkit.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.entry.EntryId;
+import dev.ringo.format.EntryId;
 import dev.ringo.testkit.harness.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

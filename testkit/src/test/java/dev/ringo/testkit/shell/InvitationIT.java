@@ -11,7 +11,7 @@ import dev.ringo.client.Domain;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
-import dev.ringo.tls.Invitation;
+import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

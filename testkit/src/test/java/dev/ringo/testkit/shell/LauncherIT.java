@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.ringo.store.NodeDirectory;
+import dev.ringo.replica.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

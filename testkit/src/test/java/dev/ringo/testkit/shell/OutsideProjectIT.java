@@ -38,7 +38,7 @@ final class OutsideProjectIT {
   private static final String THREE_MEMBERS =
       """
       import dev.ringo.client.Domain;
-      import dev.ringo.codec.Codec;
+      import dev.ringo.client.Codec;
       import dev.ringo.testkit.RingoCluster;
 
       public final class Main {
@@ -67,7 +67,7 @@ final class OutsideProjectIT {
   static void installRingo() throws IOException {
     install("ringo-bom", "bom");
     install("ringo-parent", ".");
-    for (String module : List.of("journal", "sharding", "http", "node", "testkit")) {
+    for (String module : List.of("core", "journal", "sharding", "http", "node", "testkit")) {
       install("ringo-" + module, module);
     }
   }

@@ -2,9 +2,9 @@ package dev.ringo.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.core.Change;
-import dev.ringo.core.MembershipVote;
-import dev.ringo.core.Voter;
+import dev.ringo.membership.Change;
+import dev.ringo.membership.MembershipVote;
+import dev.ringo.membership.Voter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,0 +1,11 @@
+package dev.ringo.format;
+
+/** The failure to read an entry that has a wrong magic number, length or CRC. */
+public final class DamagedEntryException extends RuntimeException {
+
+  private static final long serialVersionUID = 1L;
+
+  public DamagedEntryException(long offset, String what) {
+    super("damaged entry at byte " + offset + ": " + what);
+  }
+}

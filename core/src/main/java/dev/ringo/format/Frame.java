@@ -1,0 +1,276 @@
+package dev.ringo.format;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.zip.CRC32;
+
+/**
+ * A frame of Ringo's file format, read in place in a byte array: magic head, CRC of the head, the
+ * head (time, entry id, flags, CRC and length of key and value), key, value, magic tail; integers
+ * are 32 bits, little-endian. Format: {@code ringo_writer.erl} of the Erlang system Ringo. CRCs are
+ * CRC-32 as in zlib (RFC 1952).
+ *
+ * <p>An entry of a log has any number of note frames, and one frame that ends it. Every frame that
+ * is not user data has the flag {@link #SKIP}, so that Ringo's readers skip it. Notes have the
+ * entry id 0, because those readers also skip a frame that repeats the id of the frame before.
+ */
+public final class Frame {
+
+  /** The value is in a file of its own. */
+  public static final int EXTERNAL = 1;
+
+  /** Not user data: Ringo's readers skip it. */
+  public static final int SKIP = 2;
+
+  /** The first entry of an ownership. */
+  public static final int BARRIER = 4;
+
+  /** A new list of copies. */
+  public static final int COPIES = 8;
+
+  /** A note on the entry whose last frame follows: its idempotency key, or {@link #BLOCKS}. */
+  public static final int NOTE = 16;
+
+  /** Written by a journal after the entries of an event: the other parts of the event. */
+  public static final int TRAILER = 32;
+
+  /** Written by a journal: events up to a sequence number are deleted. */
+  public static final int DELETION = 64;
+
+  /** The control record that ends a full chunk. */
+  public static final int SEAL = 512;
+
+  /** The next chunk of the domain exists. */
+  public static final int NEXT = 4096;
+
+  /** The key has no value in its table any more. */
+  public static final int TOMBSTONE = 8192;
+
+  /** The flag of a batch that compaction left of a span of a table's log. */
+  public static final int COMPACTED = 16384;
+
+  /** With {@link #SKIP}: the frame that replaces an erased entry, see {@link ErasedEntry}. */
+  public static final int ERASED = 32768;
+
+  /** The only frame of a snapshot's file. */
+  public static final int SNAPSHOT = 256;
+
+  /** The only frame of the file that names an end of a journal's data file. */
+  public static final int END = 2048;
+
+  /** The first frame of a data file, with the file's id. */
+  public static final int FILE = 128;
+
+  /** With {@link #NOTE}: the length and the CRCs of an external value. */
+  public static final int BLOCKS = 1024;
+
+  /** Bytes that a frame has besides key and value. */
+  public static final int OVERHEAD = 40;
+
+  /** Length of the magic number that every frame begins with. */
+  public static final int MAGIC_BYTES = 4;
+
+  public static final int MAX_KEY_BYTES = 4096;
+
+  static final int MAGIC_HEAD = 0x47da66b5;
+  static final int MAGIC_TAIL = 0xacc50f5d;
+  static final int HEAD_AT = 8;
+  static final int HEAD_BYTES = 28;
+  static final int BODY_AT = HEAD_AT + HEAD_BYTES;
+  static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final byte[] bytes;
+  private final int offset;
+
+  private Frame(byte[] bytes, int offset) {
+    this.bytes = bytes;
+    this.offset = offset;
+  }
+
+  public static byte[] encode(EntryId id, int flags, byte[] key, byte[] value) {
+    byte[] before = beforeValue(id, flags, key, value.length, crc(value, 0, value.length));
+    byte[] frame = Arrays.copyOf(before, OVERHEAD + key.length + value.length);
+    System.arraycopy(value, 0, frame, before.length, value.length);
+    INT.set(frame, before.length + value.length, MAGIC_TAIL);
+    return frame;
+  }
+
+  /** Returns a frame that is not user data: with {@link #SKIP}, and without id and key. */
+  public static byte[] control(int flags, byte[] value) {
+    return encode(new EntryId(0), SKIP | flags, new byte[0], value);
+  }
+
+  /** Returns the bytes of a frame before its value. */
+  public static byte[] beforeValue(EntryId id, int flags, byte[] key, int valueLength, int crc) {
+    byte[] before = new byte[BODY_AT + key.length];
+    INT.set(before, 0, MAGIC_HEAD);
+    INT.set(before, HEAD_AT, (int) id.seconds());
+    INT.set(before, HEAD_AT + 4, id.random());
+    INT.set(before, HEAD_AT + 8, flags);
+    INT.set(before, HEAD_AT + 12, crc(key, 0, key.length));
+    INT.set(before, HEAD_AT + 16, key.length);
+    INT.set(before, HEAD_AT + 20, crc);
+    INT.set(before, HEAD_AT + 24, valueLength);
+    INT.set(before, 4, crc(before, HEAD_AT, HEAD_BYTES));
+    System.arraycopy(key, 0, before, BODY_AT, key.length);
+    return before;
+  }
+
+  /** Returns the bytes of a frame after its value. */
+  public static byte[] afterValue() {
+    byte[] after = new byte[MAGIC_BYTES];
+    INT.set(after, 0, MAGIC_TAIL);
+    return after;
+  }
+
+  /** Returns the frame at an offset. Fails if the frame is not whole, or its head is damaged. */
+  public static Frame at(byte[] bytes, int offset) {
+    if (bytes.length - offset < OVERHEAD) {
+      throw new DamagedEntryException(offset, "truncated");
+    }
+    Frame frame = new Frame(bytes, offset);
+    if (frame.word(0) != MAGIC_HEAD) {
+      throw new DamagedEntryException(offset, "no magic head");
+    }
+    if (frame.word(4) != crc(bytes, offset + HEAD_AT, HEAD_BYTES)) {
+      throw new DamagedEntryException(offset, "header CRC mismatch");
+    }
+    long length = (long) OVERHEAD + frame.keyLength() + frame.valueLength();
+    if (frame.keyLength() < 0 || frame.valueLength() < 0 || length > bytes.length - offset) {
+      throw new DamagedEntryException(offset, "truncated");
+    }
+    if (frame.word(frame.length() - 4) != MAGIC_TAIL) {
+      throw new DamagedEntryException(offset, "no magic tail");
+    }
+    return frame;
+  }
+
+  /** Returns the length of the frame at an offset; -1 if there is no valid head. */
+  public static long lengthAt(byte[] bytes, int offset) {
+    Frame frame = new Frame(bytes, offset);
+    return frame.hasValidHead() && frame.keyLength() >= 0 && frame.valueLength() >= 0
+        ? (long) OVERHEAD + frame.keyLength() + frame.valueLength()
+        : -1;
+  }
+
+  /** Whether the four bytes at an offset begin a frame. */
+  public static boolean hasMagicAt(byte[] bytes, int offset) {
+    return (int) INT.get(bytes, offset) == MAGIC_HEAD;
+  }
+
+  /** Whether the four bytes before an offset end a frame. */
+  public static boolean hasTailBefore(byte[] bytes, int offset) {
+    return offset >= MAGIC_BYTES && (int) INT.get(bytes, offset - MAGIC_BYTES) == MAGIC_TAIL;
+  }
+
+  /** Whether the bytes at an offset look like a frame's head whose magic number may be wrong. */
+  static boolean mayBeginAt(byte[] bytes, int offset) {
+    Frame frame = new Frame(bytes, offset);
+    return frame.word(0) == MAGIC_HEAD || frame.hasHeadCrc();
+  }
+
+  private boolean hasHeadCrc() {
+    return word(4) == crc(bytes, offset + HEAD_AT, HEAD_BYTES);
+  }
+
+  private boolean hasValidHead() {
+    return word(0) == MAGIC_HEAD && hasHeadCrc();
+  }
+
+  public boolean isIntact() {
+    return crc(bytes, offset + BODY_AT, keyLength()) == keyCrc()
+        && crc(bytes, offset + BODY_AT + keyLength(), valueLength()) == word(HEAD_AT + 20);
+  }
+
+  static int crc(byte[] bytes, int from, int length) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes, from, length);
+    return (int) crc.getValue();
+  }
+
+  private int word(int at) {
+    return (int) INT.get(bytes, offset + at);
+  }
+
+  private int keyLength() {
+    return word(HEAD_AT + 16);
+  }
+
+  public int valueLength() {
+    return word(HEAD_AT + 24);
+  }
+
+  public int length() {
+    return OVERHEAD + keyLength() + valueLength();
+  }
+
+  public EntryId id() {
+    return EntryId.of(word(HEAD_AT), word(HEAD_AT + 4));
+  }
+
+  public boolean has(int flag) {
+    return (word(HEAD_AT + 8) & flag) != 0;
+  }
+
+  /** Whether this frame ends an entry; if not, the entry continues with the next frame. */
+  public boolean endsEntry() {
+    return !has(NOTE);
+  }
+
+  /** Returns the CRC-32 of the key, which also serves as its hash. */
+  public int keyCrc() {
+    return word(HEAD_AT + 12);
+  }
+
+  /** Returns a hash of key and value, which tells apart entries that got the same id by chance. */
+  public int contentHash() {
+    return contentHash(keyCrc(), word(HEAD_AT + 20));
+  }
+
+  static int contentHash(int keyCrc, int valueCrc) {
+    return 31 * keyCrc + valueCrc;
+  }
+
+  public static int crcOf(byte[] bytes) {
+    return crc(bytes, 0, bytes.length);
+  }
+
+  public boolean hasKey(byte[] key) {
+    int from = offset + BODY_AT;
+    return keyLength() == key.length
+        && Arrays.equals(bytes, from, from + key.length, key, 0, key.length);
+  }
+
+  /** Returns the key. Fails if its CRC is wrong. */
+  public byte[] key() {
+    return body(BODY_AT, keyLength(), keyCrc(), "key");
+  }
+
+  /** Returns the value. Fails if its CRC is wrong. */
+  public byte[] value() {
+    return body(BODY_AT + keyLength(), valueLength(), word(HEAD_AT + 20), "value");
+  }
+
+  /** Returns the bytes of the whole frame. Fails if the CRC of key or value is wrong. */
+  public byte[] copy() {
+    return Arrays.copyOfRange(bytes, offset, offset + checked().length());
+  }
+
+  /** Returns this frame. Fails if the CRC of key or value is wrong. */
+  Frame checked() {
+    if (!isIntact()) {
+      throw new DamagedEntryException(offset, "key or value CRC mismatch");
+    }
+    return this;
+  }
+
+  private byte[] body(int at, int length, int expectedCrc, String what) {
+    if (crc(bytes, offset + at, length) != expectedCrc) {
+      throw new DamagedEntryException(offset, "CRC mismatch in the " + what);
+    }
+    return Arrays.copyOfRange(bytes, offset + at, offset + at + length);
+  }
+}

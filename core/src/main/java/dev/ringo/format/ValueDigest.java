@@ -1,0 +1,64 @@
+package dev.ringo.format;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.zip.CRC32;
+
+/** A digest that describes a value, whose bytes are added once and in order. Not thread-safe. */
+public final class ValueDigest {
+
+  private final MessageDigest md5 = Digests.md5();
+  private final MessageDigest sha256 = Digests.sha256();
+  private final CRC32 whole = new CRC32();
+  private final CRC32 block = new CRC32();
+  private int[] crcs = new int[16];
+  private int blocks;
+  private int inBlock;
+  private long length;
+
+  /** Adds the next bytes; does not change the buffer. */
+  public void add(ByteBuffer bytes) {
+    md5.update(bytes.duplicate());
+    sha256.update(bytes.duplicate());
+    whole.update(bytes.duplicate());
+    ByteBuffer rest = bytes.duplicate();
+    while (rest.hasRemaining()) {
+      int part = Math.min(rest.remaining(), ExternalValue.BLOCK_BYTES - inBlock);
+      block.update(rest.slice(rest.position(), part));
+      rest.position(rest.position() + part);
+      inBlock += part;
+      length += part;
+      if (inBlock == ExternalValue.BLOCK_BYTES) {
+        endBlock();
+      }
+    }
+  }
+
+  private void endBlock() {
+    if (blocks == crcs.length) {
+      crcs = Arrays.copyOf(crcs, 2 * blocks);
+    }
+    crcs[blocks++] = (int) block.getValue();
+    block.reset();
+    inBlock = 0;
+  }
+
+  public long length() {
+    return length;
+  }
+
+  /** Describes the value; nothing can be added afterwards. */
+  public ExternalValue describe(EntryId id) {
+    if (inBlock > 0) {
+      endBlock();
+    }
+    return ExternalValue.of(
+        id,
+        md5.digest(),
+        sha256.digest(),
+        (int) whole.getValue(),
+        length,
+        Arrays.copyOf(crcs, blocks));
+  }
+}

@@ -1,0 +1,276 @@
+package dev.ringo.format.codec;
+
+import static java.lang.invoke.MethodType.methodType;
+
+import dev.ringo.format.ExternalValue;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.ring.DomainName;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Array;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The binary format of a type's values, in messages and on disk. A record is written as its
+ * components, in their order; a value of a sealed interface as the position of its type in {@code
+ * permits}, followed by the value. So a change of either changes the format.
+ *
+ * <p>The method handles of a record call those of its components without loops or boxed numbers,
+ * which is as fast as code written by hand.
+ */
+public final class Form<T> {
+
+  private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
+  private static final MethodHandle ACCEPT =
+      method(BiConsumer.class, "accept", void.class, Object.class, Object.class);
+  private static final MethodHandle APPLY =
+      method(Function.class, "apply", Object.class, Object.class);
+
+  /** The name of the type of references. Not the class, so that files can be read without Akka. */
+  private static final String REFERENCE = "akka.actor.typed.ActorRef";
+
+  private static final Map<Type, Form<?>> KNOWN = new ConcurrentHashMap<>();
+
+  static {
+    basic(long.class, "int64");
+    basic(int.class, "int32");
+    basic(boolean.class, "flag");
+    basic(byte[].class, "bytes");
+    basic(long[].class, "int64s");
+    basic(String.class, "text");
+    basic(OptionalInt.class, "last");
+    as(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
+    as(
+        EpochRuns.class,
+        Runs.class,
+        log -> new Runs(log.last(), log.runs()),
+        form -> new EpochRuns(form.runs(), form.last()));
+    as(
+        Batch.class,
+        Entries.class,
+        batch ->
+            new Entries(batch.epoch(), batch.first(), batch.count(), batch.kind(), batch.bytes()),
+        form -> new Batch(form.epoch(), form.first(), form.count(), form.kind(), form.bytes()));
+    as(
+        ExternalValue.class,
+        Description.class,
+        value -> new Description(value.link(), value.description()),
+        form -> ExternalValue.of(form.link(), form.blocks()));
+    add(ChunkInfo.class, WireWriter::chunkInfo, WireReader::chunkInfo);
+  }
+
+  private record Runs(long last, List<EpochRuns.Run> runs) {}
+
+  private record Entries(Epoch epoch, long first, int count, Batch.Kind kind, byte[] bytes) {}
+
+  private record Description(byte[] link, byte[] blocks) {}
+
+  /** Takes a {@link WireWriter} and a value. */
+  private final MethodHandle writer;
+
+  /** Takes a {@link WireReader}, and returns a value. */
+  private final MethodHandle reader;
+
+  /** The same handles, for callers that do not know the type. */
+  private final MethodHandle anyWriter;
+
+  private final MethodHandle anyReader;
+
+  private Form(MethodHandle writer, MethodHandle reader) {
+    this.writer = writer;
+    this.reader = reader;
+    anyWriter = writer.asType(methodType(void.class, WireWriter.class, Object.class));
+    anyReader = reader.asType(methodType(Object.class, WireReader.class));
+  }
+
+  private static MethodHandle method(
+      Class<?> type, String name, Class<?> result, Class<?>... parameters) {
+    try {
+      return LOOKUP.findVirtual(type, name, methodType(result, parameters));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void basic(Class<?> type, String name) {
+    MethodHandle writer = method(WireWriter.class, name, void.class, type);
+    KNOWN.put(type, new Form<>(writer, method(WireReader.class, name, type)));
+  }
+
+  /** Adds a type whose values are converted to another type to be written. */
+  private static <A, B> void as(
+      Class<A> type, Class<B> other, Function<A, B> to, Function<B, A> from) {
+    Form<B> form = of(other);
+    add(type, (out, value) -> form.write(out, to.apply(value)), in -> from.apply(form.read(in)));
+  }
+
+  private static <A> void add(
+      Class<A> type, BiConsumer<WireWriter, A> writer, Function<WireReader, A> reader) {
+    KNOWN.put(type, by(type, writer, reader));
+  }
+
+  private static <A> Form<A> by(
+      Class<?> type, BiConsumer<WireWriter, A> writer, Function<WireReader, A> reader) {
+    return new Form<>(
+        ACCEPT.bindTo(writer).asType(methodType(void.class, WireWriter.class, type)),
+        APPLY.bindTo(reader).asType(methodType(type, WireReader.class)));
+  }
+
+  /** Returns the format of a type. */
+  @SuppressWarnings("unchecked")
+  public static <T> Form<T> of(Class<T> type) {
+    return (Form<T>) ofAny(type);
+  }
+
+  @SuppressWarnings("unchecked")
+  private static Form<Object> ofAny(Type type) {
+    Form<?> form = KNOWN.get(type);
+    if (form == null) {
+      form = type instanceof Class<?> plain ? made(plain) : made((ParameterizedType) type);
+      KNOWN.put(type, form);
+    }
+    return (Form<Object>) form;
+  }
+
+  private static Form<?> made(ParameterizedType type) {
+    if (type.getRawType().getTypeName().equals(REFERENCE)) {
+      return ofAny(type.getRawType());
+    }
+    Form<Object> item = ofAny(type.getActualTypeArguments()[0]);
+    return type.getRawType() == List.class
+        ? Form.<List<Object>>by(List.class, item::writeAll, item::readAll)
+        : Form.<Optional<Object>>by(Optional.class, item::writeOptional, item::readOptional);
+  }
+
+  private static Form<?> made(Class<?> type) {
+    if (type.isRecord()) {
+      return ofRecord(type);
+    } else if (type.isEnum()) {
+      Object[] constants = type.getEnumConstants();
+      return by(type, WireWriter::constant, in -> constants[in.int8()]);
+    } else if (type.isArray()) {
+      Form<Object> item = ofAny(type.getComponentType());
+      Object[] none = (Object[]) Array.newInstance(type.getComponentType(), 0);
+      return Form.<Object[]>by(
+          type,
+          (out, items) -> item.writeAll(out, List.of(items)),
+          in -> item.readAll(in).toArray(none));
+    } else if (type.isSealed()) {
+      return ofSealed(type);
+    } else if (type.getName().equals(REFERENCE)) {
+      return by(type, WireWriter::reference, WireReader::reference);
+    }
+    throw new IllegalArgumentException("no codec for " + type);
+  }
+
+  private static Form<?> ofRecord(Class<?> type) {
+    RecordComponent[] parts = type.getRecordComponents();
+    try {
+      MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(type, LOOKUP);
+      MethodHandle writer = MethodHandles.empty(methodType(void.class, WireWriter.class, type));
+      MethodHandle reader =
+          lookup.findConstructor(
+              type,
+              methodType(
+                  void.class,
+                  Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new)));
+      for (int i = parts.length - 1; i >= 0; i--) {
+        Form<Object> part = ofAny(parts[i].getGenericType());
+        MethodHandle component = lookup.unreflect(parts[i].getAccessor());
+        writer =
+            MethodHandles.foldArguments(
+                writer, MethodHandles.filterArguments(part.writer, 1, component));
+        reader = MethodHandles.collectArguments(reader, i, part.reader);
+      }
+      return new Form<>(
+          writer,
+          MethodHandles.permuteArguments(
+              reader, methodType(type, WireReader.class), new int[parts.length]));
+    } catch (IllegalAccessException | NoSuchMethodException e) {
+      throw new IllegalArgumentException("no codec for " + type, e);
+    }
+  }
+
+  private static Form<?> ofSealed(Class<?> type) {
+    List<Class<?>> types = List.of(type.getPermittedSubclasses());
+    List<Form<Object>> forms = types.stream().map(Form::ofAny).toList();
+    return by(
+        type,
+        (out, value) -> {
+          int place = types.indexOf(value.getClass());
+          out.int8(place);
+          forms.get(place).write(out, value);
+        },
+        in -> forms.get(in.int8()).read(in));
+  }
+
+  public void write(WireWriter out, T value) {
+    try {
+      anyWriter.invokeExact(out, (Object) value);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  public T read(WireReader in) {
+    try {
+      return (T) (Object) anyReader.invokeExact(in);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the bytes of a value that has no references to actors. */
+  public byte[] written(T value) {
+    return WireWriter.encoded(out -> write(out, value), 0);
+  }
+
+  /** Reads a value from the bytes of {@link #written}. */
+  public T read(byte[] bytes) {
+    return read(WireReader.of(bytes));
+  }
+
+  /** Writes the number of values, and then the values. */
+  public void writeAll(WireWriter out, List<T> values) {
+    out.int32(values.size());
+    values.forEach(value -> write(out, value));
+  }
+
+  /** Reads values that {@link #writeAll} wrote. */
+  public List<T> readAll(WireReader in) {
+    int count = in.length();
+    List<T> values = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      values.add(read(in));
+    }
+    return values;
+  }
+
+  private void writeOptional(WireWriter out, Optional<T> value) {
+    out.flag(value.isPresent());
+    value.ifPresent(present -> write(out, present));
+  }
+
+  private Optional<T> readOptional(WireReader in) {
+    return in.flag() ? Optional.of(read(in)) : Optional.empty();
+  }
+}

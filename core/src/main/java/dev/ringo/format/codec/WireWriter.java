@@ -1,0 +1,66 @@
+package dev.ringo.format.codec;
+
+import dev.ringo.format.FieldWriter;
+import dev.ringo.replication.ChunkInfo;
+import java.nio.ByteBuffer;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/** A writer of the basic values in messages and snapshots. {@link Form} writes whole types. */
+public final class WireWriter extends FieldWriter {
+
+  /** Flags of a chunk. */
+  static final int KEYCACHE = 1;
+
+  static final int TABLE = 2;
+
+  private final References references;
+
+  public WireWriter(ByteBuffer buffer, References references) {
+    super(buffer);
+    this.references = references;
+  }
+
+  /** Returns the bytes of a value without references to actors; {@code bytes} is their estimate. */
+  public static byte[] encoded(Consumer<WireWriter> form, int bytes) {
+    return written(buffer -> new WireWriter(buffer, null), form, bytes);
+  }
+
+  void flag(boolean value) {
+    int8(value ? 1 : 0);
+  }
+
+  /** Writes an enum constant by its ordinal, so the order of the constants must not change. */
+  @SuppressWarnings("EnumOrdinal")
+  void constant(Object value) {
+    int8(((Enum<?>) value).ordinal());
+  }
+
+  void int64s(long[] values) {
+    int32(values.length);
+    for (long value : values) {
+      int64(value);
+    }
+  }
+
+  /** Writes nothing for an empty number, so it can only be at the end of a message. */
+  void last(OptionalInt value) {
+    value.ifPresent(this::int32);
+  }
+
+  void reference(Object reference) {
+    bytes(references.pathOf(reference));
+  }
+
+  void chunkInfo(ChunkInfo info) {
+    bytes(info.domain().bytes());
+    int64(info.number());
+    int32(info.nrepl());
+    int8((info.keycache() ? KEYCACHE : 0) | (info.isTable() ? TABLE : 0));
+    flag(info.noindex());
+    int64(info.creation());
+    if (info.isTable()) {
+      int32(info.partitions());
+    }
+  }
+}

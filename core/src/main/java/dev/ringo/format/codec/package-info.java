@@ -1,0 +1,2 @@
+/** The binary encoding of messages, journal events and snapshots. */
+package dev.ringo.format.codec;

@@ -1,0 +1,24 @@
+package dev.ringo.format.file;
+
+import java.util.function.IntToLongFunction;
+
+/** Binary search in ascending numbers. */
+public final class BinarySearch {
+
+  private BinarySearch() {}
+
+  /** Returns the first place in a range whose number is not below {@code wanted}, or {@code to}. */
+  public static int firstNotBelow(long wanted, int from, int to, IntToLongFunction numbers) {
+    int low = from;
+    int high = to;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (numbers.applyAsLong(middle) < wanted) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+}

@@ -1,0 +1,54 @@
+package dev.ringo.format.file;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.CRC32;
+
+/**
+ * Small text files that end with the CRC-32 of the text, in white space: a space, and then a
+ * character for each bit, the highest first, which is a tab for 1. So they are still JSON, or lists
+ * of words, for all who read them without a check. Older files and empty ones have no CRC.
+ */
+public final class CheckedFile {
+
+  private static final int LENGTH = 1 + Integer.SIZE;
+
+  private CheckedFile() {}
+
+  /** Creates or replaces a file, and syncs it. White space at the end of the text is omitted. */
+  public static void replace(Path file, String text) throws IOException {
+    byte[] bytes = text.stripTrailing().getBytes(StandardCharsets.UTF_8);
+    int length = bytes.length == 0 ? 0 : LENGTH;
+    byte[] all = Arrays.copyOf(bytes, bytes.length + length);
+    System.arraycopy(crcOf(bytes), 0, all, bytes.length, length);
+    Disk.replace(file, all);
+  }
+
+  /** Reads the text of a file. Fails if the file is damaged, or cannot be read. */
+  public static String read(Path file) throws IOException {
+    byte[] all = Files.readAllBytes(file);
+    byte[] bytes = Arrays.copyOf(all, Math.max(0, all.length - LENGTH));
+    byte[] crc = Arrays.copyOfRange(all, bytes.length, all.length);
+    boolean isChecked = crc.length == LENGTH && new String(crc, StandardCharsets.UTF_8).isBlank();
+    if (isChecked && !Arrays.equals(crc, crcOf(bytes))) {
+      throw new IOException(file + " is damaged: its CRC is wrong");
+    }
+    return new String(isChecked ? bytes : all, StandardCharsets.UTF_8);
+  }
+
+  private static byte[] crcOf(byte[] text) {
+    CRC32 crc = new CRC32();
+    crc.update(text);
+    byte[] space = new byte[LENGTH];
+    Arrays.fill(space, (byte) ' ');
+    for (int bit = 0; bit < Integer.SIZE; bit++) {
+      if ((crc.getValue() >> bit & 1) == 1) {
+        space[LENGTH - 1 - bit] = '\t';
+      }
+    }
+    return space;
+  }
+}

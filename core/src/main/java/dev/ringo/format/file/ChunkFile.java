@@ -1,0 +1,230 @@
+package dev.ringo.format.file;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.file.EventForm.Head;
+import dev.ringo.format.file.EventForm.Heads;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The files of a chunk's copy, read without its node, which may be running: the state of the log
+ * when they were opened, and the places of the entries for {@link EntryReader}. For one thread.
+ */
+public final class ChunkFile implements AutoCloseable {
+
+  /** Consecutive entries in the file. Entries after {@code last} were cut off from the log. */
+  record Range(Epoch epoch, long first, long last, int count, long place, int bytes) {
+
+    public static Range of(Head batch, long place) {
+      long last = batch.first() + batch.count() - 1;
+      return new Range(batch.epoch(), batch.first(), last, batch.count(), place, batch.length());
+    }
+
+    /** Returns the index of the last entry in the bytes, which may be cut off from the log. */
+    long end() {
+      return first + count - 1;
+    }
+
+    Range upTo(long index) {
+      return new Range(epoch, first, index, count, place, bytes);
+    }
+  }
+
+  private static final byte[] NOT_READ = {};
+
+  /** Stays open, as the journal may replace the file. */
+  private final EventReader events;
+
+  private final Path directory;
+  private final List<Range> ranges = new ArrayList<>();
+  private final List<String> damage = new ArrayList<>();
+  private ReplicaLog log = new ReplicaLog();
+  private long lastEvent;
+  private long unfinished;
+  private boolean isCutOff;
+
+  private ChunkFile(Path directory) throws IOException {
+    this.directory = directory;
+    this.events = EventReader.open(directory);
+  }
+
+  /** Returns the directories of all copies of domains' chunks in a node's directory. */
+  public static List<Path> in(Path nodeDirectory) throws IOException {
+    try (Stream<Path> found = Files.list(nodeDirectory)) {
+      return found
+          .filter(path -> ChunkId.ofDirectory(path.getFileName().toString()).isPresent())
+          .filter(EventReader::isIn)
+          .sorted()
+          .toList();
+    }
+  }
+
+  public static Path of(Path nodeDirectory, DomainName domain, long number) {
+    return nodeDirectory.resolve(ChunkId.of(number, domain).directoryName());
+  }
+
+  /** Reads a copy's events. {@code progress} receives the number of bytes read so far. */
+  public static ChunkFile read(Path directory, LongConsumer progress) throws IOException {
+    ChunkFile chunk = new ChunkFile(directory);
+    try {
+      chunk.readEvents(progress);
+      return chunk;
+    } catch (IOException | RuntimeException e) {
+      chunk.close();
+      throw e;
+    }
+  }
+
+  /** Returns the chunk whose copy is in a directory; empty if no event names it, or it is gone. */
+  public static Optional<ChunkInfo> infoOf(Path directory) throws IOException {
+    try (ChunkFile chunk = new ChunkFile(directory)) {
+      while (chunk.log.info() == null && chunk.nextEvent()) {
+        chunk.apply();
+      }
+      return chunk.info();
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void readEvents(LongConsumer progress) throws IOException {
+    try {
+      while (nextEvent()) {
+        events.damage().ifPresent(damage::add);
+        apply();
+        progress.accept(events.end());
+      }
+    } catch (EOFException e) {
+      // Meanwhile the node has cut off an event that was only partly written.
+      isCutOff = true;
+    }
+    unfinished = events.unfinished();
+  }
+
+  private boolean nextEvent() throws IOException {
+    boolean found = events.nextEvent();
+    if (lastEvent > 0 && events.deletedTo() >= lastEvent) {
+      log = new ReplicaLog();
+      ranges.clear();
+    }
+    lastEvent = found ? events.sequenceNumber() : 0;
+    return found;
+  }
+
+  private void apply() throws IOException {
+    Optional<Heads> heads = EventForm.heads(events.manifest(), events.rest());
+    try {
+      log.apply(
+          heads.isPresent()
+              ? appended(heads.get())
+              : EventForm.read(events.manifest(), events.rest(), NOT_READ));
+    } catch (DamagedEntryException e) {
+      damage.add("event " + events.sequenceNumber() + ": " + e.getMessage());
+    }
+  }
+
+  /** Notes the places of the entries. The log needs the bytes of control records only. */
+  private Appended appended(Heads heads) throws IOException {
+    cutAfter(heads.keep());
+    long place = events.entriesAt();
+    List<Batch> batches = new ArrayList<>();
+    for (Head head : heads.batches()) {
+      ranges.add(Range.of(head, place));
+      boolean isOfUsers = head.kind().hasEntries();
+      batches.add(head.with(isOfUsers ? NOT_READ : events.read(place, head.length())));
+      place += head.length();
+    }
+    return new Appended(heads.keep(), batches);
+  }
+
+  private void cutAfter(long index) {
+    while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).last() > index) {
+      Range last = ranges.remove(ranges.size() - 1);
+      if (last.first() <= index) {
+        ranges.add(last.upTo(index));
+      }
+    }
+  }
+
+  /** Returns the chunk; empty if the copy was dropped, or no event names its chunk. */
+  public Optional<ChunkInfo> info() {
+    return Optional.ofNullable(log.info());
+  }
+
+  /** Returns the name of the copy for messages. */
+  public String name() {
+    String name = directory.getFileName().toString();
+    return info().map(info -> info.domain() + " chunk " + info.number() + ", " + name).orElse(name);
+  }
+
+  public ReplicaLog log() {
+    return log;
+  }
+
+  /**
+   * Returns the epochs of the entries. Unlike {@link #log}, it includes lost entries, with an epoch
+   * that no other copy has.
+   */
+  public EpochRuns shape() throws IOException {
+    EpochRuns shape = EpochRuns.EMPTY;
+    for (Range range : ranges) {
+      shape =
+          shape
+              .plus(new Epoch(0, id()), range.first() - 1 - shape.last())
+              .plus(range.epoch(), range.last() - range.first() + 1);
+    }
+    return shape;
+  }
+
+  public List<String> damage() {
+    return List.copyOf(damage);
+  }
+
+  /** Returns the bytes after the last whole event: an event that is being written, or damage. */
+  public long unfinished() {
+    return unfinished;
+  }
+
+  /** Whether the whole file was read. Bytes after the last event may be a damaged event. */
+  boolean isComplete() {
+    return unfinished == 0 && !isCutOff;
+  }
+
+  /** Returns the id of the file; 0 if its beginning is damaged. */
+  public long id() throws IOException {
+    return events.id();
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  List<Range> ranges() {
+    return ranges;
+  }
+
+  byte[] read(Range range) throws IOException {
+    return events.read(range.place(), range.bytes());
+  }
+
+  @Override
+  public void close() throws IOException {
+    events.close();
+  }
+}

@@ -1,0 +1,279 @@
+package dev.ringo.format.file;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.ChunkFile.Range;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * A reader of the entries that users put into a domain, from the files of a node, which may be
+ * running. Reads one chunk after the other, each in the order of its log, up to its end when the
+ * reader opened it. A copy's last entries may not be acknowledged, now or ever. Damaged entries are
+ * reported and skipped. Memory holds one chunk's log and one batch of entries. For one thread.
+ *
+ * <pre>
+ *   try (EntryReader reader = EntryReader.ofDomain(directory, domain, damage::add)) {
+ *     while (reader.next()) { ... reader.entry().key() ... }
+ *   }
+ * </pre>
+ */
+public final class EntryReader implements AutoCloseable {
+
+  /**
+   * An entry as it was put.
+   *
+   * @param chunk number of the chunk in its domain, from 0; -1 if it is unknown
+   * @param index in the chunk's log, from 1
+   * @param external the value's file, if the value is large
+   */
+  public record Entry(long chunk, long index, Frame frame, Optional<StoredValue> external) {
+
+    public EntryId id() {
+      return frame.id();
+    }
+
+    /** Returns the time of the put in seconds since 1970, by the writer's clock. */
+    public long time() {
+      return id().seconds();
+    }
+
+    public byte[] key() {
+      return frame.key();
+    }
+
+    /** Returns the value; fails if it is damaged. {@link #external} streams a large value. */
+    public byte[] value() {
+      return external.map(StoredValue::bytes).orElseGet(frame::value);
+    }
+  }
+
+  /** The indexes of the first and the last of some consecutive entries that cannot be read. */
+  public record Gap(long first, long last) {}
+
+  /** Chunk numbers that are tried for a copy whose file does not name its chunk. */
+  private static final long NUMBERS_TRIED = 10_000;
+
+  private static final long UNKNOWN = -1;
+
+  /** The directories of the copies that are still to be read, by the numbers of their chunks. */
+  private final Iterator<Map.Entry<Long, Path>> copies;
+
+  private final Consumer<String> damaged;
+  private ChunkFile chunk;
+  private long number;
+  private Iterator<Range> ranges;
+  private Range range;
+  private byte[] bytes;
+
+  /** The scan of the range's bytes; null between two ranges. */
+  private EntryScan scan;
+
+  private long index;
+  private Entry entry;
+  private long places;
+  private List<Gap> gaps = new ArrayList<>();
+
+  private EntryReader(Map<Long, Path> copies, Consumer<String> damaged) {
+    this.copies = copies.entrySet().iterator();
+    this.damaged = damaged;
+  }
+
+  /**
+   * Returns a reader of all chunks of a domain that a node has copies of, in their order.
+   *
+   * @param damaged receives a message for each damaged place
+   */
+  public static EntryReader ofDomain(
+      Path nodeDirectory, DomainName domain, Consumer<String> damaged) throws IOException {
+    TreeMap<Long, Path> copies = new TreeMap<>();
+    for (Path copy : ChunkFile.in(nodeDirectory)) {
+      numberIn(domain, copy).ifPresent(found -> copies.put(found, copy));
+    }
+    if (copies.isEmpty()) {
+      throw new NoSuchFileException(nodeDirectory + " has no replica of " + domain);
+    }
+    return new EntryReader(copies, damaged);
+  }
+
+  private static OptionalLong numberIn(DomainName domain, Path copy) throws IOException {
+    Optional<ChunkInfo> info = ChunkFile.infoOf(copy);
+    if (info.isPresent()) {
+      ChunkInfo known = info.get();
+      return known.domain().given().equals(domain)
+          ? OptionalLong.of(known.number())
+          : OptionalLong.empty();
+    }
+    return LongStream.range(0, NUMBERS_TRIED)
+        .filter(guess -> ChunkFile.of(copy.getParent(), domain, guess).equals(copy))
+        .findFirst();
+  }
+
+  /** Returns a reader of one copy, which closes the copy's file when it is closed. */
+  public static EntryReader of(ChunkFile chunk, Consumer<String> damaged) {
+    EntryReader reader = new EntryReader(Map.of(), damaged);
+    reader.begin(chunk, chunk.info().map(ChunkInfo::number).orElse(UNKNOWN));
+    return reader;
+  }
+
+  /** Moves to the next entry; false if there are no more. */
+  public boolean next() throws IOException {
+    while (nextInRange() || nextRange() || nextChunk()) {
+      if (entry != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Moves on in the range. Sets {@code entry} only for an entry that is readable user data. */
+  private boolean nextInRange() {
+    entry = null;
+    if (scan == null || index == range.last()) {
+      return false;
+    }
+    try {
+      if (scan.next()) {
+        index++;
+        take();
+      } else {
+        passOverTo(range.last(), "unexpected end of file");
+      }
+    } catch (DamagedEntryException e) {
+      IntactRest rest = IntactRest.after(bytes, scan.end(), (int) (range.end() - index));
+      scan = new EntryScan(bytes, rest.from());
+      passOverTo(Math.min(range.end() - rest.count(), range.last()), e.getMessage());
+    }
+    return true;
+  }
+
+  private void passOverTo(long last, String why) {
+    String entries =
+        last > index + 1 ? "entries " + (index + 1) + " to " + last : "entry " + (index + 1);
+    report(entries + ": " + why);
+    gaps.add(new Gap(index + 1, last));
+    index = last;
+  }
+
+  private void take() {
+    Frame frame = scan.frame();
+    if (frame.has(Frame.SKIP)) {
+      return;
+    }
+    if (!frame.isIntact()) {
+      passOver("key or value CRC mismatch");
+      return;
+    }
+    try {
+      Optional<StoredValue> external =
+          scan.externalValue().map(value -> new StoredValue(chunk.directory(), value));
+      entry = new Entry(number, index, frame, external);
+    } catch (DamagedEntryException e) {
+      passOver(e.getMessage());
+    }
+  }
+
+  private void passOver(String why) {
+    report("entry " + index + ": " + why);
+    gaps.add(new Gap(index, index));
+  }
+
+  private boolean nextRange() throws IOException {
+    scan = null;
+    if (chunk == null || !ranges.hasNext()) {
+      return false;
+    }
+    range = ranges.next();
+    if (range.first() > index + 1) {
+      // The reader has reported this damage already.
+      gaps.add(new Gap(index + 1, range.first() - 1));
+    }
+    index = range.first() - 1;
+    bytes = chunk.read(range);
+    scan = new EntryScan(bytes, 0);
+    return true;
+  }
+
+  private boolean nextChunk() throws IOException {
+    close();
+    if (!copies.hasNext()) {
+      return false;
+    }
+    Map.Entry<Long, Path> next = copies.next();
+    begin(ChunkFile.read(next.getValue(), read -> {}), next.getKey());
+    return true;
+  }
+
+  private void begin(ChunkFile next, long itsNumber) {
+    chunk = next;
+    number = itsNumber;
+    index = 0;
+    ranges = next.ranges().iterator();
+    next.damage().forEach(this::report);
+  }
+
+  private void report(String what) {
+    places++;
+    damaged.accept(chunk.name() + ": " + what);
+  }
+
+  /** Returns the current entry, which stays valid when the reader moves on. */
+  public Entry entry() {
+    return entry;
+  }
+
+  /** Returns the damaged entries that were skipped since the last call. */
+  public List<Gap> takeGaps() {
+    List<Gap> taken = gaps;
+    gaps = new ArrayList<>();
+    return taken;
+  }
+
+  /** Returns the names of a copy's external values. Fails if some of them may be unknown. */
+  public static Set<String> valuesOf(Path copy) throws IOException {
+    Set<String> names = new HashSet<>();
+    List<String> damage = new ArrayList<>();
+    ChunkFile chunk = ChunkFile.read(copy, read -> {});
+    try (EntryReader reader = of(chunk, damage::add)) {
+      while (reader.next()) {
+        reader.entry().external().map(StoredValue::name).ifPresent(names::add);
+      }
+    }
+    if (!chunk.isComplete()) {
+      throw new IOException(copy + " ends with an incomplete or damaged event");
+    }
+    if (!damage.isEmpty()) {
+      throw new IOException(copy + " is damaged: " + damage.get(0));
+    }
+    return names;
+  }
+
+  /** Returns the number of damaged places that were reported. */
+  public long damagedPlaces() {
+    return places;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (chunk != null) {
+      chunk.close();
+      chunk = null;
+    }
+  }
+}

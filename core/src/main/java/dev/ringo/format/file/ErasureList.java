@@ -1,0 +1,84 @@
+package dev.ringo.format.file;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.Frame;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** The known erasures, which say whether an entry is erased. Thread-safe. */
+public class ErasureList {
+
+  /** The erasures of a domain by the hashes of their keys, and the newest {@code upTo} of all. */
+  private static final class OfDomain {
+    private final Map<String, Erasure> byKey = new ConcurrentHashMap<>();
+    private volatile long newest;
+
+    public synchronized boolean add(Erasure erasure) {
+      Erasure known = byKey.get(erasure.key());
+      byKey.merge(erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+      newest = Math.max(newest, erasure.upTo());
+      return known == null || known.upTo() < erasure.upTo();
+    }
+  }
+
+  protected static final String FILE = "erased";
+  private static final long NONE = -1;
+
+  private final Map<DomainName, OfDomain> domains = new ConcurrentHashMap<>();
+
+  /** Adds the erasures that a node's directory lists as complete, if it has such a list. */
+  public final void addThoseOf(Path nodeDirectory) throws IOException {
+    Path file = nodeDirectory.resolve(FILE);
+    if (Files.exists(file)) {
+      String lines = CheckedFile.read(file);
+      try {
+        lines.lines().map(Erasure::parse).toList().forEach(this::add);
+      } catch (RuntimeException e) {
+        throw new IOException(file + " is damaged", e);
+      }
+    }
+  }
+
+  /** Adds an erasure. Returns whether it covers entries that no known erasure did. */
+  public boolean add(Erasure erasure) {
+    return domains.computeIfAbsent(erasure.domain(), fresh -> new OfDomain()).add(erasure);
+  }
+
+  public final Stream<Erasure> all() {
+    return domains.values().stream()
+        .map(domain -> domain.byKey.values())
+        .flatMap(Collection::stream);
+  }
+
+  protected final boolean has(DomainName domain) {
+    return domains.containsKey(domain);
+  }
+
+  /**
+   * Returns the second up to which entries with the key of this one are erased; -1 if no erasure
+   * can cover this one.
+   */
+  public final long upTo(ChunkInfo chunk, Frame entry) {
+    OfDomain domain = domains.get(chunk.domain());
+    if (domain == null || entry.has(Frame.SKIP) || entry.id().seconds() > domain.newest) {
+      return NONE;
+    }
+    try {
+      Erasure found = domain.byKey.get(Erasure.hash(chunk.creation(), entry.key()));
+      return found == null ? NONE : found.upTo();
+    } catch (DamagedEntryException e) {
+      return NONE;
+    }
+  }
+
+  public final boolean isErased(ChunkInfo chunk, Frame entry) {
+    return entry.id().seconds() <= upTo(chunk, entry);
+  }
+}

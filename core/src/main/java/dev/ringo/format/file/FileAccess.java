@@ -1,0 +1,36 @@
+package dev.ringo.format.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+
+/** The access to the files of values on the disk. Thread-safe. */
+public class FileAccess {
+
+  /** Opens a file. A failure says nothing about the content, as too many files may be open. */
+  public FileChannel open(Path file, OpenOption... options) throws IOException {
+    return FileChannel.open(file, options);
+  }
+
+  /** Returns the free bytes, or 0 if they are unknown. Quick enough for each write. */
+  public long usableBytes(Path directory) {
+    return directory.toFile().getUsableSpace();
+  }
+
+  /** Links a file to an existing one; false if the name is taken, or the disk has no links. */
+  public boolean link(Path file, Path existing) {
+    try {
+      Files.createLink(file, existing);
+      return true;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /** Writes the names of a directory's files to the disk. */
+  public void forceDirectory(Path directory) throws IOException {
+    Disk.forceDirectory(directory);
+  }
+}

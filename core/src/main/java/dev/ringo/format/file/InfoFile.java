@@ -1,0 +1,68 @@
+package dev.ringo.format.file;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** The file {@code info} of a directory: JSON with the format of the other files. */
+public final class InfoFile {
+
+  /** The newest format that this code reads, and the one that it writes. */
+  static final int FORMAT = 1;
+
+  public static final String NAME = "info";
+
+  private InfoFile() {}
+
+  public static void write(Path directory, Map<String, ?> contents) throws IOException {
+    String json =
+        ConfigFactory.parseMap(contents)
+            .withFallback(ConfigFactory.parseMap(Map.of("format", FORMAT)))
+            .root()
+            .render(ConfigRenderOptions.concise());
+    Disk.replace(directory.resolve(NAME), (json + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the persistence id in a directory's info; empty if that cannot be read. */
+  public static Optional<String> persistenceId(Path directory) {
+    try {
+      return read(directory)
+          .filter(info -> info.hasPath("persistenceId"))
+          .map(info -> info.getString("persistenceId"));
+    } catch (IOException e) {
+      // The actor's own recovery fails then, and not that of all others.
+      return Optional.empty();
+    }
+  }
+
+  /** Reads a directory's info; empty if it has none. Fails if a newer version wrote it. */
+  public static Optional<Config> read(Path directory) throws IOException {
+    Path file = directory.resolve(NAME);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    Config info;
+    int format;
+    try {
+      info = ConfigFactory.parseString(Files.readString(file));
+      format = info.getInt("format");
+    } catch (ConfigException | CharacterCodingException e) {
+      // The file is damaged, but the other files show everything that it says.
+      return Optional.empty();
+    }
+    if (format > FORMAT) {
+      throw new IOException(
+          "%s is in format %d, and this version reads up to %d: start a newer version"
+              .formatted(directory, format, FORMAT));
+    }
+    return Optional.of(info);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.ringo.format.file;
+
+import java.util.Arrays;
+
+/**
+ * The newest and the oldest second in the ids of each block of 16 entries, which takes one byte per
+ * entry. One thread writes; any thread may read.
+ */
+public final class TimeIndex {
+
+  public static final int BLOCK = 16;
+
+  /** For each block, the newest second in it and before it. Replaced when it grows. */
+  private volatile long[] newest = new long[1];
+
+  /** For each block, the oldest second in it. Replaced when it grows. */
+  private volatile long[] oldest = {Long.MAX_VALUE};
+
+  private volatile int count;
+
+  public static int blocksOf(int entries) {
+    return (entries + BLOCK - 1) / BLOCK;
+  }
+
+  /** Adds the second of an entry; 0 if the entry is not user data. */
+  public void add(long second) {
+    int before = count;
+    int block = before / BLOCK;
+    if (block == newest.length) {
+      newest = Arrays.copyOf(newest, 2 * block);
+      long[] more = Arrays.copyOf(oldest, 2 * block);
+      Arrays.fill(more, block, 2 * block, Long.MAX_VALUE);
+      oldest = more;
+    }
+    long newestBefore = block == 0 ? 0 : newest[block - 1];
+    newest[block] = Math.max(Math.max(newestBefore, newest[block]), second);
+    if (second > 0) {
+      oldest[block] = Math.min(oldest[block], second);
+    }
+    count = before + 1;
+  }
+
+  /** Returns the seconds of the first entries. The last block may include later entries. */
+  public TimeIndex first(int entries) {
+    TimeIndex first = new TimeIndex();
+    int blocks = blocksOf(entries);
+    if (blocks > 0) {
+      first.newest = Arrays.copyOf(newest, blocks);
+      first.oldest = Arrays.copyOf(oldest, blocks);
+    }
+    first.count = entries;
+    return first;
+  }
+
+  public long newest(int slot) {
+    return newest[slot / BLOCK];
+  }
+
+  public long oldestIn(int block) {
+    return oldest[block];
+  }
+
+  /** See {@link LogIndex#endBefore}. */
+  public int endBefore(long second) {
+    int entries = count;
+    long[] seen = oldest;
+    int end = blocksOf(entries);
+    while (end > 0 && seen[end - 1] >= second) {
+      end--;
+    }
+    return Math.min(entries, end * BLOCK);
+  }
+
+  public int firstSince(long second) {
+    int entries = count;
+    long[] seen = newest;
+    int block = BinarySearch.firstNotBelow(second, 0, blocksOf(entries), i -> seen[i]);
+    return Math.min(entries, block * BLOCK);
+  }
+}

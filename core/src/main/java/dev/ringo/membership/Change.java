@@ -1,0 +1,21 @@
+package dev.ringo.membership;
+
+import java.util.Collections;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A change of the cluster's members that stores vote on.
+ *
+ * @param voters the voters after the change
+ * @param removed processes to remove from the cluster, by their Akka uid; also those of members
+ *     without copies
+ */
+public record Change(NavigableSet<Voter> voters, Set<Long> removed) {
+
+  public Change {
+    voters = Collections.unmodifiableNavigableSet(new TreeSet<>(voters));
+    removed = Set.copyOf(removed);
+  }
+}

@@ -1,0 +1,310 @@
+package dev.ringo.membership;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The part of one store in the votes on the members of the cluster. The stores decide one numbered
+ * change after the other, each as Paxos decides one value (Lamport, "Paxos Made Simple", 2001):
+ *
+ * <pre>
+ * propose ──Ask──> a majority promises ──Propose──> a majority votes ──> decided ──News──> all
+ *                  to ignore lower ballots,
+ *                  and reports its vote
+ * </pre>
+ *
+ * <p>If a promise reports an earlier vote for the same number, the proposer has to propose the
+ * change of that vote, as it may have been decided. So no number ever gets two rosters, even if
+ * stores notice different failures. Messages may be lost, late, repeated and reordered.
+ */
+public class MembershipVote {
+
+  /** A proposer's attempt to have a change decided. A higher one replaces a lower one. */
+  public record Ballot(long round, Voter proposer) implements Comparable<Ballot> {
+
+    private static final Comparator<Ballot> ORDER =
+        Comparator.comparingLong(Ballot::round).thenComparing(Ballot::proposer);
+
+    @Override
+    public int compareTo(Ballot other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  /** A vote for the change after a roster. */
+  public record Vote(Ballot ballot, Change change) {}
+
+  /**
+   * The state that a store must not forget. It is stored before the messages of a step are sent.
+   *
+   * @param promised the highest ballot that this store answered for the next change
+   * @param vote the last vote for the next change
+   */
+  public record State(Roster roster, Optional<Ballot> promised, Optional<Vote> vote) {
+
+    public static final State NEW = new State(Roster.NONE, Optional.empty(), Optional.empty());
+
+    private State promising(Ballot ballot) {
+      return new State(roster, Optional.of(ballot), vote);
+    }
+
+    private State voting(Vote newVote) {
+      return new State(roster, Optional.of(newVote.ballot()), Optional.of(newVote));
+    }
+  }
+
+  /** Messages between voters. Each names the sender and the last roster that it knows. */
+  public sealed interface Message {
+    Voter from();
+
+    Roster roster();
+  }
+
+  public record Ask(Voter from, Roster roster, Ballot ballot) implements Message {}
+
+  public record Promise(Voter from, Roster roster, Ballot ballot, Optional<Vote> vote)
+      implements Message {}
+
+  public record Propose(Voter from, Roster roster, Vote vote) implements Message {}
+
+  public record Voted(Voter from, Roster roster, Ballot ballot) implements Message {}
+
+  /** The answer to a ballot that is too low, with the higher ballot that was promised. */
+  public record Refused(Voter from, Roster roster, Ballot promised) implements Message {}
+
+  /** The sender's last roster, and nothing else. */
+  public record News(Voter from, Roster roster) implements Message {}
+
+  public record Sent(Voter to, Message message) {}
+
+  /** An attempt of this store. */
+  private static final class Attempt {
+    final Ballot ballot;
+    final Change wanted;
+    final Set<Voter> needed;
+    final Set<Voter> lost;
+    final Map<Voter, Optional<Vote>> promises = new HashMap<>();
+    final Set<Voter> votes = new HashSet<>();
+    Optional<Change> proposed = Optional.empty();
+    int repeats;
+
+    Attempt(Ballot ballot, Change wanted, Set<Voter> needed, Set<Voter> lost) {
+      this.ballot = ballot;
+      this.wanted = wanted;
+      this.needed = Set.copyOf(needed);
+      this.lost = Set.copyOf(lost);
+    }
+
+    boolean isFor(Change change, Set<Voter> nowNeeded, Set<Voter> nowLost) {
+      return wanted.equals(change) && needed.equals(nowNeeded) && lost.equals(nowLost);
+    }
+
+    /** Returns the change that may have been decided already, otherwise the wanted one. */
+    Change mayPropose() {
+      return promises.values().stream()
+          .flatMap(Optional::stream)
+          .max(Comparator.comparing(Vote::ballot))
+          .map(Vote::change)
+          .orElse(wanted);
+    }
+  }
+
+  /** The limit of {@link #repeatLimit}. */
+  private static final int MOST_REPEATS = 32;
+
+  private final Voter self;
+  private State state;
+  private long highestRound;
+  private Optional<Attempt> attempt = Optional.empty();
+
+  /** The number of calls of {@link #propose} for which an attempt lasts. */
+  private int repeatLimit = 1;
+
+  /** The voters that answered any ballot of this store since {@link #repeatLimit} was set. */
+  private final Set<Voter> answering = new HashSet<>();
+
+  /**
+   * Creates the part of a store from its saved state.
+   *
+   * @param state {@link State#NEW} for a store that never voted
+   */
+  public MembershipVote(Voter self, State state) {
+    this.self = self;
+    this.state = state;
+    this.highestRound = state.promised().map(Ballot::round).orElse(0L);
+  }
+
+  public State state() {
+    return state;
+  }
+
+  public Roster roster() {
+    return state.roster();
+  }
+
+  /** Whether this store votes on the next change. */
+  public boolean isVoter() {
+    return roster().voters().contains(self);
+  }
+
+  /**
+   * Makes this store the only voter, if all voters that it knows are lost.
+   *
+   * @param lost stores that will not vote again
+   */
+  public void found(Set<Voter> lost) {
+    if (lost.containsAll(roster().voters())) {
+      adopt(roster().after(new Change(new TreeSet<>(Set.of(self)), Set.of())));
+    }
+  }
+
+  /**
+   * Tries to have a change decided, and gives up the previous attempt. Must be repeated after a
+   * while, as messages may be lost and other stores may propose at the same time. A store without a
+   * vote may propose too.
+   *
+   * <p>If enough voters answer and still nothing is decided, their disks are slow or proposers
+   * disturb each other. Then attempts last for twice as many calls. A minority never slows down, so
+   * it is quick when a cut ends.
+   *
+   * @param needed stores that must answer before the vote begins: those that stay while living ones
+   *     are removed. A store that notices a cut late may want to keep the wrong ones
+   * @param lost stores whose processes are proven dead, or that an operator gave up
+   * @return the messages to send
+   */
+  public List<Sent> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
+    if (attempt.filter(one -> one.isFor(wanted, needed, lost)).isEmpty()) {
+      setRepeatLimit(1);
+    } else if (++attempt.get().repeats < repeatLimit) {
+      return List.of();
+    } else if (answering.containsAll(needed) && roster().isDecidedBy(answering, lost)) {
+      setRepeatLimit(Math.min(2 * repeatLimit, MOST_REPEATS));
+    }
+    Ballot ballot = new Ballot(++highestRound, self);
+    attempt = Optional.of(new Attempt(ballot, wanted, needed, lost));
+    return toVoters(new Ask(self, roster(), ballot));
+  }
+
+  /**
+   * Gives up this store's attempt, as the change is no longer wanted. If the vote has begun, the
+   * attempt continues: the change may have been decided.
+   */
+  public void withdraw() {
+    attempt = attempt.filter(one -> one.proposed.isPresent());
+    setRepeatLimit(1);
+  }
+
+  private void setRepeatLimit(int calls) {
+    repeatLimit = calls;
+    answering.clear();
+  }
+
+  /** Takes a message, and returns the messages to send after {@link #state} is stored. */
+  public List<Sent> receive(Message message) {
+    if (message.roster().isNewerThan(roster())) {
+      adopt(message.roster());
+    } else if (roster().isNewerThan(message.roster())) {
+      return message instanceof News && message.from().equals(self)
+          ? List.of()
+          : List.of(new Sent(message.from(), new News(self, roster())));
+    }
+    if (message instanceof Promise || message instanceof Voted || message instanceof Refused) {
+      answering.add(message.from());
+    }
+    if (message instanceof Ask ask) {
+      return asked(ask);
+    } else if (message instanceof Promise promise) {
+      return promised(promise);
+    } else if (message instanceof Propose propose) {
+      return proposed(propose);
+    } else if (message instanceof Voted voted) {
+      return voted(voted);
+    } else if (message instanceof Refused refused) {
+      highestRound = Math.max(highestRound, refused.promised().round());
+    }
+    return List.of();
+  }
+
+  private void adopt(Roster newer) {
+    state = new State(newer, Optional.empty(), Optional.empty());
+    highestRound = 0;
+    attempt = Optional.empty();
+  }
+
+  private boolean isTooLow(Ballot ballot) {
+    return state.promised().filter(promised -> promised.compareTo(ballot) > 0).isPresent();
+  }
+
+  private List<Sent> refuse(Message message) {
+    Ballot promised = state.promised().orElseThrow();
+    return List.of(new Sent(message.from(), new Refused(self, roster(), promised)));
+  }
+
+  private List<Sent> asked(Ask ask) {
+    if (!isVoter()) {
+      return List.of();
+    } else if (isTooLow(ask.ballot())) {
+      return refuse(ask);
+    }
+    state = state.promising(ask.ballot());
+    highestRound = Math.max(highestRound, ask.ballot().round());
+    return List.of(new Sent(ask.from(), new Promise(self, roster(), ask.ballot(), state.vote())));
+  }
+
+  private List<Sent> promised(Promise promise) {
+    Attempt own = attempt.filter(one -> one.ballot.equals(promise.ballot())).orElse(null);
+    if (own == null || own.proposed.isPresent()) {
+      return List.of();
+    }
+    own.promises.put(promise.from(), promise.vote());
+    boolean isFree = own.promises.values().stream().allMatch(Optional::isEmpty);
+    boolean areThere = !isFree || own.promises.keySet().containsAll(own.needed);
+    if (!areThere || !roster().isDecidedBy(own.promises.keySet(), own.lost)) {
+      return List.of();
+    }
+    own.proposed = Optional.of(own.mayPropose());
+    return toVoters(new Propose(self, roster(), new Vote(own.ballot, own.proposed.get())));
+  }
+
+  private List<Sent> proposed(Propose propose) {
+    if (!isVoter()) {
+      return List.of();
+    } else if (isTooLow(propose.vote().ballot())) {
+      return refuse(propose);
+    }
+    state = state.voting(propose.vote());
+    return List.of(new Sent(propose.from(), new Voted(self, roster(), propose.vote().ballot())));
+  }
+
+  private List<Sent> voted(Voted voted) {
+    Attempt own = attempt.filter(one -> one.ballot.equals(voted.ballot())).orElse(null);
+    if (own == null || own.proposed.isEmpty()) {
+      return List.of();
+    }
+    own.votes.add(voted.from());
+    if (!roster().isDecidedBy(own.votes, own.lost)) {
+      return List.of();
+    }
+    return decided(own.proposed.get());
+  }
+
+  /** Applies a decided change, and returns the messages to the voters before and after it. */
+  protected final List<Sent> decided(Change change) {
+    Set<Voter> concerned = new TreeSet<>(roster().voters());
+    adopt(roster().after(change));
+    concerned.addAll(roster().voters());
+    concerned.remove(self);
+    Message news = new News(self, roster());
+    return concerned.stream().map(voter -> new Sent(voter, news)).toList();
+  }
+
+  private List<Sent> toVoters(Message message) {
+    return roster().voters().stream().map(voter -> new Sent(voter, message)).toList();
+  }
+}

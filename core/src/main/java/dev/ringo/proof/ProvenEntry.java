@@ -1,0 +1,98 @@
+package dev.ringo.proof;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Frame;
+import dev.ringo.format.ValueDigest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An entry without its value, and its place in the tree of its chunk.
+ *
+ * @param index from 1
+ * @param entry the bytes of the entry in hex, up to the value; all of them if the value is in a
+ *     file of its own
+ * @param path the proof of {@link MerkleTree#inclusion}, in hex
+ */
+public record ProvenEntry(long index, String entry, List<String> path) {
+
+  /**
+   * Creates the proof of an entry.
+   *
+   * @param entry the whole entry, with its notes
+   */
+  public static ProvenEntry of(long index, byte[] entry, List<byte[]> path) {
+    EntryScan scan = new EntryScan(entry, 0);
+    scan.next();
+    int length =
+        scan.isExternal()
+            ? entry.length
+            : entry.length - scan.frame().valueLength() - Frame.MAGIC_BYTES;
+    return new ProvenEntry(index, Hex.of(Arrays.copyOf(entry, length)), Hex.of(path));
+  }
+
+  /**
+   * Returns the frame of the entry if this value belongs to it, and the entry to a chunk with this
+   * root; empty if not.
+   */
+  public Optional<Frame> check(InputStream value, ChunkRoot chunk) throws IOException {
+    byte[] known = Hex.bytes("entry", entry);
+    try {
+      byte[] whole = isWhole(known) ? known : completed(known, value);
+      EntryScan scan = new EntryScan(whole, 0);
+      scan.next();
+      int valueAt = whole.length - scan.frame().valueLength() - Frame.MAGIC_BYTES;
+      boolean isRight =
+          scan.end() == whole.length
+              && scan.frame().isIntact()
+              // The frame of an erased entry names the entry's hash, and a forged one any hash.
+              && !Frame.at(whole, 0).has(Frame.ERASED)
+              && (scan.isExternal()
+                  ? whole == known && hasDigests(scan, value)
+                  : known.length == valueAt)
+              && isIn(chunk, MerkleTree.leaf(ErasedEntry.hash(whole, 0, whole.length)));
+      return isRight ? Optional.of(scan.frame()) : Optional.empty();
+    } catch (DamagedEntryException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isWhole(byte[] entry) {
+    try {
+      EntryScan scan = new EntryScan(entry, 0);
+      return scan.next() && scan.isExternal();
+    } catch (DamagedEntryException e) {
+      return false;
+    }
+  }
+
+  private static byte[] completed(byte[] head, InputStream value) throws IOException {
+    byte[] rest = value.readNBytes(Integer.MAX_VALUE / 2);
+    byte[] end = Frame.afterValue();
+    return ByteBuffer.allocate(head.length + rest.length + end.length)
+        .put(head)
+        .put(rest)
+        .put(end)
+        .array();
+  }
+
+  private static boolean hasDigests(EntryScan entry, InputStream value) throws IOException {
+    ValueDigest digest = new ValueDigest();
+    byte[] buffer = new byte[64 * 1024];
+    for (int read = value.read(buffer); read >= 0; read = value.read(buffer)) {
+      digest.add(ByteBuffer.wrap(buffer, 0, read));
+    }
+    return entry.externalValue().orElseThrow().isOf(digest.describe(entry.frame().id()));
+  }
+
+  private boolean isIn(ChunkRoot chunk, byte[] leaf) {
+    byte[] root = MerkleTree.rootOf(leaf, index - 1, chunk.entries(), Hex.hashes(path));
+    return chunk.root().equals(Hex.of(root));
+  }
+}

@@ -1,0 +1,342 @@
+package dev.ringo.replication;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The handling of puts to a domain's chunk: recognises entries that the log already has, and
+ * appends the new ones. Pure; one thread at a time.
+ */
+public final class Appender {
+
+  /** The state of the chunk that puts depend on. */
+  public interface Chunk {
+    /** Returns the newest entries of the log. */
+    KnownEntries known();
+
+    /** Returns {@link PutStatus#STORED} if so many bytes fit, else the reason to refuse them. */
+    PutStatus room(int bytes);
+
+    /** Counts appended bytes, including those of large values. */
+    void appended(long bytes);
+
+    /** Returns the seconds of a monotonic clock. */
+    long now();
+
+    /** Returns the number of idempotency keys that the node keeps for other chunks. */
+    default long otherKeys() {
+      return 0;
+    }
+
+    /**
+     * Returns the newest second in the ids of erased entries with this entry's key; -1 if there are
+     * none.
+     */
+    default long erasedUpTo(Frame entry) {
+      return -1;
+    }
+
+    /** Whether the log has an entry that {@link KnownEntries} cannot tell. */
+    boolean isStored(Frame entry);
+  }
+
+  /** The sender of entries. On the wire the order of the constants is fixed. */
+  public enum Origin {
+    /** A writer that may have sent the entries before. */
+    WRITER,
+    /**
+     * A returned copy. The idempotency keys of earlier chunks do not count for its entries, as they
+     * may have been read from that very copy.
+     */
+    COPY,
+    /** A writer that sends the entries for the first time. */
+    NEW
+  }
+
+  /**
+   * The outcome of a batch of entries.
+   *
+   * @param statuses of the entries in their order
+   * @param ids under which the entries are stored
+   * @param reached the highest index of these entries in the log; 0 if none is there
+   * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
+   */
+  public record Outcome(PutStatus[] statuses, long[] ids, long reached, long horizonSeconds) {}
+
+  private final Ownership ownership;
+  private final Chunk chunk;
+  private final long keySeconds;
+
+  /** The idempotency keys of the domain's earlier chunks; empty until they are read. */
+  private Optional<List<KnownKeys>> earlier;
+
+  /** The time after which all of these keys have expired. */
+  private long earlierUntil = Long.MAX_VALUE;
+
+  /**
+   * Creates the appender of a new ownership.
+   *
+   * @param isFirst whether the domain has no earlier chunk
+   * @param keySeconds lifetime of an idempotency key
+   */
+  public Appender(Ownership ownership, boolean isFirst, long keySeconds, Chunk chunk) {
+    this.ownership = ownership;
+    this.earlier = isFirst ? Optional.of(List.of()) : Optional.empty();
+    this.keySeconds = keySeconds;
+    this.chunk = chunk;
+  }
+
+  private static final class Item extends WrittenEntry {
+    final Optional<IdempotencyKey> key;
+    PutStatus status = PutStatus.STORED;
+    EntryId storedAs;
+
+    /** Whether the entry is omitted: an earlier chunk has it, or it was erased. */
+    boolean isElsewhere;
+
+    final long erasedUpTo;
+
+    /** Whether the entry is that of a copy that came back, and so was acknowledged. */
+    final boolean isHandedIn;
+
+    /** Whether the log has the entry, though it is not among the known ones. */
+    boolean isFound;
+
+    Item(EntryScan scan, long erasedUpTo, boolean isHandedIn) {
+      super(scan, scan.contentHash());
+      this.erasedUpTo = erasedUpTo;
+      this.isHandedIn = isHandedIn;
+      key = scan.idempotencyKey();
+      storedAs = id;
+    }
+
+    /** Whether this entry equals {@code first}, which was put with the same idempotency key. */
+    boolean isRepetitionOf(KnownEntries.Known first) {
+      return first.contentHash() == contentHash;
+    }
+  }
+
+  private Item item(EntryScan scan, boolean isHandedIn) {
+    Frame entry = scan.frame();
+    long erasedUpTo = entry.has(Frame.SKIP) ? Long.MAX_VALUE : chunk.erasedUpTo(entry);
+    Item item = new Item(scan, erasedUpTo, isHandedIn);
+    // Asked before any entry is taken, as the log may be damaged there.
+    item.isFound =
+        isHandedIn
+            && item.id.seconds() > erasedUpTo
+            && chunk.known().indexOf(item.id, item.contentHash) < KnownEntries.NEW
+            && chunk.isStored(entry);
+    return item;
+  }
+
+  /**
+   * Appends the entries that the log lacks.
+   *
+   * @param entries whole entries, as frames
+   * @throws DamagedEntryException if an entry is damaged; then none is appended
+   */
+  public Outcome put(byte[] entries, Origin origin) {
+    List<Item> items = new ArrayList<>();
+    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
+      items.add(item(scan, origin == Origin.COPY));
+    }
+    long now = chunk.now();
+    long next = ownership.log().last() + 1;
+    PutStatus room = room(entries.length);
+    long reached = 0;
+    long horizon = chunk.known().horizonSeconds();
+    PutStatus[] statuses = new PutStatus[items.size()];
+    long[] ids = new long[items.size()];
+    for (int i = 0; i < ids.length; i++) {
+      Item item = items.get(i);
+      judge(item, room, now);
+      if (item.status == PutStatus.FORGOTTEN) {
+        horizon = Math.max(horizon, item.erasedUpTo);
+      }
+      if (origin == Origin.NEW && item.index > 0 && item.storedAs.equals(item.id)) {
+        // Of many equal entries in a second some get the same id.
+        item.status = PutStatus.EQUAL_HAS_ID;
+        item.index = 0;
+      }
+      if (item.status == PutStatus.STORED && item.index == 0 && !item.isElsewhere) {
+        item.isNew = true;
+        item.index = next++;
+        remember(item, now);
+      }
+      reached = Math.max(reached, item.index);
+      statuses[i] = item.status;
+      ids[i] = item.storedAs.value();
+    }
+    appended(WrittenEntry.append(ownership, entries, items));
+    return new Outcome(statuses, ids, reached, horizon);
+  }
+
+  /**
+   * Appends the entries of a returned copy that the log lacks.
+   *
+   * @return false if there is no room now
+   */
+  public boolean handIn(byte[] entries) {
+    if (room(entries.length) != PutStatus.STORED) {
+      return false;
+    }
+    byte[] missing = missing(entries);
+    long index = ownership.log().last();
+    int count = 0;
+    for (EntryScan scan = new EntryScan(missing, 0); scan.next(); count++) {
+      Item item = item(scan, false);
+      item.index = ++index;
+      remember(item, chunk.now());
+    }
+    if (count > 0) {
+      ownership.append(missing, count);
+      appended(missing);
+    }
+    return true;
+  }
+
+  /** Returns the entries of a returned copy that the log lacks. */
+  public byte[] missing(byte[] entries) {
+    long now = chunk.now();
+    ByteArrayOutputStream missing = new ByteArrayOutputStream();
+    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
+      Item item = item(scan, true);
+      judge(item, PutStatus.SEALED, now);
+      if (item.status == PutStatus.SEALED) {
+        missing.write(entries, item.start, item.end - item.start);
+      }
+    }
+    return missing.toByteArray();
+  }
+
+  private PutStatus room(int bytes) {
+    return ownership.isSealed() ? PutStatus.SEALED : chunk.room(bytes);
+  }
+
+  /**
+   * Decides whether to append, skip or refuse an entry. An entry of a returned copy was
+   * acknowledged, so it is appended unless the log has it, even if another entry has its id or
+   * idempotency key. The keys of earlier chunks do not count for it, as they may have been read
+   * from that very copy.
+   */
+  private void judge(Item item, PutStatus room, long now) {
+    boolean asksEarlier = !item.isHandedIn;
+    KnownEntries entries = chunk.known();
+    Optional<KnownEntries.Known> withKey =
+        item.key.flatMap(key -> entries.withKey(key, item.contentHash, now));
+    Optional<KnownEntries.Known> before =
+        asksEarlier ? item.key.flatMap(key -> earlier(key, item, now)) : Optional.empty();
+    long index = entries.indexOf(item.id, item.contentHash);
+    if (index > 0) {
+      item.index = index;
+    } else if (item.id.seconds() <= item.erasedUpTo) {
+      if (asksEarlier) {
+        // A writer whose clock is slow put the entry after the erasure.
+        item.status = PutStatus.FORGOTTEN;
+      } else {
+        item.isElsewhere = true;
+      }
+    } else if (withKey.filter(item::isRepetitionOf).isPresent()) {
+      item.index = withKey.get().index();
+      item.storedAs = withKey.get().id();
+    } else if (before.filter(item::isRepetitionOf).isPresent()) {
+      item.isElsewhere = true;
+      item.storedAs = before.get().id();
+    } else if (asksEarlier && (withKey.isPresent() || before.isPresent())) {
+      item.status = PutStatus.IDEMPOTENCY_KEY_REUSED;
+    } else if (item.isFound) {
+      item.index = ownership.log().last();
+    } else if (!item.isHandedIn && index == KnownEntries.TAKEN) {
+      item.status = PutStatus.ID_TAKEN;
+    } else if (!item.isHandedIn && index == KnownEntries.FORGOTTEN) {
+      item.status = PutStatus.FORGOTTEN;
+    } else if (room == PutStatus.SEALED) {
+      item.status = room;
+    } else if (item.key.isPresent() && !hasRoomForKey(now)) {
+      item.status = PutStatus.TOO_MANY_IDEMPOTENCY_KEYS;
+    } else if (item.key.isPresent()
+        && ((asksEarlier && earlier.isEmpty()) || !entries.knowsKeys(now))) {
+      // Not known yet: this chunk or an earlier one may have an entry with this key.
+      item.status = PutStatus.UNAVAILABLE;
+    } else {
+      item.status = room;
+    }
+  }
+
+  private Optional<KnownEntries.Known> earlier(IdempotencyKey key, Item item, long now) {
+    forgetEarlier(now);
+    Optional<KnownEntries.Known> other = Optional.empty();
+    for (KnownKeys keys : earlier.orElse(List.of())) {
+      Optional<KnownEntries.Known> found = keys.find(key, item.contentHash);
+      if (found.isPresent() && item.isRepetitionOf(found.get())) {
+        return found;
+      } else if (found.isPresent()) {
+        other = found;
+      }
+    }
+    return other;
+  }
+
+  private void forgetEarlier(long now) {
+    if (now > earlierUntil) {
+      earlier = Optional.of(List.of());
+    }
+  }
+
+  /**
+   * Sets the keys of earlier chunks, those of the newest one first. Until then, new entries with a
+   * key are refused.
+   */
+  public void earlierKeys(List<KnownKeys> keys) {
+    earlier = Optional.of(keys);
+    earlierUntil = chunk.now() + keySeconds;
+  }
+
+  /** Whether there is room for a new key. Drops keys that have probably expired, if necessary. */
+  private boolean hasRoomForKey(long now) {
+    if (!chunk.known().hasRoomForKey(chunk.otherKeys() + earlierKeys(), now)) {
+      earlier =
+          earlier.map(all -> all.stream().filter(k -> !k.areLikelyOver(keySeconds, now)).toList());
+    }
+    return chunk.known().hasRoomForKey(chunk.otherKeys() + earlierKeys(), now);
+  }
+
+  private long earlierKeys() {
+    return earlier.orElse(List.of()).stream().mapToLong(KnownKeys::size).sum();
+  }
+
+  /** Returns the number of idempotency keys that are kept for new entries of the chunk. */
+  public long keys() {
+    long now = chunk.now();
+    forgetEarlier(now);
+    return ownership.isSealed() ? 0 : chunk.known().keys(now) + earlierKeys();
+  }
+
+  private void remember(Item item, long now) {
+    chunk.known().add(item.id, item.contentHash, item.index);
+    KnownEntries.Known entry = new KnownEntries.Known(item.id, item.contentHash, item.index);
+    item.key.ifPresent(key -> chunk.known().addKey(key, entry, now));
+  }
+
+  private void appended(byte[] entries) {
+    if (entries.length > 0) {
+      chunk.appended(entries.length + externalBytes(entries));
+    }
+  }
+
+  /** Returns the bytes of the values that are stored in separate files. */
+  private static long externalBytes(byte[] entries) {
+    long bytes = 0;
+    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
+      bytes += scan.storedBytes() - scan.frame().length();
+    }
+    return bytes;
+  }
+}

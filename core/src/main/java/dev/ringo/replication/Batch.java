@@ -1,0 +1,148 @@
+package dev.ringo.replication;
+
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Consecutive entries of a log, all of one epoch, as encoded frames. The bytes are shared and must
+ * not be modified.
+ */
+public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes) {
+
+  /** The kind of the entries. Only {@link #DATA} and {@link #COMPACTED} may have more than one. */
+  public enum Kind {
+    DATA,
+    /** The first entry of an ownership, with the list of copies. */
+    BARRIER,
+    COPIES,
+    /** Ends the chunk: no data follow. */
+    SEAL,
+    /** Records that the domain's next chunk exists. */
+    NEXT,
+    /** A compacted span of a table's entries, see {@link CompactedSpan}. */
+    COMPACTED;
+
+    public boolean hasEntries() {
+      return this == DATA || this == COMPACTED;
+    }
+
+    public boolean listsCopies() {
+      return this == BARRIER || this == COPIES;
+    }
+  }
+
+  /** Returns the first entry of an ownership, which states the list of copies in force. */
+  static Batch barrier(CopiesAt copies) {
+    return listing(Kind.BARRIER, Frame.BARRIER, copies);
+  }
+
+  static Batch copies(CopiesAt copies) {
+    return listing(Kind.COPIES, Frame.COPIES, copies);
+  }
+
+  static Batch seal(LogPosition at) {
+    return mark(Kind.SEAL, Frame.SEAL, at);
+  }
+
+  static Batch next(LogPosition at) {
+    return mark(Kind.NEXT, Frame.NEXT, at);
+  }
+
+  private static Batch mark(Kind kind, int flag, LogPosition at) {
+    byte[] frame = Frame.control(flag, new byte[0]);
+    return new Batch(at.epoch(), at.index(), 1, kind, frame);
+  }
+
+  private static Batch listing(Kind kind, int flag, CopiesAt copies) {
+    List<ReplicaId> members = copies.copies().members();
+    ByteBuffer list = ByteBuffer.allocate((3 + members.size() * 4) * Long.BYTES);
+    list.putLong(copies.forced().epoch().number());
+    list.putLong(copies.forced().epoch().claimant());
+    list.putLong(copies.forced().index());
+    for (ReplicaId member : members) {
+      list.putLong(member.node().position().high());
+      list.putLong(member.node().position().low());
+      list.putLong(member.store());
+      list.putLong(member.copy());
+    }
+    byte[] frame = Frame.control(flag, list.array());
+    LogPosition at = copies.position();
+    return new Batch(at.epoch(), at.index(), 1, kind, frame);
+  }
+
+  /** Returns the list of copies in a batch of kind {@link Kind#BARRIER} or {@link Kind#COPIES}. */
+  CopiesAt copies() {
+    ByteBuffer list = ByteBuffer.wrap(Frame.at(bytes, 0).value());
+    Epoch forcedBy = new Epoch(list.getLong(), list.getLong());
+    LogPosition forced = new LogPosition(forcedBy, list.getLong());
+    List<ReplicaId> members = new ArrayList<>();
+    while (list.hasRemaining()) {
+      NodeId node = new NodeId(new RingPosition(list.getLong(), list.getLong()));
+      members.add(new ReplicaId(node, list.getLong(), list.getLong()));
+    }
+    return new CopiesAt(new LogPosition(epoch, first), new Copies(members), forced);
+  }
+
+  public long last() {
+    return first + count - 1;
+  }
+
+  /** Returns the part of this batch from an index on, which must be in the batch. */
+  public Batch from(long index) {
+    return between(index, last());
+  }
+
+  /** Returns the entries between two indexes of this batch, both included. */
+  public Batch between(long from, long to) {
+    if (from == first && to == last()) {
+      return this;
+    }
+    if (kind == Kind.COMPACTED) {
+      return CompactedSpan.of(this).between(from, to).batch(epoch, from, to);
+    }
+    int start = offsetOf(0, from - first);
+    int end = offsetOf(start, to - from + 1);
+    return new Batch(
+        epoch, from, (int) (to - from + 1), kind, Arrays.copyOfRange(bytes, start, end));
+  }
+
+  private int offsetOf(int start, long entries) {
+    EntryScan scan = new EntryScan(bytes, start);
+    for (long i = 0; i < entries; i++) {
+      scan.next();
+    }
+    return scan.end();
+  }
+
+  /** Whether {@code next} directly continues this batch, so that the two can be joined. */
+  boolean joins(Batch next) {
+    return kind == Kind.DATA
+        && next.kind == Kind.DATA
+        && epoch.equals(next.epoch)
+        && last() + 1 == next.first;
+  }
+
+  static Batch join(List<Batch> parts) {
+    Batch head = parts.get(0);
+    if (parts.size() == 1) {
+      return head;
+    }
+    ByteArrayOutputStream joined =
+        new ByteArrayOutputStream(parts.stream().mapToInt(part -> part.bytes.length).sum());
+    parts.forEach(part -> joined.writeBytes(part.bytes));
+    int count = parts.stream().mapToInt(Batch::count).sum();
+    return new Batch(head.epoch, head.first, count, head.kind, joined.toByteArray());
+  }
+
+  @Override
+  public String toString() {
+    return kind + " " + first + ".." + last() + "@" + epoch;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.ringo.replication;
+
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The entries that compaction left of a span of a table's log: a batch of kind {@link
+ * Batch.Kind#COMPACTED}.
+ *
+ * @param completeFrom index from which on the live map equals that of an uncompacted log: omitted
+ *     entries were overwritten or deleted by then
+ * @param newestSecond the newest second in the ids of all entries up to there, also omitted ones
+ * @param entries the remaining entries, in the order of their indexes
+ */
+public record CompactedSpan(long completeFrom, long newestSecond, List<Left> entries) {
+
+  /** An entry, as whole frames, and its index. */
+  public record Left(long index, byte[] entry) {}
+
+  private static final int HEAD_BYTES = 2 * Long.BYTES;
+
+  public CompactedSpan {
+    entries = List.copyOf(entries);
+  }
+
+  /** Returns the size of an entry in a compacted batch. */
+  public static int bytesOf(byte[] entry) {
+    return Long.BYTES + entry.length;
+  }
+
+  /** Returns the batch that spans the indexes from {@code first} to {@code last}, both included. */
+  public Batch batch(Epoch epoch, long first, long last) {
+    int bytes = HEAD_BYTES + entries.stream().mapToInt(left -> bytesOf(left.entry())).sum();
+    ByteBuffer value = ByteBuffer.allocate(bytes).putLong(completeFrom).putLong(newestSecond);
+    entries.forEach(left -> value.putLong(left.index()).put(left.entry()));
+    byte[] frame = Frame.control(Frame.COMPACTED, value.array());
+    return new Batch(epoch, first, Math.toIntExact(last - first + 1), Batch.Kind.COMPACTED, frame);
+  }
+
+  /**
+   * Decodes a batch of kind {@link Batch.Kind#COMPACTED}.
+   *
+   * @throws dev.ringo.format.DamagedEntryException if its CRC is wrong
+   */
+  public static CompactedSpan of(Batch batch) {
+    byte[] value = Frame.at(batch.bytes(), 0).value();
+    ByteBuffer in = ByteBuffer.wrap(value);
+    long completeFrom = in.getLong();
+    long newestSecond = in.getLong();
+    List<Left> entries = new ArrayList<>();
+    while (in.hasRemaining()) {
+      long index = in.getLong();
+      EntryScan scan = new EntryScan(value, in.position());
+      scan.next();
+      byte[] entry = new byte[scan.end() - scan.start()];
+      in.get(entry);
+      entries.add(new Left(index, entry));
+    }
+    return new CompactedSpan(completeFrom, newestSecond, entries);
+  }
+
+  /** Returns the part of the span between two indexes, both included. */
+  CompactedSpan between(long from, long to) {
+    return new CompactedSpan(
+        completeFrom,
+        newestSecond,
+        entries.stream().filter(left -> left.index() >= from && left.index() <= to).toList());
+  }
+}

@@ -1,0 +1,54 @@
+package dev.ringo.replication;
+
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ExternalValue;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Entries as separate byte arrays.
+ *
+ * @param each the frames of each entry
+ */
+record Entries(List<byte[]> each) {
+
+  static Entries in(byte[] batch) {
+    List<byte[]> each = new ArrayList<>();
+    for (EntryScan scan = new EntryScan(batch, 0); scan.next(); ) {
+      each.add(Arrays.copyOfRange(batch, scan.start(), scan.end()));
+    }
+    return new Entries(each);
+  }
+
+  boolean isEmpty() {
+    return each.isEmpty();
+  }
+
+  byte[] bytes() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    each.forEach(bytes::writeBytes);
+    return bytes.toByteArray();
+  }
+
+  /** Returns the values that are stored in separate files. */
+  List<ExternalValue> values() {
+    return each.stream().flatMap(entry -> valueOf(entry).stream()).toList();
+  }
+
+  /** Returns the entries that do not refer to these values. */
+  Entries without(Set<String> values) {
+    return new Entries(
+        each.stream()
+            .filter(entry -> valueOf(entry).filter(v -> values.contains(v.name())).isEmpty())
+            .toList());
+  }
+
+  private static Optional<ExternalValue> valueOf(byte[] entry) {
+    EntryScan scan = new EntryScan(entry, 0);
+    return scan.next() ? scan.externalValue() : Optional.empty();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.ringo.format.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class EncryptionTest {
+
+  private static final int BLOCK = 1 << 16;
+
+  /** Number of bytes that encryption adds to each block. */
+  private static final int TAG = 16;
+
+  @TempDir private Path directory;
+  private Encryption encryption;
+
+  @BeforeEach
+  void makeKey() throws IOException {
+    encryption = with("a".repeat(64) + "\n");
+  }
+
+  private Encryption with(String key) throws IOException {
+    return Encryption.with(Files.writeString(directory.resolve("key"), key));
+  }
+
+  private byte[] encrypted(byte[] bytes) throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (OutputStream out = encryption.encrypting(file)) {
+      out.write(bytes, 0, bytes.length / 3);
+      out.write(bytes, bytes.length / 3, bytes.length - bytes.length / 3);
+    }
+    return file.toByteArray();
+  }
+
+  private static byte[] decrypted(Encryption key, byte[] file) throws IOException {
+    return Encryption.decoded(new ByteArrayInputStream(file), () -> key).readAllBytes();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, BLOCK - 1, BLOCK, BLOCK + 1, 3 * BLOCK, 200_000})
+  void whatIsEncryptedIsDecrypted(int length) throws IOException {
+    byte[] bytes = new byte[length];
+    new Random(length).nextBytes(bytes);
+    byte[] file = encrypted(bytes);
+    assertThat(decrypted(encryption, file)).isEqualTo(bytes);
+    assertThat(encrypted(bytes)).isNotEqualTo(file);
+  }
+
+  @Test
+  void decryptedBytesCanBeSkipped() throws IOException {
+    byte[] bytes = new byte[10 * BLOCK];
+    new Random(1).nextBytes(bytes);
+    InputStream file = new ByteArrayInputStream(encrypted(bytes));
+    InputStream in = Encryption.decoded(file, () -> encryption);
+    in.skipNBytes(7 * BLOCK);
+    assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(bytes, 7 * BLOCK, bytes.length));
+  }
+
+  @Test
+  void aChangedOrMissingByteOrBlockIsNoticed() throws IOException {
+    byte[] file = encrypted(new byte[2 * BLOCK + 5]);
+    for (int place : new int[] {10, 50, BLOCK + 100, file.length - 1}) {
+      byte[] changed = file.clone();
+      changed[place] ^= 1;
+      assertThatThrownBy(() -> decrypted(encryption, changed)).isInstanceOf(IOException.class);
+    }
+    for (int missing : new int[] {1, 5 + TAG, 5 + TAG + BLOCK + TAG}) {
+      byte[] shortened = Arrays.copyOf(file, file.length - missing);
+      assertThatThrownBy(() -> decrypted(encryption, shortened)).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void anotherKeyDecryptsNothingAndAShortOneIsRefused() throws IOException {
+    byte[] file = encrypted(new byte[10]);
+    Encryption other = with("b".repeat(64));
+    assertThatThrownBy(() -> decrypted(other, file)).hasMessageContaining("wrong key");
+    assertThatThrownBy(() -> with("too short"))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("fewer than 32 bytes");
+  }
+}

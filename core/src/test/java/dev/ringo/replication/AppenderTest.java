@@ -1,0 +1,106 @@
+package dev.ringo.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.KnownEntries.Known;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Puts whose idempotency key belongs to more than one entry. */
+final class AppenderTest extends OwnershipScript implements Appender.Chunk {
+
+  private static final IdempotencyKey KEY = new IdempotencyKey(1, 2);
+
+  private final KnownEntries known = new KnownEntries(new KnownEntries.Limits(10, 10, 600), 0);
+  private final Appender appender = new Appender(ownership, true, 600, this);
+
+  @BeforeEach
+  void start() {
+    serve();
+  }
+
+  /** A new owner reads the keys of a minute more than their lifetime, the oldest first. */
+  @Test
+  void aKeyThatWasUsedAgainAfterItsTimeLeadsToItsLastUseAfterATakeover() {
+    known.addKey(KEY, stored(1, 'a'), now(), -630);
+    known.addKey(KEY, stored(611, 'b'), now(), -20);
+    assertIsStoredAs('b', 611);
+    known.addKey(KEY, stored(621, 'a'), now(), -10);
+    assertIsStoredAs('a', 621);
+  }
+
+  @Test
+  void aPutAndAHandedInEntryWithTheSameKeyCanBothBeRepeated() {
+    appender.put(entry(1, 'a'), Origin.WRITER);
+    assertThat(appender.handIn(entry(2, 'b'))).isTrue();
+    assertIsStoredAs('a', 1);
+    assertIsStoredAs('b', 2);
+    assertThat(appender.put(entry(3, 'c'), Origin.WRITER).statuses())
+        .containsExactly(PutStatus.IDEMPOTENCY_KEY_REUSED);
+  }
+
+  @Test
+  void putsWithTheSameKeyInTwoEarlierChunksCanBothBeRepeated() {
+    KnownKeys older = new KnownKeys();
+    older.add(KEY, stored(1, 'a'), now(), now());
+    KnownKeys newer = new KnownKeys();
+    newer.add(KEY, stored(2, 'b'), now(), now());
+    appender.earlierKeys(List.of(newer, older));
+    assertIsStoredAs('a', 1);
+    assertIsStoredAs('b', 2);
+    assertThat(appender.put(entry(3, 'c'), Origin.WRITER).statuses())
+        .containsExactly(PutStatus.IDEMPOTENCY_KEY_REUSED);
+  }
+
+  private void assertIsStoredAs(char value, int second) {
+    Appender.Outcome repeated = appender.put(entry(630, value), Origin.WRITER);
+    assertThat(repeated.statuses()).containsExactly(PutStatus.STORED);
+    assertThat(repeated.ids()).containsExactly(id(second).value());
+  }
+
+  private static EntryId id(int second) {
+    return new EntryId((long) second << Integer.SIZE);
+  }
+
+  private static byte[] entry(int second, char value) {
+    byte[] note = KEY.note();
+    byte[] frame = Frame.encode(id(second), 0, new byte[] {'k'}, new byte[] {(byte) value});
+    return ByteBuffer.allocate(note.length + frame.length).put(note).put(frame).array();
+  }
+
+  private static Known stored(int second, char value) {
+    EntryScan scan = new EntryScan(entry(second, value), 0);
+    scan.next();
+    return new Known(id(second), scan.contentHash(), second);
+  }
+
+  @Override
+  public KnownEntries known() {
+    return known;
+  }
+
+  @Override
+  public PutStatus room(int bytes) {
+    return PutStatus.STORED;
+  }
+
+  @Override
+  public void appended(long bytes) {}
+
+  @Override
+  public long now() {
+    return 0;
+  }
+
+  @Override
+  public boolean isStored(Frame entry) {
+    return false;
+  }
+}

@@ -1,0 +1,96 @@
+package dev.ringo.http.auth;
+
+import dev.ringo.format.file.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The administrator's token that a cluster without tokens creates. Each node that finds no token
+ * offers one of the same name, and the table takes one of the offers. An offer is written to a file
+ * first and stays the same until its outcome is known, so that no crash loses the secret.
+ */
+final class FirstToken {
+
+  static final String NAME = "admin";
+
+  /** The file with the offered secret, until it is known whether the table took the offer. */
+  private final Optional<Path> offer;
+
+  private final CompletableFuture<String> made = new CompletableFuture<>();
+  private Optional<String> offered;
+
+  /**
+   * Creates the first token of a node.
+   *
+   * @param directory for the file {@code admin-token} with the secret
+   */
+  FirstToken(Optional<Path> directory) {
+    this.offer = directory.map(path -> path.resolve("admin-token.offered"));
+    this.offered = offer.filter(Files::exists).flatMap(FirstToken::read);
+  }
+
+  /** Completes with the secret if the table took this node's offer. */
+  CompletableFuture<String> made() {
+    return made;
+  }
+
+  synchronized String offer() {
+    if (offered.isEmpty()) {
+      String secret = Secret.of(NAME);
+      offer.ifPresent(path -> write(path, secret));
+      offered = Optional.of(secret);
+    }
+    return offered.get();
+  }
+
+  /** Compares the token in the table with the offer of this node. */
+  synchronized void found(TokenHolder admin) {
+    if (offered.isPresent()) {
+      boolean isTaken = admin.has(Secret.hash(offered.get()));
+      offer.ifPresent(path -> settle(path, isTaken));
+      if (isTaken) {
+        made.complete(offered.get());
+      }
+      offered = Optional.empty();
+    }
+  }
+
+  /** Reads the offer of an earlier process. Ignores an incomplete file. */
+  private static Optional<String> read(Path path) {
+    try {
+      String line = Files.readString(path, StandardCharsets.ISO_8859_1);
+      return line.startsWith(NAME) && line.endsWith("\n")
+          ? Optional.of(line.strip())
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void write(Path path, String secret) {
+    try {
+      Disk.replaceSecret(path, secret + "\n");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Moves the secret to its final file, or deletes it if the table took another offer. */
+  private static void settle(Path path, boolean isTaken) {
+    try {
+      if (isTaken) {
+        Files.move(path, path.resolveSibling("admin-token"), StandardCopyOption.REPLACE_EXISTING);
+      } else {
+        Files.deleteIfExists(path);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package dev.ringo.http.auth;
+
+import dev.ringo.http.exchange.Right;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A token in its table, as JSON and without its secret. Times are in seconds since 1970.
+ *
+ * @param hash of the secret
+ * @param rights the names that each right applies to, as {@link NamePattern}s
+ * @param expires 0 for never
+ * @param requests most requests a second on each node, 0 for no limit
+ * @param bytes most bytes a second on each node, 0 for no limit
+ */
+public record Token(
+    String hash,
+    Map<Right, List<String>> rights,
+    long created,
+    long expires,
+    long requests,
+    long bytes) {}

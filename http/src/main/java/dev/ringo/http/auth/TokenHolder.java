@@ -1,0 +1,82 @@
+package dev.ringo.http.auth;
+
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.Right;
+import dev.ringo.monitoring.RateLimit;
+import dev.ringo.ring.DomainName;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The holder of a token, with the rates of the token's requests and bytes on this node.
+ *
+ * @param hash of the secret
+ * @param names the names for each right, including the names of rights that include this one
+ */
+record TokenHolder(
+    String name,
+    Token token,
+    byte[] hash,
+    RateLimit requests,
+    RateLimit bytes,
+    long madeNanos,
+    Map<Right, List<NamePattern>> names)
+    implements Caller {
+
+  private static final long NEW_NANOS = Duration.ofSeconds(10).toNanos();
+
+  static TokenHolder of(String name, Token token) {
+    Map<Right, List<NamePattern>> names = new EnumMap<>(Right.class);
+    for (Right right : Right.values()) {
+      List<NamePattern> covered = new ArrayList<>();
+      token
+          .rights()
+          .forEach(
+              (given, patterns) -> {
+                if (given.includes(right)) {
+                  patterns.forEach(text -> NamePattern.parse(text).ifPresent(covered::add));
+                }
+              });
+      names.put(right, List.copyOf(covered));
+    }
+    return new TokenHolder(
+        name,
+        token,
+        Base64.getDecoder().decode(token.hash()),
+        new RateLimit(token.requests()),
+        new RateLimit(token.bytes()),
+        System.nanoTime(),
+        names);
+  }
+
+  /** Compares hashes in constant time. */
+  boolean has(byte[] hashOfSecret) {
+    return MessageDigest.isEqual(hash, hashOfSecret);
+  }
+
+  boolean isExpired() {
+    return token.expires() > 0 && Instant.now().getEpochSecond() >= token.expires();
+  }
+
+  /** Whether this node must have received the token by now, unless the token was revoked. */
+  boolean isOld() {
+    return System.nanoTime() - madeNanos > NEW_NANOS;
+  }
+
+  @Override
+  public boolean may(Right right, Optional<DomainName> name) {
+    for (NamePattern pattern : names.get(right)) {
+      if (name.isPresent() ? pattern.covers(name.get()) : pattern.coversAll()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,344 @@
+package dev.ringo.http.auth;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.event.Logging;
+import akka.stream.Materializer;
+import akka.stream.RestartSettings;
+import akka.stream.SystemMaterializer;
+import akka.stream.javadsl.RestartSource;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Codec;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.http.exchange.Right;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.replica.StoreHealth;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.Absent;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableChange;
+import dev.ringo.client.TableChange.CaughtUp;
+import dev.ringo.client.TableChange.Deleted;
+import dev.ringo.client.TableChange.Put;
+import dev.ringo.client.TableChange.Reset;
+import dev.ringo.client.TableCursor;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The tokens of the cluster. They are in a table, and each node watches it and keeps all tokens in
+ * memory, so that a check sends no message. Only an unknown token is looked up in the table, as it
+ * may be new. While the table is unavailable, known tokens stay valid.
+ */
+public final class Tokens implements Extension {
+
+  /** Most tokens that may exist, as each node keeps all of them in memory. */
+  static final int MOST = 10_000;
+
+  private static final ExtensionId<Tokens> ID = new OnePerSystem<>(Tokens::new);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+
+  /** Number of unknown tokens that are looked up at the same time. */
+  private static final int MOST_LOOKUPS = 16;
+
+  private static final Failure TOO_MANY_LOOKUPS = Failure.busy("check of unknown tokens");
+
+  private final TokenSettings settings;
+  private final Optional<TokenHolder> administrator;
+  private final FirstToken first;
+  private final AtomicInteger lookups = new AtomicInteger();
+
+  /** Null if the settings turn tokens off, whatever the other nodes do. */
+  private final Table<String, Token> table;
+
+  /** Null unless the settings leave it to the other nodes whether tokens are on. */
+  private final Catalog catalog;
+
+  /** Whether the settings turn tokens on, or this node started with a copy of their table. */
+  private volatile boolean areOnHere;
+
+  /** Completes when this node has found out whether other nodes have tokens on. */
+  private final CompletableFuture<Boolean> asked = new CompletableFuture<>();
+
+  private final Materializer streams;
+  private final AtomicBoolean isFollowing = new AtomicBoolean();
+
+  private volatile Map<String, TokenHolder> known = new ConcurrentHashMap<>();
+
+  private Tokens(ActorSystem<?> system) {
+    settings = TokenSettings.of(system.settings().config());
+    administrator = settings.adminSecret().map(Tokens::administrator);
+    first = new FirstToken(settings.directory());
+    table =
+        settings.isOn() || settings.followsOthers()
+            ? RingoClient.get(system)
+                .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.json(Token.class))
+                .withGets(GetOptions.within(LOOKUP_TIMEOUT))
+            : null;
+    catalog = settings.followsOthers() ? Catalog.get(system) : null;
+    streams = SystemMaterializer.get(system).materializer();
+    areOnHere = settings.isOn();
+    if (!areOn() && catalog != null && catalog.isKept()) {
+      // After a restart of all nodes, the catalog lacks the table for a while.
+      StoreHealth.get(system).hasCopy(ChunkId.of(0, Route.TOKEN_TABLE)).thenAccept(this::decide);
+    } else {
+      asked.complete(true);
+    }
+  }
+
+  private void decide(boolean hasCopy) {
+    areOnHere = hasCopy;
+    if (areOn()) {
+      asked.complete(true);
+      return;
+    }
+    Source.tick(Duration.ZERO, ASK_AGAIN, Route.TOKEN_TABLE)
+        .mapAsync(1, name -> catalog.askReachable(name, ASK_TIMEOUT))
+        .filter(isSure -> areOn() || isSure)
+        .take(1)
+        .runForeach(isSure -> asked.complete(true), streams);
+  }
+
+  private void follow() {
+    if (isFollowing.compareAndSet(false, true)) {
+      RestartSettings restarts =
+          RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2)
+              .withLogSettings(RestartSettings.createLogSettings(Logging.DebugLevel()));
+      RestartSource.withBackoff(restarts, this::load).runWith(Sink.ignore(), streams);
+    }
+  }
+
+  public static Tokens get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  private static TokenHolder administrator(String secret) {
+    return TokenHolder.of("admin-token-file", token(secret, Map.of(Right.ADMIN, List.of("*"))));
+  }
+
+  private static Token token(String secret, Map<Right, List<String>> rights) {
+    return new Token(hash(secret), rights, Instant.now().getEpochSecond(), 0, 0, 0);
+  }
+
+  static String hash(String secret) {
+    return Base64.getEncoder().encodeToString(Secret.hash(secret));
+  }
+
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /**
+   * Whether requests need a token. If the settings leave that open, the other nodes decide: the
+   * table of tokens exists as soon as one of them has tokens on. After its deletion they stay on.
+   */
+  public boolean areOn() {
+    boolean areOn =
+        areOnHere
+            || (catalog != null
+                && (catalog.find(Route.TOKEN_TABLE).isPresent()
+                    || catalog.isDeleted(Route.TOKEN_TABLE)));
+    if (areOn && !isFollowing.get()) {
+      follow();
+    }
+    return areOn;
+  }
+
+  /** Whether {@link #areOn} can be trusted. At the start, all reachable nodes have to answer. */
+  boolean isDecided() {
+    return asked.isDone() || areOn();
+  }
+
+  /** Completes with true when {@link #isDecided} holds, or with false after the timeout. */
+  CompletionStage<Boolean> awaitDecision(Duration timeout) {
+    return asked.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Completes with the secret of the cluster's first token if this node created it. */
+  public CompletionStage<String> first() {
+    return first.made().copy();
+  }
+
+  Map<String, TokenHolder> all() {
+    return known;
+  }
+
+  /** Loads all tokens, and then follows their changes without an end. */
+  private Source<NotUsed, NotUsed> load() {
+    Map<String, TokenHolder> loaded = new ConcurrentHashMap<>();
+    return Source.completionStage(
+            table.create(TableOptions.within(LOOKUP_TIMEOUT).withPartitions(1).onAllNodes()))
+        .flatMapConcat(
+            created -> {
+              if (created instanceof CreateTableResult.TableNotCreated failed) {
+                throw new ReadException(failed.failure());
+              }
+              return table.watch(TableCursor.START);
+            })
+        .mapAsync(1, change -> apply(change, loaded))
+        .mapError(
+            Throwable.class,
+            failure -> {
+              boolean isNews = known == loaded;
+              LOG.atLevel(isNews ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.DEBUG)
+                  .log("Cannot watch the token table; known tokens remain valid: {}", failure + "");
+              return failure;
+            });
+  }
+
+  private CompletionStage<NotUsed> apply(
+      TableChange<String, Token> change, Map<String, TokenHolder> tokens) {
+    if (change instanceof Put<String, Token> put) {
+      TokenHolder holder = TokenHolder.of(put.key(), put.value());
+      tokens.put(put.key(), holder);
+      // Until the watch has caught up, the token may be an older one than this node's offer.
+      if (known == tokens && put.key().equals(FirstToken.NAME)) {
+        first.found(holder);
+      }
+    } else if (change instanceof Deleted<String, Token> deleted) {
+      tokens.remove(deleted.key());
+    } else if (change instanceof Reset<String, Token> reset) {
+      tokens.keySet().removeIf(reset.covers());
+    } else if (change instanceof CaughtUp<String, Token>) {
+      known = tokens;
+      Optional.ofNullable(tokens.get(FirstToken.NAME)).ifPresent(first::found);
+      if (tokens.isEmpty() && administrator.isEmpty()) {
+        return makeFirst();
+      }
+    }
+    return CompletableFuture.completedFuture(NotUsed.getInstance());
+  }
+
+  /** Offers a first token. The watch of the table shows which offer the table took. */
+  private CompletionStage<NotUsed> makeFirst() {
+    Token offer = token(first.offer(), Map.of(Right.ADMIN, List.of("*")));
+    return table
+        .putIfAbsent(FirstToken.NAME, offer)
+        .thenApply(
+            result -> {
+              if (result instanceof FailedResult failed) {
+                throw new ReadException(failed.failure());
+              }
+              return NotUsed.getInstance();
+            });
+  }
+
+  /** Finds the holder of a secret. The version is 0 if this node knows the token. */
+  CompletionStage<FetchResult<TokenHolder>> find(String secret) {
+    byte[] hash = Secret.hash(secret);
+    if (administrator.isPresent() && administrator.get().has(hash)) {
+      return done(new Present<>(0, administrator.get()));
+    }
+    String name = secret.substring(0, Math.max(0, secret.indexOf('.')));
+    TokenHolder holder = known.get(name);
+    if (holder != null && holder.has(hash)) {
+      return done(new Present<>(0, holder));
+    }
+    return isName(name) ? lookUp(name, hash) : done(new Absent<>());
+  }
+
+  private CompletionStage<FetchResult<TokenHolder>> lookUp(String name, byte[] hash) {
+    if (lookups.incrementAndGet() > MOST_LOOKUPS) {
+      lookups.decrementAndGet();
+      return done(new NotFetched<>(TOO_MANY_LOOKUPS));
+    }
+    return table
+        .fetch(name)
+        .whenComplete((found, bug) -> lookups.decrementAndGet())
+        .thenApply(found -> holder(name, hash, found));
+  }
+
+  private static FetchResult<TokenHolder> holder(
+      String name, byte[] hash, FetchResult<Token> found) {
+    if (found instanceof NotFetched<Token> failed) {
+      return new NotFetched<>(failed.failure());
+    } else if (found instanceof Present<Token> present) {
+      TokenHolder holder = TokenHolder.of(name, present.value());
+      return holder.has(hash) ? new Present<>(present.version(), holder) : new Absent<>();
+    }
+    return new Absent<>();
+  }
+
+  /** Whether a token is still valid while one of its requests is under way. */
+  boolean isValid(TokenHolder holder) {
+    TokenHolder now = known.get(holder.name());
+    boolean isThere = now != null && now.token().hash().equals(holder.token().hash());
+    // A token that was looked up may be missing from the known ones for a moment.
+    return !holder.isExpired()
+        && (isThere || !holder.isOld() || administrator.filter(holder::equals).isPresent());
+  }
+
+  /** Deletes a token. Returns empty if it does not exist. */
+  CompletionStage<Optional<WriteResult>> revoke(String name, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return until(deadline)
+        .fetch(name)
+        .thenCompose(
+            found ->
+                found instanceof NotFetched<Token> failed
+                    ? done(Optional.of(new WriteResult.NotWritten(failed.failure())))
+                    : found instanceof Present<Token>
+                        ? until(deadline).delete(name).thenApply(Optional::of)
+                        : done(Optional.empty()));
+  }
+
+  private Table<String, Token> until(long deadlineNanos) {
+    Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+    return table.withGets(GetOptions.within(left)).withWriteTimeout(left);
+  }
+
+  private static <T> CompletionStage<T> done(T result) {
+    return CompletableFuture.completedFuture(result);
+  }
+
+  /** Stores a token, unless there is a valid one of the same name. */
+  CompletionStage<WriteResult> create(String name, Token token, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return until(deadline)
+        .fetch(name)
+        .thenCompose(
+            found -> {
+              if (found instanceof NotFetched<Token> failed) {
+                return done(new WriteResult.NotWritten(failed.failure()));
+              } else if (found instanceof Present<Token> present) {
+                return TokenHolder.of(name, present.value()).isExpired()
+                    ? until(deadline).compareAndSet(name, present.version(), token)
+                    : done(new WriteResult.Conflict(present.version()));
+              }
+              return until(deadline).putIfAbsent(name, token);
+            });
+  }
+}

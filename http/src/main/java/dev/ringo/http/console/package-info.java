@@ -1,0 +1,2 @@
+/** The static files of the web console. */
+package dev.ringo.http.console;

@@ -1,2 +1,0 @@
-/** Requests for domains and tables, and the streams that answer them. */
-package dev.ringo.http.data;

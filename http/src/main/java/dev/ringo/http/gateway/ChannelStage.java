@@ -1,0 +1,244 @@
+package dev.ringo.http.gateway;
+
+import akka.Done;
+import akka.stream.StreamTcpException;
+import akka.stream.stage.AsyncCallback;
+import akka.util.ByteString;
+import dev.ringo.http.exchange.FlowStage;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.timeout.IdleStateEvent;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * A stream stage for one connection: writes the bytes that flow in to the channel, and emits the
+ * bytes that the channel receives. Can be run once. Akka's own stage takes a third more of a
+ * gateway's processor time, as two more threads take part in each request.
+ */
+final class ChannelStage extends FlowStage<ByteString, ByteString> {
+
+  /** Received bytes that may wait to be emitted. Beyond them, the channel is not read. */
+  private static final int MOST_WAITING = 64 * 1024;
+
+  private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+
+  private final Channel channel;
+
+  /**
+   * Creates the stage for a new connection.
+   *
+   * @param channel has automatic reading off, so that no byte is lost before the stage runs
+   */
+  ChannelStage(Channel channel) {
+    this.channel = channel;
+  }
+
+  /** Resets a connection, so that a partial reply does not look complete. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  static void reset(Channel channel) {
+    if (channel.isOpen()) {
+      channel.config().setOption(ChannelOption.SO_LINGER, 0);
+      channel.close();
+    }
+  }
+
+  @Override
+  protected FlowLogic logic() {
+    return new Logic();
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private final class Logic extends FlowLogic {
+
+    private final AsyncCallback<ByteString> received = createAsyncCallback(this::onReceived);
+    private final AsyncCallback<Done> writable = createAsyncCallback(done -> pullNext());
+    private final AsyncCallback<Done> ended = createAsyncCallback(done -> onEnd());
+    private final AsyncCallback<Done> closed = createAsyncCallback(done -> onClosed());
+    private final Queue<ByteString> waiting = new ArrayDeque<>();
+
+    /** Received bytes that are not emitted yet; guarded by this, as Netty's threads add to them. */
+    private int waitingBytes;
+
+    /** Whether received bytes are dropped; guarded by this. */
+    private boolean discards;
+
+    private boolean hasEnded;
+    private boolean isLast;
+    private boolean isClosed;
+
+    /** Bytes of a reply that arrived here after the connection was closed. */
+    private int lost;
+
+    @Override
+    public void preStart() {
+      channel.pipeline().addLast(new Events());
+      channel.closeFuture().addListener(end -> closed.invoke(Done.getInstance()));
+      channel.config().setAutoRead(true);
+      pull(in);
+    }
+
+    /** Counts received bytes. Stops reading at once if too many wait, as the stage may run late. */
+    private synchronized void count(int bytes) {
+      waitingBytes += bytes;
+      channel.config().setAutoRead(discards || waitingBytes <= MOST_WAITING);
+    }
+
+    /**
+     * Goes on reading, and drops the bytes: closing a connection with unread bytes would reset it,
+     * and the other side might miss the end of the reply.
+     */
+    private synchronized void discard() {
+      discards = true;
+      count(0);
+    }
+
+    private void onReceived(ByteString bytes) {
+      if (isAvailable(out)) {
+        pass(bytes);
+      } else if (!isClosed(out)) {
+        waiting.add(bytes);
+      }
+    }
+
+    private void pass(ByteString bytes) {
+      push(out, bytes);
+      count(-bytes.size());
+    }
+
+    @Override
+    public void onPull() {
+      ByteString next = waiting.poll();
+      if (next == null) {
+        return;
+      }
+      pass(next);
+      if (hasEnded && waiting.isEmpty()) {
+        complete(out);
+      }
+    }
+
+    @Override
+    public void onDownstreamFinish(Throwable cause) {
+      waiting.clear();
+      discard();
+    }
+
+    @Override
+    public void onPush() {
+      ByteString bytes = grab(in);
+      if (isClosed) {
+        lost += bytes.size();
+        if (lost > MOST_WAITING) {
+          onTimer("closed");
+        } else {
+          pull(in);
+        }
+        return;
+      }
+      ByteBuf buffer = channel.alloc().ioBuffer(bytes.size());
+      bytes.getByteBuffers().forEach(buffer::writeBytes);
+      channel.writeAndFlush(buffer, channel.voidPromise());
+      if (channel.isWritable()) {
+        pull(in);
+      }
+    }
+
+    private void pullNext() {
+      if (!isClosed(in) && !hasBeenPulled(in)) {
+        pull(in);
+      }
+    }
+
+    /** Handles the end of the received bytes. The other side may still read. */
+    private void onEnd() {
+      hasEnded = true;
+      if (waiting.isEmpty()) {
+        complete(out);
+      }
+    }
+
+    /**
+     * Lets a short reply end although its client is gone, so that it frees its memory at once. Akka
+     * HTTP would cancel it only after two seconds.
+     */
+    private void onClosed() {
+      isClosed = true;
+      waiting.clear();
+      onEnd();
+      pullNext();
+      scheduleOnce("closed", LAST_MOMENT);
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      failStage(new StreamTcpException("the connection was lost"));
+    }
+
+    @Override
+    public void onUpstreamFinish() {
+      isLast = true;
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void postStop() {
+      discard();
+      if (!isLast) {
+        channel.eventLoop().execute(() -> reset(channel));
+      }
+    }
+
+    /** Closes the connection, and resets it if a part of a reply has not left yet. */
+    private void close() {
+      ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+      if (unsent == null || unsent.isEmpty()) {
+        channel.close();
+      } else {
+        reset(channel);
+      }
+    }
+
+    /** The handler that passes the channel's events to the stage. */
+    private final class Events extends SimpleChannelInboundHandler<ByteBuf> {
+
+      @Override
+      protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+        byte[] copy = new byte[bytes.readableBytes()];
+        bytes.readBytes(copy);
+        count(copy.length);
+        received.invoke(ByteString.fromArrayUnsafe(copy));
+      }
+
+      @Override
+      public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (channel.isWritable()) {
+          writable.invoke(Done.getInstance());
+        }
+      }
+
+      @Override
+      public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+          ended.invoke(Done.getInstance());
+        } else if (event instanceof IdleStateEvent || event instanceof SslCloseCompletionEvent) {
+          close();
+        }
+      }
+
+      @Override
+      public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        close();
+      }
+    }
+  }
+}

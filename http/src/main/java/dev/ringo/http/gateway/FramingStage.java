@@ -1,0 +1,112 @@
+package dev.ringo.http.gateway;
+
+import akka.stream.TLSProtocol.SessionBytes;
+import akka.stream.TLSProtocol.SslTlsInbound;
+import akka.util.ByteString;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Charge;
+import dev.ringo.http.exchange.FlowStage;
+import java.util.Optional;
+
+/**
+ * The stage that passes complete heads and parts of bodies to Akka HTTP's parser. After a fault in
+ * a body, the parser sees a body that is cut off. Instead of a faulty head, it gets a request with
+ * the fault's name as its method, which {@link UnreadableRequest} answers in its turn.
+ */
+final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
+
+  /** Bytes of a head that are free; only longer heads take from the budget. */
+  private static final int SHORT_HEAD = 4096;
+
+  /** Number of small arrays that are joined, as each takes more memory than its bytes. */
+  private static final int MOST_PIECES = 16;
+
+  private final ByteBudget heads;
+
+  /**
+   * Creates the stage for one connection.
+   *
+   * @param heads the budget of all connections for long heads, whose senders need no token
+   */
+  FramingStage(ByteBudget heads) {
+    this.heads = heads;
+  }
+
+  @Override
+  protected FlowLogic logic() {
+    return new Logic();
+  }
+
+  private final class Logic extends FlowLogic {
+
+    private final Framing framing = new Framing();
+    private final Charge charge = Charge.to(heads);
+    private ByteString held = ByteString.emptyByteString();
+    private int pieces;
+    private int charged;
+    private boolean isRefused;
+
+    @Override
+    public void postStop() {
+      charge.close();
+    }
+
+    @Override
+    public void onPush() {
+      ByteString bytes = grab(in);
+      if (isRefused) {
+        // Closing with unread bytes would reset the connection, and might lose the reply.
+        pull(in);
+        return;
+      }
+      int passed = framing.read(bytes.toArrayUnsafe());
+      ByteString all = held.concat(bytes);
+      ByteString checked =
+          passed == 0 ? ByteString.emptyByteString() : all.dropRight(bytes.size() - passed);
+      hold(all.drop(checked.size()), passed > 0);
+      Optional<Framing.Fault> fault = framing.fault().or(this::lackOfRoom);
+      if (fault.isPresent()) {
+        refuse(checked, fault.get());
+      } else if (checked.isEmpty()) {
+        pull(in);
+      } else {
+        pass(checked);
+      }
+    }
+
+    private void hold(ByteString rest, boolean isNew) {
+      pieces = isNew ? 0 : pieces + 1;
+      held = pieces % MOST_PIECES == 0 ? rest.compact() : rest;
+    }
+
+    private Optional<Framing.Fault> lackOfRoom() {
+      int bytes = Math.max(0, framing.headBytes() - SHORT_HEAD);
+      // Most heads are short, and need not wait for the budget's lock.
+      if (bytes != charged && !charge.hold(bytes)) {
+        return Optional.of(Framing.Fault.BUSY);
+      }
+      charged = bytes;
+      return Optional.empty();
+    }
+
+    /** Passes bytes on in the form that Akka HTTP's parser takes, also without encryption. */
+    private void pass(ByteString bytes) {
+      push(out, new SessionBytes(null, bytes));
+    }
+
+    private void refuse(ByteString checked, Framing.Fault fault) {
+      isRefused = true;
+      held = ByteString.emptyByteString();
+      charge.close();
+      ByteString last =
+          framing.isInBody()
+              ? checked
+              : checked.concat(ByteString.fromString(fault.name() + " / HTTP/1.1\r\n\r\n"));
+      if (!last.isEmpty()) {
+        pass(last);
+      }
+      complete(out);
+      pull(in);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.ringo.http.gateway;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.stream.SystemMaterializer;
+import akka.stream.javadsl.Flow;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.RingoClient;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.HostNames;
+import dev.ringo.http.management.Metrics;
+import dev.ringo.monitoring.LoadMeter;
+import dev.ringo.rpc.tls.Certificates;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The HTTP server of a node, compatible with the Erlang gateway. All that it holds has a limit. */
+public final class Gateway {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
+  private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+
+  private final HttpPort port;
+  private final Connections connections;
+
+  /** Completes when the gateway stops; endless replies end then. */
+  private final CompletableFuture<Done> ending;
+
+  private Gateway(HttpPort port, Connections connections, CompletableFuture<Done> ending) {
+    this.port = port;
+    this.connections = connections;
+    this.ending = ending;
+  }
+
+  /**
+   * Listens on a host and port (0 for any free port), and returns the address. Fails with a {@link
+   * java.net.BindException} if the port is in use.
+   */
+  public static CompletionStage<InetSocketAddress> bind(
+      ActorSystem<?> system, RingoClient client, String host, int port) {
+    Config config =
+        ConfigFactory.parseMap(Map.of("ringo.http.host", host, "ringo.http.port", port))
+            .withFallback(system.settings().config());
+    Optional<Supplier<SSLEngine>> tls = Certificates.of(config).map(own -> own::forClients);
+    return bind(system, client, GatewaySettings.of(config), tls).thenApply(Gateway::address);
+  }
+
+  /**
+   * Listens until the coordinated shutdown's phase {@code service-requests-done}.
+   *
+   * @param tls creates an engine for each connection; empty for unencrypted connections
+   */
+  static CompletionStage<Gateway> bind(
+      ActorSystem<?> system,
+      RingoClient client,
+      GatewaySettings settings,
+      Optional<Supplier<SSLEngine>> tls) {
+    Connections connections = new Connections();
+    CompletableFuture<Done> ending = new CompletableFuture<>();
+    RequestHandler handler =
+        handler(
+            system,
+            client,
+            settings,
+            tls.isPresent() ? HostNames.ANY : settings.hostNames(),
+            connections::count,
+            ending);
+    ConnectionStage stage =
+        new ConnectionStage(settings.maxConnections(), connections, handler::handle);
+    return HttpPort.bind(system, settings, tls, Flow.fromGraph(stage))
+        .thenApply(
+            port -> {
+              Gateway gateway = new Gateway(port, connections, ending);
+              gateway.endWith(system, settings.timeouts().longest());
+              LOG.info(
+                  "Gateway listening on {} with a limit of {} connections",
+                  gateway.address(),
+                  settings.maxConnections());
+              return gateway;
+            });
+  }
+
+  static RequestHandler handler(
+      ActorSystem<?> system,
+      RingoClient client,
+      GatewaySettings settings,
+      HostNames names,
+      IntSupplier connections,
+      CompletableFuture<Done> ending) {
+    return new RequestHandler(
+        new GatewayContext(
+            client,
+            names,
+            settings.budgets(),
+            settings.timeouts(),
+            settings.bodies(),
+            settings.signOfLife(),
+            SystemMaterializer.get(system).materializer(),
+            ending),
+        new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections));
+  }
+
+  /**
+   * Ends the gateway with the actor system. A node that the cluster has removed waits for no reply:
+   * its requests reach no copies any more, and it can join again only after its end.
+   */
+  private void endWith(ActorSystem<?> system, Duration deadline) {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    Optional<CoordinatedShutdown.Reason> removed =
+        Optional.of(CoordinatedShutdown.clusterDowningReason());
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceRequestsDone(),
+        "end-gateway-" + address().getPort(),
+        () -> end(shutdown.getShutdownReason().equals(removed) ? Duration.ZERO : deadline));
+  }
+
+  public InetSocketAddress address() {
+    return port.address();
+  }
+
+  /** Refuses new connections, closes idle ones, and waits for replies until the deadline. */
+  public CompletionStage<Done> end(Duration deadline) {
+    ending.complete(Done.getInstance());
+    return port.unbind()
+        .thenCompose(unbound -> connections.end(deadline))
+        .thenCompose(allEnded -> port.end(LAST_MOMENT));
+  }
+}

@@ -1,0 +1,146 @@
+package dev.ringo.http.gateway;
+
+import akka.http.javadsl.settings.ServerSettings;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import dev.ringo.http.exchange.BodyLimits;
+import dev.ringo.http.exchange.Budgets;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.HostNames;
+import dev.ringo.http.exchange.IncomingBody;
+import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.auth.TokenSettings;
+import dev.ringo.journal.ConfigSection;
+import dev.ringo.client.ValueLimits;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The checked settings of {@code ringo.http} and {@code ringo.value}. Sizes are in bytes.
+ *
+ * @param names the host names, besides the host, by which browsers may call the gateway
+ * @param maxConnections number of connections that are served at once; as many more, up to {@link
+ *     #REFUSED_AT_ONCE}, get a 503
+ * @param signOfLife interval of the signs of life that waiting clients get
+ */
+public record GatewaySettings(
+    String host,
+    int port,
+    Set<String> names,
+    ValueLimits values,
+    int maxConnections,
+    Budgets budgets,
+    BodyLimits bodies,
+    Timeouts timeouts,
+    Duration signOfLife,
+    ServerSettings server) {
+
+  /** Number of connections beyond the limit that are accepted, to answer them with an error. */
+  static final int REFUSED_AT_ONCE = 1024;
+
+  /** Memory of an idle connection in bytes, encrypted or not. */
+  private static final int CONNECTION_BYTES = 24 * 1024;
+
+  private static final int DESCRIPTORS_FOR_THE_REST = 1024;
+
+  /** Reads the configuration, or fails with the key of a wrong setting. */
+  public static GatewaySettings of(Config config) {
+    try {
+      TokenSettings.of(config);
+      return read(config);
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the names that browsers may use, including the host to listen on. */
+  HostNames hostNames() {
+    return new HostNames(
+        Stream.concat(names.stream(), Stream.of(host))
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static GatewaySettings read(Config config) {
+    Config http = config.getConfig("ringo.http");
+    ConfigSection section = new ConfigSection(http, "ringo.http");
+    ValueLimits values = ValueLimits.from(config.getConfig("ringo"));
+    // The budgets have room for at least one value.
+    long one = values.max() > values.inline() ? IncomingBody.IN_FILE : values.inline();
+    int port = http.getInt("port");
+    section.require(port >= 0 && port <= 65_535, "port", "0 to 65535");
+    int connections = section.atLeastOne("max-connections");
+    long connectionMemory = section.bytesOrShare("connection-memory");
+    Budgets budgets =
+        new Budgets(
+            new ByteBudget(Math.max(one, section.bytesOrShare("max-upload-bytes"))),
+            new ByteBudget(Math.max(one, section.bytesOrShare("max-reply-bytes"))),
+            new ByteBudget(section.bytesOrShare("watch-memory")));
+    long drain = http.getBytes("drain-limit");
+    section.require(drain >= 0, "drain-limit", "0 or more");
+    Timeouts timeouts = timeouts(section);
+    int inForce = connectionsInForce(connections, connectionMemory / CONNECTION_BYTES);
+    ServerSettings server = server(config, inForce, values.max() + drain);
+    Duration idle = section.positive("server.idle-timeout");
+    Duration sign = section.positive("heartbeat-interval");
+    section.require(
+        sign.compareTo(idle) < 0, "heartbeat-interval", "less than ringo.http.server.idle-timeout");
+    Duration body = section.positive("body-timeout");
+    long slowest = http.getBytes("min-upload-bytes-per-second");
+    section.require(slowest >= 1, "min-upload-bytes-per-second", "1 or more bytes");
+    section.require(
+        idle.compareTo(timeouts.longest()) > 0 && idle.compareTo(body) > 0,
+        "server.idle-timeout",
+        "more than ringo.http.timeout.max and ringo.http.body-timeout");
+    return new GatewaySettings(
+        http.getString("host"),
+        port,
+        Set.copyOf(http.getStringList("allowed-hosts")),
+        values,
+        inForce,
+        budgets,
+        new BodyLimits(drain, body, slowest),
+        timeouts,
+        sign,
+        server);
+  }
+
+  private static Timeouts timeouts(ConfigSection section) {
+    return new Timeouts(
+        section.positive("timeout.create"),
+        section.positive("timeout.put"),
+        section.positive("timeout.get"),
+        section.positive("timeout.monitoring"),
+        section.positive("timeout.max"));
+  }
+
+  /**
+   * Configures Akka HTTP. Its limit for bodies is one chunk higher than the gateway's: the body
+   * would seem cut off if the chunk that exceeds the gateway's limit did not arrive whole.
+   */
+  private static ServerSettings server(Config config, int maxConnections, long mostBytes) {
+    Config overrides = config.getConfig("ringo.http.server").atPath("akka.http.server");
+    ServerSettings settings = ServerSettings.create(overrides.withFallback(config));
+    return settings
+        .withMaxConnections(maxConnections + Math.min(REFUSED_AT_ONCE, maxConnections))
+        .withParserSettings(
+            settings
+                .getParserSettings()
+                .withMaxContentLength(mostBytes + settings.getParserSettings().getMaxChunkSize()));
+  }
+
+  /** Limits the number of connections to those that memory and file descriptors allow. */
+  private static int connectionsInForce(int wanted, long roomFor) {
+    long limit = Math.min(wanted, roomFor);
+    if (ManagementFactory.getOperatingSystemMXBean()
+        instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
+      long spare = unix.getMaxFileDescriptorCount() - REFUSED_AT_ONCE - DESCRIPTORS_FOR_THE_REST;
+      limit = Math.min(limit, spare);
+    }
+    return (int) Math.max(limit, 1);
+  }
+}

@@ -1,0 +1,168 @@
+package dev.ringo.http.gateway;
+
+import akka.Done;
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.Http;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.Materializer;
+import akka.stream.SystemMaterializer;
+import akka.stream.TLSProtocol.SendBytes;
+import akka.stream.javadsl.Flow;
+import akka.util.ByteString;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.SingleChunkReplies;
+import dev.ringo.rpc.EventLoops;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.AbstractNioChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * An open port for HTTP/1.1, with TLS if there is a source of engines for it. Joins the same layers
+ * as Akka HTTP, but puts {@link FramingStage} in front of the parser, and uses Netty for the
+ * connections. On a node, Netty shares its threads with the actors.
+ */
+@SuppressWarnings("FutureReturnValueIgnored")
+final class HttpPort {
+
+  /** Bytes that each connection adds to the shared budget for long heads. */
+  private static final int LONG_HEADS = 4096;
+
+  private final ServerSettings server;
+  private final Optional<Supplier<SSLEngine>> tls;
+  private final Flow<ByteString, ByteString, NotUsed> http;
+  private final Materializer materializer;
+  private final EventLoopGroup threads;
+  private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private Channel listener;
+
+  private HttpPort(
+      ActorSystem<?> system,
+      GatewaySettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+    this.server = settings.server();
+    this.tls = tls;
+    ByteBudget heads = new ByteBudget((long) settings.maxConnections() * LONG_HEADS);
+    this.http =
+        Flow.fromGraph(new FramingStage(heads))
+            .via(handler.join(Http.get(system).serverLayer(server)))
+            .map(output -> SingleChunkReplies.corrected(((SendBytes) output).bytes()));
+    this.materializer = SystemMaterializer.get(system).materializer();
+    this.threads = EventLoops.of(system);
+  }
+
+  static CompletionStage<HttpPort> bind(
+      ActorSystem<?> system,
+      GatewaySettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+    HttpPort port = new HttpPort(system, settings, tls, handler);
+    CompletableFuture<HttpPort> bound = new CompletableFuture<>();
+    port.listen(settings.host(), settings.port())
+        .addListener(
+            (ChannelFuture done) -> {
+              if (done.isSuccess()) {
+                bound.complete(port);
+              } else {
+                bound.completeExceptionally(done.cause());
+              }
+            });
+    return bound;
+  }
+
+  private ChannelFuture listen(String host, int port) {
+    ChannelInitializer<Channel> initializer =
+        new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel connection) {
+            serve(connection);
+          }
+        };
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(threads)
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_BACKLOG, server.getBacklog())
+            .childOption(ChannelOption.AUTO_READ, false)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            // A client may end its requests and still wait for the replies.
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(initializer)
+            .bind(host, port);
+    listener = bound.channel();
+    return bound;
+  }
+
+  private void serve(Channel connection) {
+    open.add(connection);
+    Channel port = connection.parent();
+    acceptUpToLimit(port);
+    connection.closeFuture().addListener(closed -> acceptUpToLimit(port));
+    long idle = server.getTimeouts().idleTimeout().toNanos();
+    Socket socket =
+        ((SocketChannel) ((AbstractNioChannel.NioUnsafe) connection.unsafe()).ch()).socket();
+    server.getSocketOptions().forEach(option -> option.afterConnect(socket));
+    tls.ifPresent(engines -> connection.pipeline().addLast(new SslHandler(engines.get())));
+    connection
+        .pipeline()
+        // The pieces of a reply are written together, but none waits for later ones.
+        .addLast(
+            new FlushConsolidationHandler(
+                FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
+        .addLast(new IdleStateHandler(true, 0, 0, idle, TimeUnit.NANOSECONDS));
+    http.join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
+  }
+
+  private synchronized void acceptUpToLimit(Channel port) {
+    if (port.isOpen()) {
+      port.config().setAutoRead(open.size() < server.getMaxConnections());
+    }
+  }
+
+  InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  /** Stops accepting connections. */
+  CompletionStage<Done> unbind() {
+    CompletableFuture<Done> unbound = new CompletableFuture<>();
+    listener.close().addListener(closed -> unbound.complete(Done.getInstance()));
+    return unbound;
+  }
+
+  /** Waits for the last bytes to leave, and then resets the connections that are still open. */
+  CompletionStage<Done> end(Duration timeout) {
+    CompletableFuture<Done> ended = new CompletableFuture<>();
+    threads.schedule(
+        () ->
+            open.forEach(channel -> channel.eventLoop().execute(() -> ChannelStage.reset(channel))),
+        timeout.toNanos(),
+        TimeUnit.NANOSECONDS);
+    open.newCloseFuture().addListener(closed -> ended.complete(Done.getInstance()));
+    return ended;
+  }
+}

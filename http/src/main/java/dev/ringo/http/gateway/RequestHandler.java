@@ -1,0 +1,159 @@
+package dev.ringo.http.gateway;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.http.auth.Access;
+import dev.ringo.http.auth.TokenRequests;
+import dev.ringo.http.auth.Tokens;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.RequestId;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.http.exchange.SingleChunkReplies;
+import dev.ringo.http.exchange.Uploads;
+import dev.ringo.http.gateway.data.DomainRequests;
+import dev.ringo.http.gateway.data.ErasureRequests;
+import dev.ringo.http.gateway.data.ProofRequests;
+import dev.ringo.http.gateway.data.RuleRequests;
+import dev.ringo.http.gateway.data.TableRequests;
+import dev.ringo.http.management.ClusterManagement;
+import dev.ringo.http.management.Metrics;
+import dev.ringo.http.management.Monitoring;
+import io.opentelemetry.api.trace.Span;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The handler of all requests. Logs unexpected failures, and answers them with a 500. */
+final class RequestHandler {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
+
+  private static final Operation CROSS_SITE =
+      Operation.reply(
+          ErrorCode.CROSS_SITE.reply(
+              "Cross-site writes are not allowed. Send the request from this gateway's own page"
+            + " or from outside a browser."));
+
+  private final GatewayContext context;
+  private final ActorSystem<?> system;
+  private final Uploads uploads;
+  private final DomainRequests domains;
+  private final TableRequests tables;
+  private final RuleRequests rules;
+  private final ErasureRequests erasures;
+  private final ProofRequests proofs;
+  private final Access access;
+  private final TokenRequests tokens;
+  private final Metrics metrics;
+  private final Monitoring monitoring;
+  private final ClusterManagement management;
+
+  RequestHandler(GatewayContext context, Metrics metrics) {
+    this.context = context;
+    this.system = Adapter.toTyped(context.materializer().system());
+    this.uploads = new Uploads(context);
+    this.domains = new DomainRequests(context);
+    this.tables = new TableRequests(context);
+    this.rules = new RuleRequests(context.client());
+    this.erasures = new ErasureRequests(context.client());
+    this.proofs = new ProofRequests(system, context.budgets().replies());
+    Tokens known = Tokens.get(system);
+    this.access = new Access(known);
+    this.tokens = new TokenRequests(known);
+    this.management = new ClusterManagement(context);
+    this.metrics = metrics;
+    this.monitoring =
+        new Monitoring(context.client(), metrics, known.areOn(), system.settings().config());
+  }
+
+  /** Answers a request. Neither this method nor its result fails. */
+  CompletionStage<HttpResponse> handle(HttpRequest request) {
+    long begin = System.nanoTime();
+    RequestId id = RequestId.of(request);
+    try {
+      Call call = Call.of(request, context.timeouts());
+      Span span = Tracing.begin(call);
+      return answer(call)
+          .exceptionally(bug -> internalError(id, bug))
+          .thenApply(
+              reply -> {
+                metrics.count(call, reply, System.nanoTime() - begin);
+                Tracing.end(span, reply);
+                HttpResponse named = reply.addHeader(id.header());
+                return request.method() == HttpMethods.HEAD
+                    ? ValueLength.addedTo(named)
+                    : SingleChunkReplies.framed(request, named);
+              });
+    } catch (RuntimeException bug) {
+      return CompletableFuture.completedFuture(internalError(id, bug).addHeader(id.header()));
+    }
+  }
+
+  private CompletionStage<HttpResponse> answer(Call call) {
+    Optional<HttpResponse> otherHost = context.names().refusal(call);
+    CompletionStage<HttpResponse> reply =
+        otherHost.isPresent()
+            ? answer(call, Operation.reply(otherHost.get()))
+            : !call.isGet() && call.isFromOtherSite()
+                ? answer(call, CROSS_SITE)
+                : access
+                    .admit(call, this::operation)
+                    .thenCompose(operation -> answer(call, operation));
+    return isTable(call) ? reply.thenApply(Replies::asJson) : reply;
+  }
+
+  private CompletionStage<HttpResponse> answer(Call call, Operation operation) {
+    return operation.takesBody()
+        ? operation.answer()
+        : uploads
+            .drain(call.request())
+            .thenCompose(
+                broken ->
+                    broken.map(why -> Operation.reply(why.reply())).orElse(operation).answer());
+  }
+
+  private static boolean isTable(Call call) {
+    return call.route() == Route.TABLE || call.route() == Route.ENTRY;
+  }
+
+  private Operation operation(Call call) {
+    Optional<HttpResponse> wrongMethod = call.route().refusal(call.request().method());
+    Operation operation =
+        wrongMethod.isPresent() ? Operation.reply(wrongMethod.get()) : asked(call);
+    Optional<HttpResponse> refusal = call.parameters().refusal();
+    return refusal
+        .or(() -> operation.takesBody() ? Uploads.refusal(call) : Optional.empty())
+        .map(Operation::reply)
+        .orElse(operation);
+  }
+
+  private Operation asked(Call call) {
+    return switch (call.route()) {
+      case DOMAINS, DOMAIN, VALUES -> domains.of(call);
+      case TABLE, ENTRY -> tables.of(call);
+      case RULES -> rules.of(call);
+      case STATE, PROOF -> proofs.of(call);
+      case ERASURES -> erasures.list(call, () -> ClusterClock.get(system).now());
+      case TOKENS, TOKEN -> tokens.of(call);
+      case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> management.of(call);
+      default -> monitoring.of(call);
+    };
+  }
+
+  private static HttpResponse internalError(RequestId id, Throwable bug) {
+    LOG.error("Request {} failed unexpectedly", id.text(), bug);
+    return Replies.unknown(
+        ErrorCode.INTERNAL.reply(
+            "Internal error; see the node's log. If this was a put, its outcome is unknown."));
+  }
+}

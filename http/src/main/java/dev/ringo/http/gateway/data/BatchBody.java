@@ -1,0 +1,95 @@
+package dev.ringo.http.gateway.data;
+
+import akka.util.ByteString;
+import dev.ringo.format.Frame;
+import dev.ringo.http.gateway.data.BatchItem.Malformed;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The body of a batch, cut into items up to the first malformed one. For one thread at a time. */
+abstract class BatchBody {
+
+  private final long drainLimit;
+  private ByteString rest = ByteString.emptyByteString();
+  private boolean isOver;
+  private long dropped;
+
+  BatchBody(long drainLimit) {
+    this.drainLimit = drainLimit;
+  }
+
+  final boolean wantsMore() {
+    return dropped <= drainLimit;
+  }
+
+  /** Adds bytes, and returns the items that are now complete. */
+  final List<BatchItem> add(ByteString part) {
+    List<BatchItem> items = new ArrayList<>();
+    if (isOver) {
+      dropped += part.size();
+      return items;
+    }
+    rest = rest.concat(part);
+    Optional<BatchItem> item = tryNext();
+    while (item.isPresent()) {
+      items.add(item.get());
+      item = isOver ? Optional.empty() : tryNext();
+    }
+    rest = rest.compact();
+    return items;
+  }
+
+  private Optional<BatchItem> tryNext() {
+    Optional<BatchItem> item = next();
+    if (item.filter(found -> found instanceof Malformed).isPresent()) {
+      isOver = true;
+      rest = ByteString.emptyByteString();
+    }
+    return item;
+  }
+
+  /** Returns the item that the end of the body completes, if there is one. */
+  final List<BatchItem> end() {
+    return isOver || rest.isEmpty() ? List.of() : last().map(List::of).orElseGet(List::of);
+  }
+
+  /** Ends the body early, with a malformed item for the reason. */
+  final List<BatchItem> breakOff(Refusal why) {
+    List<BatchItem> last = isOver ? List.of() : List.of(new Malformed(why));
+    isOver = true;
+    return last;
+  }
+
+  final ByteString rest() {
+    return rest;
+  }
+
+  final void take(int bytes) {
+    rest = rest.drop(bytes);
+  }
+
+  /** Returns the next item if it is complete, or already known to be malformed. */
+  abstract Optional<BatchItem> next();
+
+  /** Returns the item that the remaining bytes are when the body has ended. */
+  abstract Optional<BatchItem> last();
+
+  static BatchItem malformed(ErrorCode code, String message) {
+    return new Malformed(new Refusal(code, message));
+  }
+
+  static BatchItem tooLarge(int maxValue) {
+    return malformed(
+        ErrorCode.VALUE_TOO_LARGE,
+        "A value in a batch must not exceed " + maxValue + " bytes. Put larger values individually.");
+  }
+
+  static BatchItem wrongKey(long length) {
+    return malformed(
+        ErrorCode.BAD_ITEM,
+        "A key must be 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + length + ".");
+  }
+}

@@ -1,0 +1,25 @@
+package dev.ringo.http.gateway.data;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.http.exchange.Refusal;
+import java.util.Optional;
+
+sealed interface BatchItem {
+
+  /** An item to put. An item that is restored has the id of its entry. */
+  record Wanted(
+      byte[] key, byte[] value, Optional<String> idempotencyKey, Optional<EntryId> restored)
+      implements BatchItem {
+
+    Wanted(byte[] key, byte[] value, Optional<String> idempotencyKey) {
+      this(key, value, idempotencyKey, Optional.empty());
+    }
+
+    int bytes() {
+      return key.length + value.length;
+    }
+  }
+
+  /** A malformed item, which ends the batch. */
+  record Malformed(Refusal why) implements BatchItem {}
+}

@@ -1,0 +1,39 @@
+package dev.ringo.http.gateway.data;
+
+import akka.http.javadsl.model.HttpMethods;
+import dev.ringo.http.exchange.Call;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The range of a value that a request asks for (RFC 9110, 14.2). {@code to} is exclusive. */
+record ByteRange(long from, long to) {
+
+  private static final Pattern ONE = Pattern.compile("bytes *= *(\\d{0,18})-(\\d{0,18}) *");
+
+  /** Parses the range. Empty if the reply has the whole value, as it has for several ranges. */
+  static Optional<ByteRange> of(Call call, String tag, long length) {
+    Matcher one = ONE.matcher(call.header("Range").orElse(""));
+    if (!call.is(HttpMethods.GET)
+        || !one.matches()
+        || !call.header("If-Range").orElse(tag).equals(tag)) {
+      return Optional.empty();
+    }
+    long first = one.group(1).isEmpty() ? -1 : Long.parseLong(one.group(1));
+    long last = one.group(2).isEmpty() ? -1 : Long.parseLong(one.group(2));
+    if (first < 0) {
+      return last < 0
+          ? Optional.empty()
+          : Optional.of(new ByteRange(Math.max(0, length - last), length));
+    } else if (last < 0) {
+      return Optional.of(new ByteRange(first, length));
+    }
+    return first <= last
+        ? Optional.of(new ByteRange(first, Math.min(length, last + 1)))
+        : Optional.empty();
+  }
+
+  boolean isEmpty() {
+    return from >= to;
+  }
+}

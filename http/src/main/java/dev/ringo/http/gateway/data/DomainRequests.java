@@ -1,0 +1,251 @@
+package dev.ringo.http.gateway.data;
+
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.CreateFailed;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Scan;
+import dev.ringo.format.Frame;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Parameters;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.exchange.Uploads;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
+import dev.ringo.ring.DomainName;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+public final class DomainRequests {
+
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
+  /** Bytes that an item's number adds to the idempotency key of its batch. */
+  private static final int NUMBER_OF_ITEM = 11;
+
+  private final GatewayContext context;
+  private final RingoClient client;
+  private final Uploads uploads;
+  private final Gets gets;
+  private final Batches batches;
+  private final ErasureRequests erasures;
+  private final LineLists lists;
+
+  public DomainRequests(GatewayContext context) {
+    this.context = context;
+    this.client = context.client();
+    this.uploads = new Uploads(context);
+    this.gets = new Gets(context);
+    this.batches = new Batches(context, uploads);
+    this.erasures = new ErasureRequests(client);
+    this.lists = LineLists.ofDomains(context);
+  }
+
+  public Operation of(Call call) {
+    boolean isPost = call.is(HttpMethods.POST);
+    if (!isPost && call.path().equals(Call.DOMAINS)) {
+      boolean withSizes = call.parameters().flag("size");
+      DomainList list =
+          new DomainList(client, call.caller(), withSizes, call.timeout(Timeouts::monitoring));
+      return () -> CompletableFuture.completedFuture(list.reply());
+    }
+    String[] parts = call.partsBehind(Call.DOMAINS + "/");
+    Optional<DomainName> domain = call.name("domain", parts[0]);
+    if (domain.isEmpty()) {
+      return Operation.reply(Replies.INVALID_REQUEST);
+    } else if (parts.length > 1) {
+      return keyed(call, domain.get(), parts[1]);
+    } else if (call.is(HttpMethods.DELETE)) {
+      Duration timeout = call.timeout(Timeouts::create);
+      return () ->
+          client
+              .delete(domain.get(), timeout)
+              .thenApply(result -> deleted(domain.get(), result, Failures::coded));
+    } else if (!isPost) {
+      return read(call, domain.get());
+    }
+    if (call.parameters().flag(Call.RESTORE)) {
+      PutOptions options = PutOptions.within(call.timeout(Timeouts::longest));
+      return (Operation.OnBody) () -> batches.restore(call.request(), domain.get(), options);
+    }
+    return call.isBatch() ? batch(call, domain.get()) : create(call, domain.get());
+  }
+
+  /** Returns the reply to a deletion of a domain or table. */
+  static HttpResponse deleted(
+      DomainName name, DeleteResult result, Function<Failure, HttpResponse> refusal) {
+    if (result instanceof NotDeleted not) {
+      HttpResponse reply = refusal.apply(not.failure());
+      return switch (not.failure().reason()) {
+        case TIMEOUT -> Replies.unknown(reply);
+        case NO_SUCH_DOMAIN -> reply;
+        default -> Replies.notStored(reply);
+      };
+    }
+    return Replies.json(StatusCodes.OK, Map.of("deleted", name.toString()));
+  }
+
+  private Operation keyed(Call call, DomainName domain, String keyPart) {
+    if (keyPart.isEmpty() || keyPart.indexOf('/') >= 0) {
+      return Operation.reply(Replies.INVALID_REQUEST);
+    }
+    byte[] key = call.key(keyPart).orElse(new byte[0]);
+    if (key.length > Frame.MAX_KEY_BYTES) {
+      return Operation.reply(Replies.KEY_TOO_LARGE);
+    }
+    if (call.is(HttpMethods.DELETE)) {
+      return erasures.erase(call, domain, key);
+    }
+    return call.is(HttpMethods.POST) ? put(call, domain, key) : get(call, domain, key);
+  }
+
+  private Operation create(Call call, DomainName domain) {
+    Parameters parameters = call.parameters();
+    if (!parameters.flag("create")) {
+      return Operation.reply(Replies.CREATE_FLAG_MISSING);
+    }
+    CreateOptions options =
+        new CreateOptions(
+            parameters.replicas(),
+            parameters.flag("keycache"),
+            parameters.flag("noindex"),
+            call.timeout(Timeouts::create));
+    return () -> client.create(domain, options).thenApply(DomainRequests::created);
+  }
+
+  private static HttpResponse created(CreateResult result) {
+    if (result instanceof Created created) {
+      List<String> where = List.of(created.owner().toString(), created.chunk().toString());
+      HttpResponse reply = Replies.ok(List.of("ok", where));
+      return created.copies() < created.wanted()
+          ? reply.addHeader(
+              RawHeader.create("Ringo-Replicas", created.copies() + " of " + created.wanted()))
+          : reply;
+    } else if (result instanceof CreateFailed failed) {
+      HttpResponse reply = Failures.reply(failed.failure());
+      return failed.failure().reason() == Reason.TIMEOUT ? Replies.unknown(reply) : reply;
+    }
+    return Replies.DOMAIN_EXISTS;
+  }
+
+  private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
+    PutOptions fresh = PutOptions.within(call.timeout(Timeouts::put));
+    PutOptions options = call.parameters().restored().map(fresh::withId).orElse(fresh);
+    PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
+    return () ->
+        uploads.receive(
+            call.request(),
+            client.limits(),
+            upload ->
+                upload
+                    .file()
+                    .map(
+                        file ->
+                            client.put(
+                                domain, key, file, optionsFor(call, once, file.value().length())))
+                    .orElseGet(() -> client.put(domain, key, upload.bytes(), once))
+                    .thenApply(DomainRequests::stored));
+  }
+
+  /** Adds time for a long value, unless the client sets a timeout. */
+  private PutOptions optionsFor(Call call, PutOptions options, long length) {
+    Duration longest = context.timeouts().longest();
+    Duration wanted = options.timeout().plus(context.bodies().more(length));
+    return call.parameters().flag("timeout")
+        ? options
+        : options.withTimeout(wanted.compareTo(longest) < 0 ? wanted : longest);
+  }
+
+  private static HttpResponse stored(PutResult result) {
+    if (result instanceof Stored stored) {
+      return Replies.ok(Replies.stored(stored));
+    } else if (result instanceof NotStored not) {
+      Failure failure = not.failure();
+      HttpResponse reply = Failures.reply(failure);
+      return failure.reason() == Reason.NO_SUCH_DOMAIN ? reply : Replies.notStored(reply);
+    }
+    return Replies.unknown(Replies.REQUEST_TIMEOUT);
+  }
+
+  /** Reads the idempotency key of a write, which must be short enough to append some bytes. */
+  private static Optional<String> idempotencyKey(Call call, int added) {
+    Optional<String> key = call.header(IDEMPOTENCY_KEY);
+    if (key.filter(once -> !isIdempotencyKey(once, added)).isPresent()) {
+      call.parameters()
+          .refuse(
+              ErrorCode.BAD_IDEMPOTENCY_KEY,
+              IDEMPOTENCY_KEY
+                  + " must be 1 to "
+                  + (PutOptions.MAX_IDEMPOTENCY_KEY_BYTES - added)
+                  + " bytes, not "
+                  + key.get().getBytes(StandardCharsets.UTF_8).length
+                  + ".");
+      return Optional.empty();
+    }
+    return key;
+  }
+
+  private static boolean isIdempotencyKey(String key, int added) {
+    return !key.isEmpty() && PutOptions.isIdempotencyKey(key + "0".repeat(added));
+  }
+
+  private Operation.OnBody batch(Call call, DomainName domain) {
+    PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
+    Optional<String> key = idempotencyKey(call, NUMBER_OF_ITEM);
+    boolean isSummed = call.parameters().flag("summary");
+    return () -> batches.put(call.request(), domain, options, key, isSummed);
+  }
+
+  private Operation get(Call call, DomainName domain, byte[] key) {
+    GetOptions options = call.getOptions();
+    return call.parameters().flag("single")
+        ? () -> client.getOne(domain, key, options).thenApply(found -> gets.first(call, found))
+        : () -> client.get(domain, key, options).thenApply(found -> gets.all(call, found));
+  }
+
+  private Operation read(Call call, DomainName domain) {
+    Parameters parameters = call.parameters();
+    if (parameters.flag("keys")) {
+      WantedKeys keys = WantedKeys.of(parameters);
+      GetOptions options = call.getOptions();
+      return () ->
+          lists.keys(
+              client
+                  .domain(domain)
+                  .withGets(options)
+                  .keys(keys.prefix(), keys.after(), keys.most()));
+    }
+    EntryForm form = call.wantsJson() ? EntryForm.LINES : EntryForm.FRAMES;
+    Scan scan = parameters.scan();
+    long limit = parameters.limit();
+    boolean follow = parameters.flag("follow");
+    if (follow && scan.end().isPresent()) {
+      parameters.refuse(ErrorCode.BAD_PARAMETER, "to cannot be combined with follow.");
+    }
+    DomainRead.Wanted wanted =
+        new DomainRead.Wanted(domain, form, scan, limit, follow, call.getOptions());
+    return () -> new DomainRead(wanted, context).answer();
+  }
+}

@@ -1,0 +1,72 @@
+package dev.ringo.http.gateway.data;
+
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.EraseResult.NotErased;
+import dev.ringo.client.ErasureReport;
+import dev.ringo.client.RingoClient;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.client.ReadException;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** The requests that erase keys of domains, and list the erasures. */
+public record ErasureRequests(RingoClient client) {
+
+  Operation erase(Call call, DomainName domain, byte[] key) {
+    Duration timeout = call.timeout(Timeouts::get);
+    return () -> client.erase(domain, key, timeout).thenApply(ErasureRequests::erased);
+  }
+
+  /** Returns the reply to an erasure: 202 if some nodes have not completed it. */
+  private static HttpResponse erased(EraseResult result) {
+    if (result instanceof NotErased not) {
+      return Failures.coded(not.failure());
+    }
+    Erased erased = (Erased) result;
+    ErasureReport report = erased.report();
+    Map<String, Object> fields = Replies.object("values", erased.values());
+    fields.putAll(fields(report));
+    boolean isComplete = report.working().isEmpty() && report.away().isEmpty();
+    return Replies.json(isComplete ? StatusCodes.OK : StatusCodes.ACCEPTED, fields);
+  }
+
+  private static Map<String, Object> fields(ErasureReport report) {
+    return Replies.object(
+        "id", report.id(),
+        "domain", report.domain().toString(),
+        "path", PercentEncoding.encode(report.domain().given().bytes()),
+        "time", report.time().toString(),
+        "up_to", report.upTo().toString(),
+        "done", report.done(),
+        "working", report.working(),
+        "away", report.away());
+  }
+
+  /** Lists the erasures. The last line has the time that an erasure would get now. */
+  public Operation list(Call call, Supplier<Instant> clock) {
+    Duration timeout = call.timeout(Timeouts::get);
+    return () ->
+        client
+            .erasures(timeout)
+            .thenApply(
+                all ->
+                    Replies.list(
+                        all.stream().map(ErasureRequests::fields),
+                        "erasures",
+                        "time",
+                        clock.get().truncatedTo(ChronoUnit.SECONDS).toString()))
+            .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
+  }
+}

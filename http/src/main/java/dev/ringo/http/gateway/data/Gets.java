@@ -1,0 +1,295 @@
+package dev.ringo.http.gateway.data;
+
+import akka.NotUsed;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.DateTime;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.LastModified;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.japi.pf.PFBuilder;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Failed;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.http.gateway.data.ValueWriter.Item;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.EntityTag;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.IncomingBody;
+import dev.ringo.http.exchange.Refusal;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.SingleChunkReplies;
+import dev.ringo.http.exchange.StreamedReply;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The replies to gets: values as bytes or JSON. Holds one page of values at a time. */
+final class Gets {
+
+  /** The text of a reply in place of a value that no copy could return. */
+  private static final ByteString UNREADABLE = ByteString.fromString("0 error ");
+
+  /** Most bytes that a reply has around a value. */
+  private static final int AROUND_A_VALUE = 100;
+
+  private static final HttpResponse NO_VALUES =
+      HttpResponse.create().withEntity(Replies.BYTES, new byte[0]);
+  private static final HttpHeader ACCEPT_RANGES = RawHeader.create("Accept-Ranges", "bytes");
+  private static final String CONTENT_RANGE = "Content-Range";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Gets.class);
+
+  private final RingoClient client;
+  private final ByteBudget replies;
+  private final ValueWriter json;
+  private final ValueWriter frames;
+
+  Gets(GatewayContext context) {
+    this.client = context.client();
+    this.replies = context.budgets().replies();
+    this.json = ValueWriter.charged(context, true, StreamedReply.PIECE);
+    this.frames = ValueWriter.charged(context, false, StreamedReply.PIECE);
+  }
+
+  HttpResponse all(Call call, ValuesResult<Value> result) {
+    return call.wantsJson()
+        ? reply(result, Optional.empty(), this::lines)
+        : reply(result, Optional.of(NO_VALUES), this::framed);
+  }
+
+  HttpResponse first(Call call, ValuesResult<Value> result) {
+    boolean isJson = call.wantsJson();
+    return reply(
+        result,
+        isJson ? Optional.empty() : Optional.of(Replies.KEY_NOT_FOUND),
+        found -> first(call, found.values().get(0), isJson));
+  }
+
+  /** Returns the reply. For a key without values, prefers the Erlang gateway's reply. */
+  private HttpResponse reply(
+      ValuesResult<Value> result,
+      Optional<HttpResponse> none,
+      Function<Found<Value>, HttpResponse> withValues) {
+    if (result instanceof Failed<Value> failed) {
+      Failure failure = failed.failure();
+      if (none.isEmpty()) {
+        return Failures.coded(failure);
+      }
+      return failure.reason() == Reason.NO_SUCH_DOMAIN
+          ? Replies.withResult(none.get(), "no-such-domain")
+          : Failures.reply(failure);
+    }
+    Found<Value> found = (Found<Value>) result;
+    return found.values().isEmpty() && found.more().isEmpty()
+        ? Replies.withResult(
+            none.orElseGet(() -> ErrorCode.NO_SUCH_KEY.reply("The key has no values.")),
+            "no-such-key")
+        : withValues.apply(found);
+  }
+
+  /** Returns the memory for sending values. At most one long value is in memory at a time. */
+  private static long bytesOf(List<Value> values) {
+    long here = 0;
+    long window = 0;
+    for (Value value : values) {
+      if (value.isHere()) {
+        here += value.length();
+      } else {
+        window = Math.max(window, value.length());
+      }
+    }
+    return here + Math.min(window, IncomingBody.IN_FILE);
+  }
+
+  private HttpResponse first(Call call, Value value, boolean isJson) {
+    String tag = EntityTag.of(value.entry(), isJson);
+    HttpResponse reply =
+        EntityTag.isKnown(call, tag)
+            ? HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED)
+            : isJson ? object(value) : range(value, ByteRange.of(call, tag, value.length()));
+    DateTime time = DateTime.create(1000 * value.entry().seconds());
+    return reply.status().isFailure()
+        ? reply
+        : EntityTag.addedTo(reply, tag).addHeader(LastModified.create(time));
+  }
+
+  private HttpResponse range(Value value, Optional<ByteRange> asked) {
+    long length = value.length();
+    ByteRange range = asked.orElse(new ByteRange(0, length));
+    if (asked.isPresent() && range.isEmpty()) {
+      return ErrorCode.RANGE_NOT_SATISFIABLE
+          .reply("The value has " + length + " bytes.")
+          .addHeader(RawHeader.create(CONTENT_RANGE, "bytes */" + length));
+    }
+    HttpResponse reply = part(value, range);
+    if (reply.status().isFailure()) {
+      return reply;
+    }
+    String part = "bytes " + range.from() + "-" + (range.to() - 1) + "/" + length;
+    return asked.isEmpty()
+        ? reply.addHeader(ACCEPT_RANGES)
+        : reply
+            .withStatus(StatusCodes.PARTIAL_CONTENT)
+            .addHeader(ACCEPT_RANGES)
+            .addHeader(RawHeader.create(CONTENT_RANGE, part));
+  }
+
+  private HttpResponse part(Value value, ByteRange range) {
+    long charge = bytesOf(List.of(value));
+    if (value.isHere()) {
+      ByteString bytes = ByteString.fromArrayUnsafe(value.bytes());
+      ByteString part = bytes.slice((int) range.from(), (int) range.to());
+      return StreamedReply.inMemory(Replies.BYTES, part, charge, replies);
+    }
+    return replies.hasRoom(charge)
+        ? StreamedReply.ofLength(
+            Replies.BYTES,
+            range.to() - range.from(),
+            replies.during(client.stream(value, range.from(), range.to()), charge))
+        : Refusal.TOO_MANY_REPLIES.reply();
+  }
+
+  private HttpResponse object(Value value) {
+    long here = value.isHere() ? 2 * value.length() : 0;
+    return replies.hasRoom(bytesOf(List.of(value)))
+        ? StreamedReply.chunked(
+            ContentTypes.APPLICATION_JSON,
+            replies.during(
+                json.write(List.of(itemOf(value, "\"}")), ByteString.emptyByteString()),
+                StreamedReply.PIECE + here))
+        : Refusal.TOO_MANY_REPLIES.reply();
+  }
+
+  private static Item itemOf(Value value, String after) {
+    Map<String, Object> head =
+        Replies.object(
+            "id", value.entry().toString(),
+            "time", value.entry().seconds(),
+            "size", value.length());
+    return new Item(Replies.withValue(head), value, ByteString.fromString(after));
+  }
+
+  /** Whether all values make one piece. */
+  private static boolean isShort(Found<Value> found) {
+    List<Value> values = found.values();
+    return found.more().isEmpty()
+        && values.stream().allMatch(Value::isHere)
+        && bytesOf(values) + (long) AROUND_A_VALUE * values.size() <= StreamedReply.PIECE;
+  }
+
+  /** Writes the length, "ok" and the value for each value: {@code 3 ok abc}. */
+  private HttpResponse framed(Found<Value> first) {
+    if (isShort(first)) {
+      return SingleChunkReplies.reply(
+          Replies.BYTES, frames.joined(frames(first), ByteString.emptyByteString()));
+    }
+    if (!replies.hasRoom(bytesOf(first.values()))) {
+      return Refusal.TOO_MANY_REPLIES.reply();
+    }
+    return StreamedReply.chunked(
+        Replies.BYTES, page(first).andRest().takeWhile(piece -> !isUnreadable(piece), true));
+  }
+
+  /** Whether a piece is the object that ends the reply, and not a value with the same bytes. */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isUnreadable(ByteString piece) {
+    return piece == UNREADABLE;
+  }
+
+  private Page page(ValuesResult<Value> result) {
+    if (result instanceof Failed<Value> failed) {
+      return Page.last(Source.single(ByteString.fromString(Failures.lastItem(failed.failure()))));
+    }
+    Found<Value> page = (Found<Value>) result;
+    ValueWriter writer = new ValueWriter(this::framed, false, StreamedReply.PIECE);
+    return new Page(
+        replies.during(
+            writer.write(frames(page), ByteString.emptyByteString()), bytesOf(page.values())),
+        page.more().map(more -> () -> next(more).thenApply(this::page)));
+  }
+
+  private static List<Item> frames(Found<Value> page) {
+    return page.values().stream()
+        .map(
+            value ->
+                new Item(
+                    value.isHere() ? prefix(value) : ByteString.emptyByteString(),
+                    value,
+                    ByteString.emptyByteString()))
+        .toList();
+  }
+
+  private static ByteString prefix(Value value) {
+    return ByteString.fromString(value.length() + " ok ");
+  }
+
+  /** Writes a long value and its length. Waits for the first bytes, to write an error instead. */
+  private Source<ByteString, NotUsed> framed(Value value) {
+    return client.stream(value, 0, value.length())
+        .prefixAndTail(1)
+        .map(
+            begun ->
+                Source.single(prefix(value).concat(begun.first().get(0))).concat(begun.second()))
+        .recover(
+            new PFBuilder<Throwable, Source<ByteString, NotUsed>>()
+                .matchAny(
+                    failure -> {
+                      LOG.warn("A value could not be read", failure);
+                      return Source.single(UNREADABLE);
+                    })
+                .build())
+        .flatMapConcat(pieces -> pieces);
+  }
+
+  private CompletionStage<ValuesResult<Value>> next(ValuesResult.Cursor more) {
+    return client.next(more).exceptionally(bug -> new Failed<>(LineLists.reason(bug)));
+  }
+
+  /** Writes each value as a line of JSON, and a last line with their number. */
+  private HttpResponse lines(Found<Value> first) {
+    if (isShort(first)) {
+      return SingleChunkReplies.reply(
+          Replies.JSON_LINES, json.joined(lineItems(first), end(first.values().size())));
+    }
+    long charge = DomainRead.chargeOf(client.limits());
+    return replies.hasRoom(Math.max(charge, bytesOf(first.values())))
+        ? StreamedReply.chunked(
+            Replies.JSON_LINES, replies.during(lines(first, 0).andRest(), charge))
+        : Refusal.TOO_MANY_REPLIES.reply();
+  }
+
+  private Page lines(ValuesResult<Value> result, long before) {
+    if (result instanceof Failed<Value> failed) {
+      return Page.last(Source.single(Replies.line(Failures.end(failed.failure()))));
+    }
+    Found<Value> page = (Found<Value>) result;
+    long given = before + page.values().size();
+    return new Page(
+        json.write(
+            lineItems(page), page.more().isPresent() ? ByteString.emptyByteString() : end(given)),
+        page.more().map(more -> () -> next(more).thenApply(next -> lines(next, given))));
+  }
+
+  private static List<Item> lineItems(Found<Value> page) {
+    return page.values().stream().map(value -> itemOf(value, "\"}\n")).toList();
+  }
+
+  private static ByteString end(long values) {
+    return Replies.line(Replies.object("end", true, "values", values));
+  }
+}

@@ -1,0 +1,100 @@
+package dev.ringo.http.gateway.data;
+
+import com.fasterxml.jackson.core.Base64Variant;
+import com.fasterxml.jackson.core.Base64Variants;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.http.exchange.PercentEncoding;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An item as a line of JSON: {@code key} or {@code path}, and {@code value} in base64 or {@code
+ * text}. Other fields are ignored, so that the entries of a domain are valid items.
+ */
+public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey) {
+
+  /** Callers limit the length of a line. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .build();
+
+  private static final Base64Variant BASE64 = Base64Variants.MIME_NO_LINEFEEDS.withPaddingAllowed();
+
+  private static final Set<String> FIELDS =
+      Set.of("key", "path", "value", "text", "idempotency_key");
+
+  private static final String NO_OBJECT =
+      "expected one JSON object per line, like {\"key\":\"bash\",\"text\":\"hello\"}";
+
+  /**
+   * Parses a line.
+   *
+   * @throws IllegalArgumentException if the line is malformed; the message says why
+   */
+  public static JsonItem parse(String line) {
+    Map<String, byte[]> fields = new HashMap<>();
+    try (JsonParser parser = JSON.createParser(line)) {
+      require(parser.nextToken() == JsonToken.START_OBJECT, NO_OBJECT);
+      while (parser.nextToken() != JsonToken.END_OBJECT) {
+        String field = parser.currentName();
+        boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
+        if (FIELDS.contains(field)) {
+          require(isText, "'" + field + "' must be a string");
+          require(fields.put(field, bytes(field, parser)) == null, "it contains '" + field + "' twice");
+        } else {
+          parser.skipChildren();
+        }
+      }
+      require(parser.nextToken() == null, NO_OBJECT);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(NO_OBJECT, e);
+    }
+    // The field key may be an approximation of the path.
+    byte[] key = fields.getOrDefault("path", fields.get("key"));
+    byte[] value = fields.getOrDefault("value", fields.get("text"));
+    require(
+        !fields.keySet().containsAll(Set.of("value", "text")),
+        "'value' and 'text' cannot be combined");
+    require(
+        key != null && value != null, "expected 'key' or 'path', and 'value' (base64) or 'text'");
+    return new JsonItem(
+        key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode));
+  }
+
+  private static void require(boolean isRight, String otherwise) {
+    if (!isRight) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  private static byte[] bytes(String field, JsonParser parser) throws IOException {
+    try {
+      return switch (field) {
+        case "value" -> parser.getBinaryValue(BASE64);
+        case "path" -> PercentEncoding.decodeText(parser.getText());
+        default -> Codec.utf8().encode(parser.getText());
+      };
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(
+          field.equals("value") ? "'value' must be base64: use 'text' for plain text" : NO_OBJECT, e);
+    } catch (CodecException e) {
+      throw new IllegalArgumentException(
+          "an unpaired surrogate cannot be encoded as UTF-8; pass the bytes as 'path' and"
+            + " 'value'",
+          e);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("in 'path', '%' must be followed by two hex digits", e);
+    }
+  }
+}

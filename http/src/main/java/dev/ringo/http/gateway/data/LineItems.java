@@ -1,0 +1,100 @@
+package dev.ringo.http.gateway.data;
+
+import akka.util.ByteString;
+import dev.ringo.client.PutOptions;
+import dev.ringo.format.Frame;
+import dev.ringo.http.gateway.data.BatchItem.Wanted;
+import dev.ringo.http.exchange.ErrorCode;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Items as lines of JSON. Empty lines are ignored. */
+final class LineItems extends BatchBody {
+
+  /** Bytes that a line may have besides its value. */
+  private static final int AROUND_A_VALUE = 32 * 1024;
+
+  private final int maxValue;
+  private final int maxLine;
+
+  /** Bytes at the beginning of the rest that were searched for a line end without finding one. */
+  private int looked;
+
+  LineItems(int maxValue, long drainLimit) {
+    super(drainLimit);
+    this.maxValue = maxValue;
+    this.maxLine = maxValue / 3 * 4 + AROUND_A_VALUE;
+  }
+
+  @Override
+  Optional<BatchItem> next() {
+    while (true) {
+      int end = rest().indexOf('\n', looked);
+      int length = end < 0 ? rest().size() : end;
+      if (length > maxLine) {
+        return Optional.of(tooLong());
+      } else if (end < 0) {
+        looked = rest().size();
+        return Optional.empty();
+      }
+      ByteString line = rest().take(end);
+      take(end + 1);
+      looked = 0;
+      Optional<BatchItem> item = itemIn(line);
+      if (item.isPresent()) {
+        return item;
+      }
+    }
+  }
+
+  @Override
+  Optional<BatchItem> last() {
+    return itemIn(rest());
+  }
+
+  /** Parses a line; returns empty if it is blank. */
+  private Optional<BatchItem> itemIn(ByteString line) {
+    String text;
+    try {
+      text = StandardCharsets.UTF_8.newDecoder().decode(line.asByteBuffer()).toString().strip();
+    } catch (CharacterCodingException e) {
+      return Optional.of(bad("A line must be valid UTF-8. Pass a binary key as path."));
+    }
+    return text.isEmpty() ? Optional.empty() : Optional.of(read(text));
+  }
+
+  private BatchItem read(String line) {
+    JsonItem item;
+    try {
+      item = JsonItem.parse(line);
+    } catch (IllegalArgumentException e) {
+      return bad("A line is malformed: " + e.getMessage() + ".");
+    }
+    if (item.key().length < 1 || item.key().length > Frame.MAX_KEY_BYTES) {
+      return wrongKey(item.key().length);
+    } else if (item.idempotencyKey().filter(k -> !PutOptions.isIdempotencyKey(k)).isPresent()) {
+      return malformed(
+          ErrorCode.BAD_IDEMPOTENCY_KEY,
+          "idempotency_key must be 1 to " + PutOptions.MAX_IDEMPOTENCY_KEY_BYTES + " bytes.");
+    }
+    return item.value().length > maxValue
+        ? tooLarge(maxValue)
+        : new Wanted(item.key(), item.value(), item.idempotencyKey());
+  }
+
+  private BatchItem tooLong() {
+    return malformed(
+        ErrorCode.VALUE_TOO_LARGE,
+        "A line of a batch is limited to "
+            + maxLine
+            + " bytes, and its value to "
+            + maxValue
+            + ". Send heavily escaped text as a base64 value, and put larger values"
+            + " individually.");
+  }
+
+  private static BatchItem bad(String message) {
+    return malformed(ErrorCode.BAD_ITEM, message);
+  }
+}

@@ -1,0 +1,102 @@
+package dev.ringo.http.gateway.data;
+
+import akka.NotUsed;
+import akka.http.javadsl.model.HttpResponse;
+import akka.japi.pf.PFBuilder;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.Refusal;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.StreamedReply;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replies that are lists in lines of JSON, sent at the pace of the client.
+ *
+ * @param refusal returns the reply for a list that fails before its first line
+ * @param end returns the last line of a list that fails later
+ */
+record LineLists(
+    GatewayContext context,
+    Function<Failure, HttpResponse> refusal,
+    Function<Failure, Map<String, Object>> end) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LineLists.class);
+
+  static LineLists ofDomains(GatewayContext context) {
+    return new LineLists(context, Failures::coded, Failures::end);
+  }
+
+  static LineLists ofTables(GatewayContext context) {
+    return new LineLists(context, Failures::ofTable, Failures::endOfTable);
+  }
+
+  /** Returns the reply with a line for each key, and their number at the end. */
+  CompletionStage<HttpResponse> keys(Source<byte[], NotUsed> keys) {
+    return reply(keys.map(key -> Replies.line(Replies.keyOf(key))), "keys");
+  }
+
+  /** Returns the reply with all lines, and their number under a name at the end. */
+  CompletionStage<HttpResponse> reply(Source<ByteString, NotUsed> lines, String name) {
+    ByteBudget replies = context.budgets().replies();
+    long charge = DomainRead.chargeOf(context.client().limits());
+    return replies.hasRoom(charge)
+        ? begun(
+            lines,
+            all ->
+                StreamedReply.chunked(
+                    Replies.JSON_LINES, replies.during(counted(all, name, end), charge)))
+        : CompletableFuture.completedFuture(Refusal.TOO_MANY_REPLIES.reply());
+  }
+
+  /** Begins a reply, or returns an error if the stream fails before its first element. */
+  CompletionStage<HttpResponse> begun(
+      Source<ByteString, NotUsed> stream,
+      Function<Source<ByteString, NotUsed>, HttpResponse> reply) {
+    return StreamedReply.begun(stream, context.materializer())
+        .thenApply(reply)
+        .exceptionally(failed -> refusal.apply(reason(failed.getCause())));
+  }
+
+  /** Adds a last line that says whether the list is complete, and joins lines to pieces. */
+  static Source<ByteString, NotUsed> counted(
+      Source<ByteString, NotUsed> lines,
+      String name,
+      Function<Failure, Map<String, Object>> brokenEnd) {
+    AtomicLong count = new AtomicLong();
+    return lines
+        .map(
+            line -> {
+              count.incrementAndGet();
+              return line;
+            })
+        .concatLazy(
+            Source.lazySource(
+                () -> Source.single(Replies.line(Replies.object("end", true, name, count.get())))))
+        .recover(
+            new PFBuilder<Throwable, ByteString>()
+                .matchAny(failed -> Replies.line(brokenEnd.apply(reason(failed))))
+                .build())
+        .groupedWeighted(StreamedReply.PIECE, line -> (long) line.size())
+        .map(some -> some.stream().reduce(ByteString.emptyByteString(), ByteString::concat));
+  }
+
+  static Failure reason(Throwable broken) {
+    if (broken instanceof ReadException known) {
+      return known.failure();
+    }
+    LOG.error("The next part of a reply cannot be read", broken);
+    return new Failure(Failure.Reason.UNDECODABLE, "internal error; see the node's log");
+  }
+}

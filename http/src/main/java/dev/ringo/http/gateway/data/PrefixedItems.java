@@ -1,0 +1,49 @@
+package dev.ringo.http.gateway.data;
+
+import akka.util.ByteString;
+import dev.ringo.format.Frame;
+import dev.ringo.http.gateway.data.BatchItem.Wanted;
+import dev.ringo.http.exchange.ErrorCode;
+import java.nio.ByteOrder;
+import java.util.Optional;
+
+/** Items that begin with the lengths of key and value, as little-endian 32-bit integers. */
+final class PrefixedItems extends BatchBody {
+
+  private static final int LENGTHS = 2 * Integer.BYTES;
+
+  private final int maxValue;
+
+  PrefixedItems(int maxValue, long drainLimit) {
+    super(drainLimit);
+    this.maxValue = maxValue;
+  }
+
+  @Override
+  Optional<BatchItem> next() {
+    if (rest().size() < LENGTHS) {
+      return Optional.empty();
+    }
+    var lengths = rest().iterator();
+    long keyLength = Integer.toUnsignedLong(lengths.getInt(ByteOrder.LITTLE_ENDIAN));
+    long valueLength = Integer.toUnsignedLong(lengths.getInt(ByteOrder.LITTLE_ENDIAN));
+    if (keyLength < 1 || keyLength > Frame.MAX_KEY_BYTES) {
+      return Optional.of(wrongKey(keyLength));
+    } else if (valueLength > maxValue) {
+      return Optional.of(tooLarge(maxValue));
+    } else if (rest().size() < LENGTHS + keyLength + valueLength) {
+      return Optional.empty();
+    }
+    ByteString body = rest().drop(LENGTHS);
+    byte[] key = body.take((int) keyLength).toArray();
+    byte[] value = body.slice((int) keyLength, (int) (keyLength + valueLength)).toArray();
+    take(LENGTHS + key.length + value.length);
+    return Optional.of(new Wanted(key, value, Optional.empty()));
+  }
+
+  @Override
+  Optional<BatchItem> last() {
+    return Optional.of(
+        malformed(ErrorCode.BODY_CUT_OFF, "The body ended in the middle of an item."));
+  }
+}

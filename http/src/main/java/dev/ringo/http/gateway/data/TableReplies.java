@@ -1,0 +1,111 @@
+package dev.ringo.http.gateway.data;
+
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.CreateTableResult.TableExists;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.SizeResult.NotCounted;
+import dev.ringo.client.SizeResult.Size;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.TableItem;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult.Conflict;
+import dev.ringo.client.WriteResult.NotWritten;
+import dev.ringo.client.WriteResult.UnknownWrite;
+import dev.ringo.client.WriteResult.Written;
+import dev.ringo.client.WriteResult;
+import dev.ringo.http.exchange.EntityTag;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.ring.DomainName;
+import java.util.Map;
+
+final class TableReplies {
+
+  private TableReplies() {}
+
+  static HttpResponse set(WriteResult result) {
+    HttpResponse reply = deleted(result);
+    return result instanceof Written written ? withTag(reply, written.version()) : reply;
+  }
+
+  static HttpResponse deleted(WriteResult result) {
+    if (result instanceof Written written) {
+      return Replies.ok(Map.of("version", written.version()));
+    } else if (result instanceof Conflict conflict) {
+      return conflict(conflict.version());
+    } else if (result instanceof NotWritten not) {
+      return Replies.notStored(Failures.ofTable(not.failure()));
+    }
+    UnknownWrite unknown = (UnknownWrite) result;
+    return Replies.unknown(
+        ErrorCode.OUTCOME_UNKNOWN.reply(
+            "The write may have been applied, or may still be applied later ("
+                + unknown.message()
+                + "). Read the key before retrying."));
+  }
+
+  private static HttpResponse conflict(long version) {
+    String message =
+        version == 0
+            ? "The key has no value: set it with If-None-Match: *."
+            : "The key has version "
+                + version
+                + ". Read it again and retry the write with the current version.";
+    HttpResponse reply =
+        Replies.notStored(ErrorCode.VERSION_CONFLICT.reply(message, Map.of("version", version)));
+    return version == 0 ? reply : withTag(reply, version);
+  }
+
+  private static HttpResponse withTag(HttpResponse reply, long version) {
+    return reply.addHeader(RawHeader.create("ETag", EntityTag.of(version, false)));
+  }
+
+  static HttpResponse created(DomainName table, CreateTableResult result) {
+    if (result instanceof TableCreated made) {
+      Map<String, Object> body = Replies.object("table", table.toString());
+      body.putAll(shape(made.partitions(), made.replicas()));
+      return Replies.json(StatusCodes.CREATED, body);
+    } else if (result instanceof TableExists there) {
+      return ErrorCode.TABLE_EXISTS.reply(
+          "The table already exists.",
+          shape(there.partitions(), there.replicas()));
+    }
+    Failure failure = ((TableNotCreated) result).failure();
+    HttpResponse reply = Failures.ofTable(failure);
+    return failure.reason() == Reason.TIMEOUT ? Replies.unknown(reply) : reply;
+  }
+
+  private static Map<String, Object> shape(int partitions, int replicas) {
+    Map<String, Object> shape = Replies.object("partitions", partitions);
+    shape.putAll(replicas(replicas));
+    return shape;
+  }
+
+  static Map<String, Object> replicas(int replicas) {
+    return Map.of("replicas", replicas == TableOptions.ALL_NODES ? "all" : replicas);
+  }
+
+  static Map<String, Object> entry(TableItem<byte[], byte[]> item) {
+    Map<String, Object> entry = Replies.keyOf(item.key());
+    entry.putAll(value(item.version(), item.value()));
+    return entry;
+  }
+
+  /** Returns the fields for a value. Jackson writes bytes in base64. */
+  static Map<String, Object> value(long version, byte[] bytes) {
+    return Replies.object("version", version, "size", bytes.length, "value", bytes);
+  }
+
+  static HttpResponse counted(SizeResult result) {
+    return result instanceof NotCounted not
+        ? Failures.ofTable(not.failure())
+        : Replies.ok(Map.of("size", ((Size) result).keys()));
+  }
+}

@@ -1,0 +1,252 @@
+package dev.ringo.http.gateway.data;
+
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import akka.util.ByteString;
+import dev.ringo.client.RingoClient;
+import dev.ringo.format.Frame;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.EntityTag;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Parameters;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.http.exchange.StreamedReply;
+import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.exchange.Uploads;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.ring.DomainName;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableCursor;
+import dev.ringo.client.TableOptions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+public final class TableRequests {
+
+  private static final HttpResponse IS_NEEDED =
+      ErrorCode.FORBIDDEN.reply(
+          "This is a system table. It can be deleted only if a majority of its replicas are"
+            + " lost.");
+
+  private static final HttpResponse NODES_ARE_MISSING =
+      ErrorCode.UNAVAILABLE.reply(
+          "The missing nodes may have replicas of this table: start them, or forget them"
+            + " first.");
+
+  private final RingoClient client;
+  private final Uploads uploads;
+  private final ByteBudget replies;
+  private final TableStreams streams;
+  private final LineLists lists;
+
+  /** Time in which a table of the cluster has to answer. The caller cannot shorten it. */
+  private final Duration lookupTimeout;
+
+  public TableRequests(GatewayContext context) {
+    this.client = context.client();
+    this.uploads = new Uploads(context);
+    this.replies = context.budgets().replies();
+    this.streams = new TableStreams(context);
+    this.lists = LineLists.ofTables(context);
+    this.lookupTimeout = context.timeouts().get().dividedBy(2);
+  }
+
+  public Operation of(Call call) {
+    String[] parts = call.partsBehind(Call.TABLES + "/");
+    Optional<DomainName> table = call.name("table", parts[0]);
+    if (table.isEmpty()) {
+      return Operation.reply(Replies.INVALID_REQUEST);
+    }
+    return parts.length < 2 ? whole(call, table.get()) : keyed(call, table.get(), parts[1]);
+  }
+
+  private Operation whole(Call call, DomainName name) {
+    Parameters parameters = call.parameters();
+    if (call.is(HttpMethods.POST)) {
+      return create(call, name);
+    } else if (call.is(HttpMethods.DELETE)) {
+      boolean isNeeded =
+          Route.pathToOwn(name).filter(path -> !call.path().startsWith(path)).isPresent();
+      Duration timeout = call.timeout(Timeouts::create);
+      return () -> isNeeded ? deleteIfLost(name, timeout) : delete(name, timeout);
+    }
+    GetOptions options = GetOptions.within(call.timeout(Timeouts::get));
+    if (parameters.flag("watch")) {
+      Optional<TableCursor> from =
+          from(call, TableCursor::parse, "'start', or the id of an event of a table");
+      return () -> streams.watch(client.table(name).withGets(options), from);
+    }
+    Supplier<Table<byte[], byte[]>> table = () -> client.table(name).withGets(options);
+    if (parameters.flag("size")) {
+      return () -> table.get().size().thenApply(TableReplies::counted);
+    } else if (parameters.flag("keys")) {
+      WantedKeys keys = WantedKeys.of(parameters);
+      return () -> lists.keys(table.get().keys(keys.prefix(), keys.after(), keys.most()));
+    }
+    return () ->
+        lists.reply(
+            table.get().entries().map(item -> Replies.line(TableReplies.entry(item))), "entries");
+  }
+
+  private CompletionStage<HttpResponse> delete(DomainName name, Duration timeout) {
+    return client
+        .deleteTable(name, timeout)
+        .thenApply(result -> DomainRequests.deleted(name, result, Failures::ofTable));
+  }
+
+  /** Deletes a table of the cluster if most of its copies are lost. */
+  private CompletionStage<HttpResponse> deleteIfLost(DomainName name, Duration timeout) {
+    return client
+        .table(name)
+        .withGets(GetOptions.within(lookupTimeout))
+        .size()
+        .thenCombine(client.health(lookupTimeout), TableRequests::refusal)
+        .thenCompose(
+            refusal ->
+                refusal
+                    .<CompletionStage<HttpResponse>>map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> delete(name, timeout)));
+  }
+
+  /**
+   * Returns the refusal to delete a table of the cluster; empty if the table cannot be read, and no
+   * missing node can change that.
+   */
+  static Optional<HttpResponse> refusal(SizeResult size, ClusterHealth health) {
+    if (!(size instanceof SizeResult.NotCounted failed)) {
+      return Optional.of(IS_NEEDED);
+    }
+    boolean isUnavailable =
+        failed.failure().reason() == Reason.TIMEOUT
+            || failed.failure().reason() == Reason.UNAVAILABLE;
+    if (isUnavailable && !health.missingNodes().isEmpty()) {
+      return Optional.of(NODES_ARE_MISSING);
+    }
+    return isUnavailable && health.unavailable() + health.missing() > 0
+        ? Optional.empty()
+        : Optional.of(Failures.ofTable(failed.failure()));
+  }
+
+  private Operation create(Call call, DomainName name) {
+    Parameters parameters = call.parameters();
+    if (!parameters.flag("create")) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply(
+              "create is missing; it is required to create a table. To set a key, use PUT "
+                  + Call.TABLES
+                  + "/<table>/<key>."));
+    }
+    TableOptions options =
+        new TableOptions(
+            parameters.partitions(), parameters.replicasOfTable(), call.timeout(Timeouts::create));
+    return () ->
+        client.table(name).create(options).thenApply(result -> TableReplies.created(name, result));
+  }
+
+  /** Returns the cursor in {@code Last-Event-ID}, or else in {@code from}; empty to begin now. */
+  private static <T> Optional<T> from(
+      Call call, Function<String, Optional<T>> parse, String allowed) {
+    Optional<String> last = call.header("Last-Event-ID").filter(id -> !id.isEmpty());
+    return last.isPresent()
+        ? call.parameters().read("Last-Event-ID", last, parse, allowed)
+        : call.parameters().read("from", call.parameters().latin1("from"), parse, allowed);
+  }
+
+  private Operation keyed(Call call, DomainName name, String keyPart) {
+    byte[] key = call.key(keyPart).orElse(new byte[0]);
+    if (key.length == 0 || key.length > Frame.MAX_KEY_BYTES || keyPart.indexOf('/') >= 0) {
+      return Operation.reply(
+          ErrorCode.BAD_KEY.reply(
+              "A key must be 1 to " + Frame.MAX_KEY_BYTES + " bytes, with slashes encoded as %2F."));
+    }
+    if (call.isGet()) {
+      return call.parameters().flag("watch") ? watch(call, name, key) : get(call, name, key);
+    }
+    Duration timeout = call.timeout(Timeouts::put);
+    Supplier<Table<byte[], byte[]>> table = () -> client.table(name).withWriteTimeout(timeout);
+    if (call.is(HttpMethods.PUT)) {
+      return set(call, table, key);
+    }
+    OptionalLong version = EntityTag.condition(call, false);
+    return () ->
+        (version.isPresent()
+                ? table.get().compareAndDelete(key, version.getAsLong())
+                : table.get().delete(key))
+            .thenApply(TableReplies::deleted);
+  }
+
+  private Operation watch(Call call, DomainName name, byte[] key) {
+    Optional<Long> from =
+        from(
+            call,
+            text -> text.equals("start") ? Optional.of(0L) : Parameters.version(text),
+            "'start', or a version of up to 18 digits");
+    GetOptions options = GetOptions.within(call.timeout(Timeouts::get));
+    return () -> streams.watch(client.table(name).withGets(options), key, from);
+  }
+
+  private Operation get(Call call, DomainName name, byte[] key) {
+    GetOptions options = call.getOptions();
+    return () ->
+        client.table(name).withGets(options).fetch(key).thenApply(result -> found(call, result));
+  }
+
+  private HttpResponse found(Call call, FetchResult<byte[]> result) {
+    if (result instanceof NotFetched<byte[]> failed) {
+      return Failures.ofTable(failed.failure());
+    } else if (!(result instanceof Present<byte[]> present)) {
+      return ErrorCode.NO_SUCH_KEY.reply("The key has no value in this table.");
+    } else {
+      boolean isJson = call.wantsJson();
+      String tag = EntityTag.of(present.version(), isJson);
+      HttpResponse reply =
+          EntityTag.isKnown(call, tag)
+              ? HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED)
+              : value(present, isJson);
+      return reply.status().isFailure() ? reply : EntityTag.addedTo(reply, tag);
+    }
+  }
+
+  private HttpResponse value(Present<byte[]> present, boolean isJson) {
+    ByteString body =
+        isJson
+            ? Replies.jsonOf(TableReplies.value(present.version(), present.value()))
+            : ByteString.fromArrayUnsafe(present.value());
+    return StreamedReply.inMemory(
+        isJson ? ContentTypes.APPLICATION_JSON : Replies.BYTES, body, body.size(), replies);
+  }
+
+  /** Sets a key to the request's body, which has to be short enough for one message. */
+  private Operation.OnBody set(Call call, Supplier<Table<byte[], byte[]>> table, byte[] key) {
+    OptionalLong version = EntityTag.condition(call, true);
+    int inline = client.limits().inline();
+    return () ->
+        uploads.receive(
+            call.request(),
+            new ValueLimits(inline, inline),
+            upload ->
+                (version.isPresent()
+                        ? table.get().compareAndSet(key, version.getAsLong(), upload.bytes())
+                        : table.get().put(key, upload.bytes()))
+                    .thenApply(TableReplies::set));
+  }
+}

@@ -1,0 +1,2 @@
+/** Requests for domains and tables, and the streams that answer them. */
+package dev.ringo.http.gateway.data;

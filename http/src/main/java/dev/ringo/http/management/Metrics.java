@@ -1,0 +1,217 @@
+package dev.ringo.http.management;
+
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.NodeStatus;
+import dev.ringo.client.RingoClient;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.http.exchange.Budgets;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.monitoring.LoadTotals;
+import dev.ringo.replica.ReplicaHost.Figures;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.core.metrics.StateSet;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Unit;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Metrics for Prometheus: the gateway's requests, the storage of this node, the health of the
+ * cluster, and the JVM. The number of series does not depend on the number of domains or nodes.
+ */
+public final class Metrics {
+
+  private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "DELETE");
+
+  private static final double[] SECONDS = {
+    0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60
+  };
+
+  private final RingoClient client;
+  private final PrometheusRegistry registry = new PrometheusRegistry();
+
+  /** Whether the metrics of the JVM are registered. The node's start does not wait for them. */
+  private final AtomicBoolean hasJvm = new AtomicBoolean();
+
+  private final Histogram requests =
+      Histogram.builder()
+          .name("ringo_http_request_duration")
+          .unit(Unit.SECONDS)
+          .help("Time from a request to the beginning of its reply")
+          .labelNames("method", "route", "code")
+          .classicOnly()
+          .classicUpperBounds(SECONDS)
+          .register(registry);
+
+  private final StateSet state =
+      StateSet.builder()
+          .name("ringo_cluster_state")
+          .help("State of the cluster, as this node sees it")
+          .states(
+              Arrays.stream(ClusterHealth.State.values())
+                  .map(ClusterHealth.State::word)
+                  .toArray(String[]::new))
+          .register(registry);
+
+  private final Map<Gauge, ToDoubleFunction<ClusterHealth>> ofCluster =
+      Map.of(
+          gauge("ringo_cluster_nodes", "Nodes on the ring"),
+          ClusterHealth::nodes,
+          gauge("ringo_cluster_nodes_missing", "Nodes that are unresponsive and have not left the cluster"),
+          health -> health.missingNodes().size(),
+          gauge("ringo_cluster_nodes_full", "Nodes that reject writes"),
+          health -> health.troubles().size(),
+          gauge("ringo_cluster_chunks", "Chunks of all domains and tables"),
+          ClusterHealth::chunks,
+          gauge("ringo_cluster_chunks_missing", "Chunks without a replica on a responsive node"),
+          ClusterHealth::missing,
+          gauge("ringo_cluster_chunks_incomplete", "Under-replicated chunks"),
+          ClusterHealth::incomplete,
+          gauge("ringo_cluster_chunks_unavailable", "Chunks that cannot accept writes"),
+          ClusterHealth::unavailable,
+          gauge("ringo_cluster_entries_behind", "Total replication lag in entries"),
+          ClusterHealth::behind);
+
+  private final Map<Gauge, ToDoubleFunction<Figures>> ofNode =
+      Map.of(
+          gauge("ringo_replicas", "Chunk replicas on this node"),
+          Figures::copies,
+          gauge("ringo_owned_chunks", "Chunks that this node serves as the owner"),
+          Figures::owners,
+          gauge("ringo_stored_bytes", "Size of the replicas on this node"),
+          Figures::stored,
+          gauge("ringo_stored_limit_bytes", "Size limit for the replicas on this node"),
+          Figures::limit,
+          gauge("ringo_disk_free_bytes", "Bytes that this node may still write to its disk"),
+          figures -> figures.disk().freeBytes(),
+          gauge("ringo_disk_size_bytes", "Size of this node's disk, 0 for a node in memory"),
+          figures -> figures.disk().totalBytes(),
+          gauge("ringo_damaged_regions", "Damaged regions on disk that have not been repaired yet"),
+          figures -> figures.disk().damaged(),
+          gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
+          figures -> figures.disk().trouble().isPresent() ? 1 : 0);
+
+  /**
+   * Creates the metrics of a gateway.
+   *
+   * @param connections returns the number of open connections
+   */
+  public Metrics(RingoClient client, Budgets budgets, LoadTotals totals, IntSupplier connections) {
+    this.client = client;
+    counter("ringo_puts", "Values that were stored through this node", totals.puts());
+    counter("ringo_gets", "Gets that were answered through this node", totals.gets());
+    counter(
+        "ringo_failures", "Puts and gets that failed with a server-side error", totals.errors());
+    counter("ringo_put_bytes", "Bytes of stored keys and values", totals.bytesIn());
+    counter("ringo_get_bytes", "Bytes of values that were read", totals.bytesOut());
+    counter("ringo_takeovers", "Times that this node became a chunk's owner", totals.takeovers());
+    GaugeWithCallback.builder()
+        .name("ringo_http_connections")
+        .help("Open connections of the gateway")
+        .callback(gauge -> gauge.call(connections.getAsInt()))
+        .register(registry);
+    Map<String, ByteBudget> buffers =
+        Map.of("uploads", budgets.uploads(), "replies", budgets.replies());
+    buffered("ringo_http_buffered_bytes", "Bytes of values in flight", buffers, ByteBudget::taken);
+    buffered(
+        "ringo_http_buffered_limit_bytes",
+        "Maximum bytes of values in flight",
+        buffers,
+        ByteBudget::limit);
+  }
+
+  private void buffered(
+      String name,
+      String help,
+      Map<String, ByteBudget> buffers,
+      ToDoubleFunction<ByteBudget> bytes) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames("buffer")
+        .callback(
+            gauge -> buffers.forEach((label, of) -> gauge.call(bytes.applyAsDouble(of), label)))
+        .register(registry);
+  }
+
+  private void counter(String name, String help, LongAdder value) {
+    CounterWithCallback.builder()
+        .name(name)
+        .help(help)
+        .callback(counter -> counter.call((double) value.sum()))
+        .register(registry);
+  }
+
+  private Gauge gauge(String name, String help) {
+    return Gauge.builder().name(name).help(help).register(registry);
+  }
+
+  /** Counts a request whose reply begins now. */
+  public void count(Call call, HttpResponse reply, long nanos) {
+    String method = call.request().method().value();
+    requests
+        .labelValues(
+            METHODS.contains(method) ? method : "other",
+            call.route().path(),
+            Integer.toString(reply.status().intValue()))
+        .observe(Unit.nanosToSeconds(nanos));
+  }
+
+  /** Replies in the format that the request accepts: the one of Prometheus or OpenMetrics. */
+  CompletionStage<HttpResponse> reply(Call call, Duration timeout) {
+    return client
+        .health(timeout)
+        .thenCombine(
+            client.thisNode(timeout),
+            (health, node) -> {
+              set(health, node.flatMap(NodeStatus::figures));
+              return text(ExpositionFormats.init().findWriter(call.header("Accept").orElse("")));
+            });
+  }
+
+  private void set(ClusterHealth health, Optional<Figures> node) {
+    for (ClusterHealth.State each : ClusterHealth.State.values()) {
+      if (each == health.state()) {
+        state.setTrue(each.word());
+      } else {
+        state.setFalse(each.word());
+      }
+    }
+    ofCluster.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
+    node.ifPresent(
+        figures -> ofNode.forEach((gauge, value) -> gauge.set(value.applyAsDouble(figures))));
+  }
+
+  private HttpResponse text(ExpositionFormatWriter writer) {
+    if (hasJvm.compareAndSet(false, true)) {
+      JvmMetrics.builder().register(registry);
+    }
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      writer.write(text, registry.scrape());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return HttpResponse.create()
+        .withEntity(ContentTypes.parse(writer.getContentType()), text.toByteArray());
+  }
+}

@@ -1,0 +1,182 @@
+package dev.ringo.http.management;
+
+import dev.ringo.http.console.Console;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCode;
+import akka.http.javadsl.model.StatusCodes;
+import com.typesafe.config.Config;
+import dev.ringo.client.LeaveStatus;
+import dev.ringo.client.RingoClient;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Right;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.Invitation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+public final class Monitoring {
+
+  private static final String COMMAND = "Ringo-Command";
+
+  private final RingoClient client;
+  private final Copies copies;
+  private final Status status;
+  private final Metrics metrics;
+  private final String certificates;
+  private final Console console = new Console();
+
+  /**
+   * Creates the handler of requests about the cluster.
+   *
+   * @param hasTokens whether other requests need a token
+   */
+  public Monitoring(RingoClient client, Metrics metrics, boolean hasTokens, Config config) {
+    this.client = client;
+    this.metrics = metrics;
+    this.copies = new Copies(client);
+    this.certificates = config.getString("ringo.tls.directory");
+    boolean isOpen = certificates.isEmpty() || !hasTokens;
+    this.status = new Status(client, config.getBoolean("ringo.tls.insecure") && isOpen);
+  }
+
+  public Operation of(Call call) {
+    Duration timeout = call.timeout(Timeouts::monitoring);
+    boolean detail = call.parameters().flag("detail");
+    return switch (call.route()) {
+      case METRICS -> () -> metrics.reply(call, timeout);
+      case ALIVE -> Operation.reply(Replies.ALIVE);
+      case READY -> () -> ready(timeout);
+      case OPEN_API -> Operation.reply(Replies.OPEN_API);
+      // The Erlang gateway accepts POSTs, too.
+      case RESET_RING, RESET_DOMAINS -> Operation.reply(Replies.KILLED);
+      case NODES -> () -> status.nodes(detail, timeout);
+      case COPIES_ON_NODE -> copies.onNode(call, detail, timeout);
+      case COPIES -> copies.of(call, detail, timeout);
+      case LOAD -> {
+        LoadSpan span = call.parameters().flag("hour") ? LoadSpan.LONG : LoadSpan.SHORT;
+        int spans = call.parameters().spans(span);
+        yield () -> status.load(span, spans, timeout);
+      }
+      case HEALTH -> () -> status.health(call.caller(), timeout);
+      case INVITATION -> Operation.reply(invitation(call));
+      case LEAVE ->
+          call.isGet()
+              ? () -> leaving(call.caller(), StatusCodes.OK, client.leaveStatus().leaving())
+              : commanded(call, "leave", () -> leave(call.caller()));
+      case SCRUB ->
+          call.isGet()
+              ? () -> status.scrubs(StatusCodes.OK, timeout)
+              : commanded(call, "scrub", () -> scrub(timeout));
+      case FORGET -> {
+        Optional<String> node = call.parameters().latin1("name");
+        yield commanded(call, "forget", () -> forget(node, timeout));
+      }
+      default ->
+          console
+              .get(call)
+              .map(Operation::reply)
+              .orElseGet(
+                  () ->
+                      Operation.reply(
+                          ErrorCode.NO_SUCH_PATH.reply(
+                              "Paths are " + String.join(", ", Route.paths()) + ".")));
+    };
+  }
+
+  /** Requires a header that browsers do not send for pages of other sites. */
+  private static Operation commanded(Call call, String name, Operation command) {
+    return call.header(COMMAND).filter(name::equals).isPresent()
+        ? command
+        : Operation.reply(
+            ErrorCode.BAD_PARAMETER.reply(
+                "This command requires the header " + COMMAND + ": " + name + "."));
+  }
+
+  static String nameMissing(String what) {
+    return "name is missing: expected " + what + ".";
+  }
+
+  private CompletionStage<HttpResponse> ready(Duration timeout) {
+    return client
+        .isReady(timeout)
+        .thenApply(
+            isReady ->
+                isReady
+                    ? Replies.json(StatusCodes.OK, "ready")
+                    : ErrorCode.UNAVAILABLE.reply(
+                        "This node can reach fewer than half of the other nodes. Try another node."));
+  }
+
+  /** Gives an invited node the cluster's own certificate authority, with its key. */
+  private HttpResponse invitation(Call call) {
+    try {
+      Optional<Authority> authority =
+          certificates.isEmpty() ? Optional.empty() : Authority.in(Path.of(certificates));
+      if (authority.isEmpty()) {
+        return ErrorCode.BAD_INVITATION.reply(
+            "This node does not have the CA's private key. Provide a certificate for the new"
+            + " node instead.");
+      }
+      return authority.get().admits(call.header(Invitation.HEADER).orElse(""))
+          ? Replies.ok(
+              Map.of("certificates", authority.get().certificates(), "key", authority.get().key()))
+          : ErrorCode.BAD_INVITATION.reply(
+              "The invitation has expired or belongs to another cluster. Create one with 'ringo"
+            + " invite'.");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private CompletionStage<HttpResponse> leave(Caller caller) {
+    client.leave();
+    return leaving(caller, StatusCodes.ACCEPTED, true);
+  }
+
+  /** Returns the progress, with names of domains only if the caller may read all domains. */
+  private CompletionStage<HttpResponse> leaving(Caller caller, StatusCode code, boolean leaving) {
+    LeaveStatus left = client.leaveStatus();
+    List<String> waitingFor =
+        leaving && caller.may(Right.READ, Optional.empty()) ? left.waitingFor() : List.of();
+    return CompletableFuture.completedFuture(
+        Replies.json(
+            code,
+            Replies.object(
+                "leaving", leaving, "replicas", left.copies(), "waiting_for", waitingFor)));
+  }
+
+  private CompletionStage<HttpResponse> forget(Optional<String> node, Duration timeout) {
+    if (node.isEmpty()) {
+      return CompletableFuture.completedFuture(
+          ErrorCode.BAD_PARAMETER.reply(nameMissing("a node as listed by /mon/ring/health")));
+    }
+    return client
+        .forget(node.get(), timeout)
+        .thenApply(
+            isMissing ->
+                isMissing
+                    ? Replies.json(StatusCodes.ACCEPTED, Map.of("forgotten", node.get()))
+                    : ErrorCode.BAD_PARAMETER.reply(
+                        node.get()
+                            + " is not missing: it is responding, left gracefully, or was never a member."));
+  }
+
+  private CompletionStage<HttpResponse> scrub(Duration timeout) {
+    client.scrub();
+    return status.scrubs(StatusCodes.ACCEPTED, timeout);
+  }
+}

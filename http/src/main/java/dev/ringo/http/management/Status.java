@@ -1,0 +1,259 @@
+package dev.ringo.http.management;
+
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCode;
+import dev.ringo.client.NodeReport;
+import dev.ringo.client.NodeStatus;
+import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.MissingNode;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth.Moving;
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.monitoring.LoadReport;
+import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.ring.DomainName;
+import dev.ringo.replica.DiskForecast;
+import dev.ringo.replica.ReplicaHost.Figures;
+import dev.ringo.replica.StoreHealth;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The replies with the state of the cluster and its nodes.
+ *
+ * @param isInsecure whether this node listens for other machines without encryption
+ */
+public record Status(RingoClient client, boolean isInsecure) {
+
+  private static final String UNITS = "KMGTPE";
+
+  private static final double MICROS_IN_A_MILLI = 1000;
+
+  public CompletionStage<HttpResponse> nodes(boolean detail, Duration timeout) {
+    return client
+        .nodes(timeout)
+        .thenApply(
+            all ->
+                Replies.ok(
+                    all.stream()
+                        .filter(node -> detail || node.onRing())
+                        .map(node -> detail ? detailOf(node) : node(node))
+                        .toList()));
+  }
+
+  private static Map<String, Object> detailOf(NodeStatus status) {
+    Map<String, Object> node = node(status);
+    node.put("on_ring", status.onRing());
+    node.put("shards", status.shards());
+    node.put("share", status.share());
+    node.put("version", status.version());
+    status
+        .figures()
+        .ifPresent(
+            figures -> {
+              node.put("stored", figures.stored());
+              node.put("stored_max", figures.limit());
+              node.put("owners", figures.owners());
+              node.put("replicas", figures.copies());
+              putDisk(node, figures.disk());
+              figures.forecast().ifPresent(forecast -> put(node, forecast));
+            });
+    return node;
+  }
+
+  /** Adds the figures of a node on disk. */
+  private static void putDisk(Map<String, Object> node, StoreHealth.Report disk) {
+    if (disk.totalBytes() == 0) {
+      return;
+    }
+    node.put("disk_free", disk.freeBytes());
+    node.put("disk_size", disk.totalBytes());
+    node.put("damaged", disk.damaged());
+    node.put("repaired", disk.mended());
+    node.put("differing", disk.differing());
+    node.put("quarantined", disk.quarantined());
+    node.put("disk_error", disk.trouble().orElse(""));
+  }
+
+  private static void put(Map<String, Object> node, DiskForecast forecast) {
+    node.put("disk_available", forecast.roomBytes());
+    forecast.bytesADay().ifPresent(bytes -> node.put("disk_growth", bytes));
+    forecast.daysUntilFull().ifPresent(days -> node.put("disk_full_in", days));
+  }
+
+  private static Map<String, Object> node(NodeStatus status) {
+    return Replies.object(
+        "node", status.node().toString(),
+        "ok", status.reachable() && status.figures().isPresent(),
+        "disk", status.figures().map(Status::disk).orElse(List.of()),
+        "neighbors", List.of(status.previous().toString(), status.next().toString()));
+  }
+
+  /** Returns the used share of the disk, that of inodes (always 0), the used size, and the heap. */
+  private static List<Object> disk(Figures figures) {
+    long size = figures.disk().totalBytes();
+    if (size > 0) {
+      long used = size - figures.disk().freeBytes();
+      return List.of(share(used, size), "0%", size(used), figures.heap());
+    }
+    return List.of(
+        share(figures.stored(), figures.limit()), "0%", size(figures.stored()), figures.heap());
+  }
+
+  private static String share(long used, long limit) {
+    return (limit <= 0 ? 0 : Math.round(100.0 * used / limit)) + "%";
+  }
+
+  /** Formats a size like {@code df -h}: rounded up, and with a decimal below 10. */
+  public static String size(long bytes) {
+    double value = bytes;
+    int unit = -1;
+    while (value >= 1024) {
+      value /= 1024;
+      unit++;
+    }
+    if (unit < 0) {
+      return Long.toString(bytes);
+    }
+    double tenths = Math.ceil(value * 10) / 10;
+    String number =
+        tenths < 10
+            ? String.format(Locale.ROOT, "%.1f", tenths)
+            : Long.toString((long) Math.ceil(value));
+    return number + UNITS.charAt(unit);
+  }
+
+  public CompletionStage<HttpResponse> scrubs(StatusCode code, Duration timeout) {
+    return client
+        .scrubStatus(timeout)
+        .thenApply(nodes -> Replies.json(code, nodes.stream().flatMap(Status::scrub).toList()));
+  }
+
+  private static Stream<Map<String, Object>> scrub(NodeReport<Scrubber.Progress> node) {
+    return node.report().stream()
+        .map(
+            progress ->
+                Replies.object(
+                    "node", node.node().toString(),
+                    "replicas", progress.copies(),
+                    "left", progress.left(),
+                    "bytes", progress.bytes(),
+                    "damaged", progress.disk().damaged(),
+                    "repaired", progress.disk().mended(),
+                    "differing", progress.disk().differing()));
+  }
+
+  public CompletionStage<HttpResponse> load(LoadSpan span, int spans, Duration timeout) {
+    return client
+        .load(span, spans, timeout)
+        .thenApply(
+            nodes -> Replies.ok(nodes.stream().map(node -> load(node, span.seconds())).toList()));
+  }
+
+  private static Map<String, Object> load(NodeReport<LoadReport> node, int seconds) {
+    Map<String, Object> load =
+        Replies.object(
+            "node", node.node().toString(),
+            "ok", node.report().isPresent());
+    node.report().ifPresent(report -> put(load, seconds, report));
+    return load;
+  }
+
+  private static void put(Map<String, Object> load, int seconds, LoadReport report) {
+    load.put("end", report.end());
+    load.put("seconds", seconds);
+    load.put("puts", report.puts());
+    load.put("gets", report.gets());
+    load.put("errors", report.errors());
+    load.put("bytes_in", report.bytesIn());
+    load.put("bytes_out", report.bytesOut());
+    load.put("put_p50", millis(report.putP50()));
+    load.put("put_p99", millis(report.putP99()));
+    load.put("get_p50", millis(report.getP50()));
+    load.put("get_p99", millis(report.getP99()));
+  }
+
+  private static double[] millis(long[] micros) {
+    return Arrays.stream(micros).mapToDouble(time -> time / MICROS_IN_A_MILLI).toArray();
+  }
+
+  /** Returns the health of the cluster, and names only domains that the caller may read. */
+  public CompletionStage<HttpResponse> health(Caller caller, Duration timeout) {
+    return client.health(timeout).thenApply(found -> Replies.ok(health(found, caller)));
+  }
+
+  private Map<String, Object> health(ClusterHealth health, Caller caller) {
+    Map<String, Object> reply = numbers(health);
+    reply.put(
+        "moving",
+        health.moving().stream()
+            .filter(moving -> caller.mayRead(moving.copy().info().domain()))
+            .map(Status::moving)
+            .toList());
+    if (isInsecure) {
+      reply.put("insecure", true);
+    }
+    health.since().ifPresent(since -> reply.put("since", seconds(since)));
+    health.advice().ifPresent(advice -> reply.put("advice", advice));
+    return reply;
+  }
+
+  private static String seconds(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private static Map<String, Object> numbers(ClusterHealth health) {
+    return Replies.object(
+        "state", health.state().word(),
+        "summary", health.sentence(),
+        "nodes", health.nodes(),
+        "away", health.away().stream().map(Object::toString).toList(),
+        "missing_nodes", health.missingNodes().stream().map(Status::missing).toList(),
+        "joining", health.joining(),
+        "leaving_nodes", health.leavingNodes(),
+        "chunks", health.chunks(),
+        "missing", health.missing(),
+        "incomplete", health.incomplete(),
+        "unavailable", health.unavailable(),
+        "force_recovered", health.doubtful(),
+        "catching_up", health.filling(),
+        "leaving", health.leaving(),
+        "misplaced_owners", health.ownersElsewhere(),
+        "behind_entries", health.behind(),
+        "damaged", health.damaged(),
+        "repaired", health.mended(),
+        "differing", health.differing(),
+        "quarantined", health.quarantined(),
+        "read_only_nodes", health.troubles().stream().map(Status::trouble).toList());
+  }
+
+  private static Map<String, String> missing(MissingNode node) {
+    return Map.of("node", node.name(), "since", node.since().toString());
+  }
+
+  private static Map<String, String> trouble(ClusterHealth.Trouble trouble) {
+    return Map.of("node", trouble.node().toString(), "reason", trouble.why());
+  }
+
+  private static Map<String, Object> moving(Moving moving) {
+    DomainName domain = moving.copy().info().domain();
+    return Replies.object(
+        "id", moving.copy().info().id().toString(),
+        "domain", domain.toString(),
+        "path", PercentEncoding.encode(domain.given().bytes()),
+        "chunk", moving.copy().info().number(),
+        "node", moving.node().toString(),
+        "entries", moving.copy().has(),
+        "behind", moving.copy().behind());
+  }
+}

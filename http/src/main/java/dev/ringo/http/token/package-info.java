@@ -1,2 +1,0 @@
-/** Tokens, and the check of their rights on each request. */
-package dev.ringo.http.token;

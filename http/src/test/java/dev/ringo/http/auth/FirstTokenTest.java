@@ -1,0 +1,31 @@
+package dev.ringo.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FirstTokenTest {
+
+  @Test
+  void anOfferOutlivesItsProcess(@TempDir Path directory) throws IOException {
+    // An earlier release could leave an empty file.
+    Files.createFile(directory.resolve("admin-token.offered"));
+    String secret = new FirstToken(Optional.of(directory)).offer();
+    assertThat(secret).startsWith("admin.");
+
+    FirstToken restarted = new FirstToken(Optional.of(directory));
+    restarted.found(TokenHolder.of("admin", new Token(Tokens.hash(secret), Map.of(), 0, 0, 0, 0)));
+    Path file = directory.resolve("admin-token");
+    assertThat(file).hasContent(secret);
+    assertThat(Files.getPosixFilePermissions(file))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    assertThat(restarted.made()).isCompletedWithValue(secret);
+  }
+}

@@ -1,0 +1,393 @@
+package dev.ringo.http.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.PutResult;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Batches: many puts in one request, with an answer for each. */
+@Order(3)
+final class BatchesTest {
+
+  private static final DomainName D = DomainName.of("D");
+  private static final String TARGET = "/mon/data/D?batch";
+  private static final String LINES = "Content-Type: application/x-ndjson";
+  private static final String BYTES = "Content-Type: application/octet-stream";
+
+  @AutoClose
+  private static final RunningGateway gateway =
+      RunningGateway.with(
+          "ringo.http { drain-limit = 4 MiB, body-timeout = 1s, timeout.max = 1s }");
+
+  @BeforeEach
+  void reset() {
+    gateway.ringo.reset();
+    gateway.post("/mon/data/D?create", "");
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static byte[] item(byte[] key, byte[] value) {
+    return ByteBuffer.allocate(8 + key.length + value.length)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(key.length)
+        .putInt(value.length)
+        .put(key)
+        .put(value)
+        .array();
+  }
+
+  private static List<String> stored(String key) {
+    return gateway.ringo.stored(D, bytes(key)).stream()
+        .map(value -> new String(value.bytes(), StandardCharsets.UTF_8))
+        .toList();
+  }
+
+  private static List<String> lines(Reply reply) {
+    assertThat(reply.status()).isEqualTo(200);
+    assertThat(reply.header("content-type")).contains("application/x-ndjson");
+    return reply.text().lines().toList();
+  }
+
+  @Test
+  void eachLineIsPutAndAnsweredInItsOrder() {
+    String body =
+        """
+        {"key":"bash","value":"dGVzdA=="}
+
+        {"path":"%FF%2F","text":"größer"}
+        {"key":"both","path":"path","value":"","id":"1","next":"0:2"}
+        {"key":"last","text":"no line end"}""";
+    List<String> lines = lines(gateway.post(TARGET, body, LINES));
+    assertThat(lines).hasSize(5);
+    assertThat(lines.get(0))
+        .isEqualTo(
+            "[\"ok\",\"%s\",\"%s\",\"%s\"]"
+                .formatted(FakeRingo.NODE, ChunkId.of(0, D), FakeRingo.ENTRY));
+    assertThat(lines.get(4)).isEqualTo("{\"end\":true,\"items\":4,\"stored\":4}");
+    assertThat(stored("bash")).containsExactly("test");
+    assertThat(gateway.ringo.stored(D, new byte[] {-1, '/'})).hasSize(1);
+    assertThat(stored("path")).containsExactly("");
+    assertThat(stored("last")).containsExactly("no line end");
+    assertThat(gateway.ringo.putOptions.idempotencyKey()).isEmpty();
+    assertThat(gateway.ringo.putOptions.timeout()).isEqualTo(Duration.ofSeconds(10));
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void eachPrefixedItemIsPutAndAnswered() {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    for (int i = 0; i < 2_000; i++) {
+      body.writeBytes(item(bytes("k" + i % 100), bytes("v" + i)));
+    }
+    Reply reply = gateway.on(wire -> wire.post(TARGET, body.toByteArray(), BYTES));
+    List<String> lines = lines(reply);
+    assertThat(lines).hasSize(2_001);
+    assertThat(lines.subList(0, 2_000)).allMatch(line -> line.startsWith("[\"ok\","));
+    assertThat(lines.get(2_000)).isEqualTo("{\"end\":true,\"items\":2000,\"stored\":2000}");
+    assertThat(stored("k7")).hasSize(20).startsWith("v7", "v107");
+  }
+
+  @Test
+  void whatWasReadFromADomainIsABatch() {
+    gateway.post("/mon/data/D/a", "1");
+    gateway.post("/mon/data/D/%FF", "2");
+    gateway.post("/mon/data/E?create", "");
+    String lines =
+        gateway.on(wire -> wire.request("GET", "/mon/data/D", "Accept: application/json")).text();
+    String items = lines.lines().limit(2).reduce("", (all, line) -> all + line + "\n");
+    assertThat(lines(gateway.post("/mon/data/E?batch", items, LINES)).get(2))
+        .isEqualTo("{\"end\":true,\"items\":2,\"stored\":2}");
+    assertThat(gateway.ringo.stored(DomainName.of("E"), new byte[] {-1})).hasSize(1);
+  }
+
+  @Test
+  void anEmptyBodyIsAnEmptyBatch() {
+    assertThat(gateway.post(TARGET, "", LINES).text())
+        .isEqualTo("{\"end\":true,\"items\":0,\"stored\":0}\n");
+  }
+
+  @Test
+  void itemsHaveTheKeyOfTheBatchWithTheirNumberOrTheirOwn() {
+    gateway.post(TARGET, "{\"key\":\"a\",\"text\":\"1\"}\n", LINES, "Idempotency-Key: import");
+    assertThat(gateway.ringo.putOptions.idempotencyKey()).contains("import/0");
+    gateway.post(
+        TARGET,
+        "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"a\",\"text\":\"1\"}",
+        LINES,
+        "Idempotency-Key: import");
+    assertThat(gateway.ringo.putOptions.idempotencyKey()).contains("import/1");
+    gateway.post(
+        TARGET,
+        "{\"key\":\"a\",\"text\":\"1\",\"idempotency_key\":\"mine\"}",
+        LINES,
+        "Idempotency-Key: import");
+    assertThat(gateway.ringo.putOptions.idempotencyKey()).contains("mine");
+    Reply tooLong = gateway.post(TARGET, "", LINES, "Idempotency-Key: " + "k".repeat(118));
+    assertThat(tooLong.status()).isEqualTo(400);
+    assertThat(tooLong.text()).startsWith("{\"code\":\"bad-idempotency-key\"").contains("117");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "nonsense",
+        "[1]",
+        "{\"key\":\"a\"}",
+        "{\"value\":\"dGVzdA==\"}",
+        "{\"key\":\"\",\"text\":\"v\"}",
+        "{\"key\":1,\"text\":\"v\"}",
+        "{\"key\":\"a\",\"value\":\"?\"}",
+        "{\"key\":\"a\",\"value\":\"\",\"text\":\"\"}",
+        "{\"path\":\"%f\",\"text\":\"v\"}",
+        "{\"key\":\"a\",\"text\":\"v\"} {}",
+        "{\"key\":\"a\",\"text\":\"v\",\"text\":\"w\"}",
+        "{\"key\":\"\\ud800\",\"text\":\"v\"}",
+        "{\"key\":\"a\",\"text\":\"\\udc00\\ud800\"}"
+      })
+  void aMalformedItemEndsTheBatchAndWhatCameBeforeStays(String bad) {
+    String good = "{\"key\":\"good\",\"text\":\"v\"}\n";
+    List<String> lines = lines(gateway.post(TARGET, good + bad + "\n" + good, LINES));
+    assertThat(lines).hasSize(3);
+    assertThat(lines.get(0)).startsWith("[\"ok\"");
+    assertThat(lines.get(1)).startsWith("[\"error\",\"bad-item\",\"");
+    assertThat(lines.get(2)).isEqualTo("{\"end\":false,\"items\":2,\"stored\":1}");
+    assertThat(stored("good")).hasSize(1);
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void aLineThatIsNoUtf8IsMalformed() {
+    byte[] line = "{\"key\":\"\u00e9\",\"text\":\"v\"}\n".getBytes(StandardCharsets.ISO_8859_1);
+    List<String> lines = lines(gateway.on(wire -> wire.post(TARGET, line, LINES)));
+    assertThat(lines.get(0)).startsWith("[\"error\",\"bad-item\",\"A line must be valid UTF-8");
+    assertThat(gateway.ringo.entryCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1, bad-item",
+    "4097, 1, bad-item",
+    "1, 1048577, value-too-large",
+    "-1, -1, bad-item"
+  })
+  void wrongLengthsEndTheBatch(int key, int value, String code) {
+    byte[] head =
+        ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putInt(key).putInt(value).array();
+    List<String> lines = lines(gateway.on(wire -> wire.post(TARGET, head, BYTES)));
+    assertThat(lines.get(0)).startsWith("[\"error\",\"" + code + "\"");
+    assertThat(lines.get(1)).isEqualTo("{\"end\":false,\"items\":1,\"stored\":0}");
+  }
+
+  @Test
+  void aLongLineIsRefusedBeforeItIsThere() {
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, LINES, "Transfer-Encoding: chunked");
+      wire.chunk(bytes("{\"key\":\"a\",\"text\":\"" + "v".repeat(900_000)));
+      wire.chunk(bytes("v".repeat(900_000)));
+      wire.lastChunk();
+      assertThat(lines(wire.read()))
+          .containsExactly(
+              "[\"error\",\"value-too-large\",\"A line of a batch is limited to 1430868 bytes, and its"
+                  + " value to 1048576. Send heavily escaped text as a base64 value, and"
+                  + " put larger values individually.\"]",
+              "{\"end\":false,\"items\":1,\"stored\":0}");
+    }
+  }
+
+  @Test
+  void aChunkThatIsTooLongForTheGatewayEndsTheBatch() {
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, LINES, "Transfer-Encoding: chunked");
+      // The length alone makes the gateway end the connection, whatever follows.
+      wire.chunkLength(1_500_000);
+      List<String> lines = lines(wire.read());
+      assertThat(lines.get(0)).startsWith("[\"error\",\"body-cut-off\"");
+      assertThat(lines.get(1)).startsWith("{\"end\":false");
+    }
+  }
+
+  @Test
+  void aFailureOfOneItemIsItsOwn() {
+    gateway.ringo.putAnswer =
+        Optional.of(
+            FakeRingo.done(
+                new PutResult.NotStored(new Failure(Reason.NO_SUCH_DOMAIN, "create it"))));
+    assertThat(lines(gateway.post(TARGET, "{\"key\":\"a\",\"text\":\"1\"}\n", LINES)))
+        .containsExactly(
+            "[\"error\",\"no-such-domain\",\"create it\"]",
+            "{\"end\":true,\"items\":1,\"stored\":0}");
+    gateway.ringo.putAnswer = Optional.of(FakeRingo.done(new PutResult.Unknown("who knows")));
+    assertThat(lines(gateway.post(TARGET, "{\"key\":\"a\",\"text\":\"1\"}\n", LINES)))
+        .startsWith("[\"error\",\"timeout\",\"who knows\"]");
+    gateway.ringo.putAnswer =
+        Optional.of(CompletableFuture.failedFuture(new IllegalStateException("on purpose")));
+    assertThat(lines(gateway.post(TARGET, "{\"key\":\"a\",\"text\":\"1\"}\n", LINES)).get(0))
+        .startsWith("[\"error\",\"internal\"");
+  }
+
+  @Test
+  void anAnswerComesAsSoonAsItIsKnown() {
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, LINES, "Transfer-Encoding: chunked");
+      wire.chunk(bytes("{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\""));
+      assertThat(wire.readHead().status()).isEqualTo(200);
+      assertThat(new String(wire.readChunk(), StandardCharsets.UTF_8)).startsWith("[\"ok\"");
+      wire.chunk(bytes(",\"text\":\"2\"}\n"));
+      assertThat(new String(wire.readChunk(), StandardCharsets.UTF_8)).startsWith("[\"ok\"");
+      wire.lastChunk();
+      assertThat(new String(wire.readChunk(), StandardCharsets.UTF_8)).contains("\"items\":2");
+    }
+  }
+
+  @Test
+  void putsUnderWayAreBoundedInBytesAndInNumber() {
+    gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
+      for (int i = 0; i < 30; i++) {
+        wire.chunk(item(bytes("k"), new byte[100_000]));
+      }
+      gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isEqualTo(10));
+      gateway.pagesWhenNothingMoves();
+      assertThat(gateway.ringo.puts.get()).isEqualTo(10);
+      assertThat(gateway.budgets.uploads().taken()).isEqualTo(6L * 1024 * 1024);
+      wire.reset();
+    }
+    gateway.allRoomComesBack();
+    gateway.ringo.puts.set(0);
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
+      for (int i = 0; i < 1_000; i++) {
+        wire.chunk(item(bytes("k"), new byte[1]));
+      }
+      gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isEqualTo(256));
+      gateway.pagesWhenNothingMoves();
+      assertThat(gateway.ringo.puts.get()).isEqualTo(256);
+      wire.reset();
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void batchesUnderWayAreBounded() {
+    gateway.allRoomComesBack();
+    long others = gateway.budgets.uploads().limit();
+    gateway.budgets.uploads().take(others);
+    Reply busy = gateway.post(TARGET, "{}", LINES);
+    assertThat(busy.status()).isEqualTo(503);
+    assertThat(busy.text()).startsWith("{\"code\":\"busy\"");
+    gateway.budgets.uploads().giveBack(others);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"text/plain", "application/x-www-form-urlencoded"})
+  void anotherTypeIsRefused(String type) {
+    Reply reply = gateway.post(TARGET, "{}", "Content-Type: " + type);
+    assertThat(reply.status()).isEqualTo(415);
+    assertThat(reply.text()).startsWith("{\"code\":\"unsupported-type\"").contains(type);
+  }
+
+  @Test
+  void aBodyThatEndsEarlyIsToldAndWhatWasWholeIsStored() {
+    byte[] first = item(bytes("a"), bytes("1"));
+    byte[] half = Arrays.copyOf(item(bytes("b"), bytes("2")), 9);
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
+      wire.chunk(first);
+      wire.chunk(half);
+      wire.lastChunk();
+      List<String> lines = lines(wire.read());
+      assertThat(lines.get(1)).startsWith("[\"error\",\"body-cut-off\"");
+      assertThat(lines.get(2)).isEqualTo("{\"end\":false,\"items\":2,\"stored\":1}");
+    }
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Content-Length: 1000");
+      wire.send(first);
+      wire.endOutput();
+      assertThat(lines(wire.read()).get(1)).startsWith("[\"error\",\"body-cut-off\"");
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void aBodyThatStopsHasAnEnd() {
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Content-Length: 1000");
+      wire.send(item(bytes("a"), bytes("1")));
+      List<String> lines = lines(wire.read());
+      assertThat(lines.get(1)).startsWith("[\"error\",\"body-too-slow\"");
+      assertThat(lines.get(2)).isEqualTo("{\"end\":false,\"items\":2,\"stored\":1}");
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void aCallerThatAsksFirstIsToldToGoOn() {
+    byte[] body = item(bytes("a"), bytes("1"));
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: " + body.length);
+      assertThat(wire.readHead().status()).isEqualTo(100);
+      wire.send(body);
+      assertThat(lines(wire.read()).get(1)).isEqualTo("{\"end\":true,\"items\":1,\"stored\":1}");
+    }
+  }
+
+  @Test
+  void aBatchIsChargedBeforeItsFirstPartIsThere() {
+    gateway.allRoomComesBack();
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
+      assertThat(wire.readHead().status()).isEqualTo(100);
+      assertThat(gateway.budgets.uploads().taken()).isEqualTo(6L * 1024 * 1024);
+      Reply slow = wire.read();
+      assertThat(slow.status()).isEqualTo(408);
+      assertThat(slow.text()).startsWith("{\"code\":\"body-too-slow\"");
+    }
+    gateway.allRoomComesBack();
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
+      assertThat(wire.readHead().status()).isEqualTo(100);
+      wire.endOutput();
+      Reply cutOff = wire.read();
+      assertThat(cutOff.status()).isEqualTo(400);
+      assertThat(cutOff.text()).startsWith("{\"code\":\"body-cut-off\"");
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void aLongBatchGoesThrough() {
+    byte[] item = item(bytes("k"), new byte[50_000]);
+    int items = 3_000;
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Content-Length: " + (long) items * item.length);
+      for (int i = 0; i < items; i++) {
+        wire.send(item);
+      }
+      assertThat(lines(wire.read()).get(items))
+          .isEqualTo("{\"end\":true,\"items\":3000,\"stored\":3000}");
+    }
+  }
+}

@@ -1,0 +1,269 @@
+package dev.ringo.http.gateway;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.Done;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The limits for connections. The gateway keeps serving, whatever a connection does. */
+@Order(1)
+final class ConnectionsTest {
+
+  private final List<Wire> open = new ArrayList<>();
+
+  @AfterEach
+  void closeAll() {
+    open.forEach(Wire::close);
+  }
+
+  private Wire open(RunningGateway gateway) {
+    Wire wire = gateway.connect();
+    open.add(wire);
+    return wire;
+  }
+
+  @Test
+  void aConnectionOverTheLimitIsToldSoAndOthersGoOn() {
+    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 3")) {
+      List<Wire> served = List.of(open(gateway), open(gateway), open(gateway));
+      served.forEach(wire -> assertThat(wire.get("/mon/ring/nodes").status()).isEqualTo(200));
+      Wire over = open(gateway);
+      Reply refused = over.get("/mon/ring/nodes");
+      assertThat(refused.status()).isEqualTo(503);
+      assertThat(refused.text()).startsWith("{\"code\":\"too-many-connections\"").contains("3");
+      assertThat(refused.header("retry-after")).contains("1");
+      assertThat(refused.header("ringo-result")).contains("not-stored");
+      assertThat(over.isClosed()).isTrue();
+      served.forEach(wire -> assertThat(wire.get("/mon/ring/nodes").status()).isEqualTo(200));
+      served.get(0).close();
+      gateway.eventually(() -> assertThat(gateway.get("/mon/ring/nodes").status()).isEqualTo(200));
+    }
+  }
+
+  @Test
+  void aNodeAtItsLimitStillSaysThatItIsAlive() {
+    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 1")) {
+      assertThat(open(gateway).get("/alive").status()).isEqualTo(200);
+      Wire probe = open(gateway);
+      assertThat(probe.get("/alive").status()).isEqualTo(200);
+      assertThat(probe.isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void aConnectionOverTheLimitThatSaysNothingIsClosed() {
+    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 1")) {
+      assertThat(open(gateway).get("/mon/ring/nodes").status()).isEqualTo(200);
+      assertThat(open(gateway).isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void longHeadsThatDoNotEndTakeNoMoreThanTheirShareOfTheMemory() {
+    byte[] begun =
+        ("GET /alive HTTP/1.1\r\nHost: test\r\nX: " + "x".repeat(30_000)).getBytes(US_ASCII);
+    try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 8");
+        Wire one = gateway.connect();
+        Wire other = gateway.connect()) {
+      one.send(begun);
+      other.send(begun);
+      gateway.eventually(() -> assertThat(one.hasReply() || other.hasReply()).isTrue());
+      Wire refused = one.hasReply() ? one : other;
+      Reply busy = refused.read();
+      assertThat(busy.status()).isEqualTo(503);
+      assertThat(busy.header("ringo-result")).contains("not-stored");
+      Wire held = refused == one ? other : one;
+      held.send("\r\n\r\n".getBytes(US_ASCII));
+      assertThat(held.read().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void thousandsOfConnectionsAreServedAtOnce() {
+    int connections = 3_000;
+    try (RunningGateway gateway = RunningGateway.start()) {
+      for (int i = 0; i < connections; i++) {
+        open(gateway).head("GET", "/mon/ring/nodes");
+      }
+      for (Wire wire : open) {
+        assertThat(wire.read().status()).isEqualTo(200);
+      }
+    }
+  }
+
+  @Test
+  void aCallerThatHangsUpDoesNoHarm() {
+    try (RunningGateway gateway = RunningGateway.start()) {
+      CompletableFuture<PutResult> held = new CompletableFuture<>();
+      gateway.ringo.putAnswer = Optional.of(held);
+      Wire wire = open(gateway);
+      wire.head("POST", "/mon/data/D/K", "Content-Length: 3");
+      wire.send(new byte[3]);
+      gateway.eventually(() -> assertThat(gateway.ringo.puts).hasValue(1));
+      wire.reset();
+      held.complete(stored());
+      gateway.allRoomComesBack();
+      assertThat(gateway.get("/mon/ring/nodes").status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void anEndWaitsForRequestsUnderWayAndNotForIdleConnections() {
+    try (RunningGateway gateway = RunningGateway.start()) {
+      CompletableFuture<PutResult> held = new CompletableFuture<>();
+      gateway.ringo.putAnswer = Optional.of(held);
+      Wire idle = open(gateway);
+      assertThat(idle.get("/mon/ring/nodes").status()).isEqualTo(200);
+      List<Wire> busy = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        busy.add(open(gateway));
+        busy.get(i).head("POST", "/mon/data/D/K", "Content-Length: 3");
+        busy.get(i).send(new byte[3]);
+      }
+      gateway.eventually(() -> assertThat(gateway.ringo.puts).hasValue(busy.size()));
+      CompletionStage<Done> end = gateway.end(Duration.ofMinutes(1));
+      assertThat(idle.isClosed()).isTrue();
+      assertThat(end.toCompletableFuture()).isNotDone();
+      held.complete(stored());
+      for (Wire wire : busy) {
+        Reply reply = wire.read();
+        assertThat(reply.status()).isEqualTo(200);
+        assertThat(reply.header("connection")).contains("close");
+        assertThat(wire.isClosed()).isTrue();
+      }
+      assertThat(end.toCompletableFuture()).succeedsWithin(Duration.ofSeconds(10));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/mon/data/D/K", "/mon/data/D/K?single"})
+  void anEndWaitsForRepliesThatGoOn(String target) {
+    try (RunningGateway gateway =
+        RunningGateway.with("ringo.http.server.socket-options.so-send-buffer-size = 8 KiB")) {
+      gateway.post("/mon/data/D?create", "");
+      byte[] value = new byte[1_000_000];
+      for (int i = 0; i < 20; i++) {
+        gateway.on(wire -> wire.post("/mon/data/D/K", value));
+      }
+      String body = gateway.get(target).latin1();
+      gateway.allRoomComesBack();
+      Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
+      open.add(slow);
+      slow.head("GET", target);
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isPositive());
+      CompletionStage<Done> end = gateway.end(Duration.ofMinutes(1));
+      assertThat(slow.read().latin1()).isEqualTo(body);
+      assertThat(end.toCompletableFuture()).succeedsWithin(Duration.ofSeconds(10));
+      assertThat(slow.isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void anEndWaitsForRepliesThatBeginOnlyThen() {
+    try (RunningGateway gateway = RunningGateway.start()) {
+      gateway.post("/mon/data/D?create", "");
+      byte[] value = new byte[1_000_000];
+      for (int i = 0; i < 20; i++) {
+        gateway.on(wire -> wire.post("/mon/data/D/K", value));
+      }
+      CompletableFuture<ValuesResult<Value>> held = new CompletableFuture<>();
+      gateway.ringo.getAnswer = Optional.of(held);
+      Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
+      open.add(slow);
+      slow.head("GET", "/mon/data/D/K");
+      gateway.eventually(() -> assertThat(gateway.ringo.gets).hasValue(1));
+      CompletionStage<Done> end = gateway.end(Duration.ofMinutes(1));
+      held.complete(gateway.ringo.valuesOf(DomainName.of("D"), new byte[] {'K'}));
+      assertThat(slow.read().latin1()).hasSize(20 * "1000000 ok ".length() + 20 * 1_000_000);
+      assertThat(end.toCompletableFuture()).succeedsWithin(Duration.ofSeconds(10));
+    }
+  }
+
+  @Test
+  void aReplyThatIsCutOffDoesNotLookComplete() {
+    try (RunningGateway gateway =
+        RunningGateway.with(
+            """
+            ringo.http {
+              body-timeout = 1s
+              heartbeat-interval = 1s
+              timeout.max = 1s
+              server { idle-timeout = 2s, socket-options.so-send-buffer-size = 8 KiB }
+            }
+            """)) {
+      gateway.post("/mon/data/D?create", "");
+      byte[] value = new byte[1_000_000];
+      for (int i = 0; i < 20; i++) {
+        gateway.on(wire -> wire.post("/mon/data/D/K", value));
+      }
+      isReset(gateway, () -> {});
+      isReset(gateway, () -> gateway.end(Duration.ZERO));
+    }
+  }
+
+  /** Fails if a reader who is slow sees an orderly end, which ends a reply of HTTP/1.0. */
+  private void isReset(RunningGateway gateway, Runnable end) {
+    Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
+    open.add(slow);
+    slow.send("GET /mon/data/D/K HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+    gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isPositive());
+    end.run();
+    gateway.allRoomComesBack();
+    assertThatThrownBy(() -> slow.readExactly(20_000_000)).isInstanceOf(SocketException.class);
+  }
+
+  @Test
+  void anEndHasADeadline() {
+    try (RunningGateway gateway = RunningGateway.start()) {
+      gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
+      Wire busy = open(gateway);
+      busy.head("POST", "/mon/data/D/K", "Content-Length: 3");
+      busy.send(new byte[3]);
+      gateway.eventually(() -> assertThat(gateway.ringo.puts).hasValue(1));
+      CompletionStage<Done> end = gateway.end(Duration.ofMillis(100));
+      assertThat(end.toCompletableFuture()).succeedsWithin(Duration.ofSeconds(10));
+    }
+  }
+
+  @Test
+  void aRemovedNodeDoesNotWaitForRequestsUnderWay() {
+    try (RunningGateway gateway =
+        RunningGateway.with(
+            """
+            akka.coordinated-shutdown.phases.service-requests-done.timeout = 11 m
+            ringo.http.timeout { get = 10 m, longest = 10 m }
+            ringo.http.server.idle-timeout = 11 m
+            """)) {
+      gateway.post("/mon/data/D?create", "");
+      gateway.ringo.getAnswer = Optional.of(new CompletableFuture<>());
+      Wire busy = open(gateway);
+      busy.head("GET", "/mon/data/D/K");
+      gateway.eventually(() -> assertThat(gateway.ringo.gets).hasValue(1));
+      assertThat(gateway.endAsRemoved().toCompletableFuture())
+          .succeedsWithin(Duration.ofMinutes(1));
+      assertThatThrownBy(() -> busy.readExactly(1)).isInstanceOf(SocketException.class);
+    }
+  }
+
+  private static PutResult stored() {
+    return new PutResult.Stored(FakeRingo.NODE, ChunkId.of(0, DomainName.of("D")), FakeRingo.ENTRY);
+  }
+}

@@ -1,0 +1,156 @@
+package dev.ringo.http.gateway;
+
+import dev.ringo.client.internal.AbstractRingoClient;
+import dev.ringo.client.ChunkCopies;
+import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.ErasureReport;
+import dev.ringo.client.LeaveStatus;
+import dev.ringo.client.NodeReport;
+import dev.ringo.client.NodeStatus;
+import dev.ringo.client.RingoClient;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.DomainSize;
+import dev.ringo.monitoring.LoadReport;
+import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.client.Failure;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.replica.StoreHealth;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A client that returns the state of nodes and copies that a test has set. */
+abstract class FakeStatus extends AbstractRingoClient {
+
+  static final NodeName NODE = NodeName.parse("ringo-00000000000000000000000000000abc@localhost");
+
+  final AtomicInteger scrubs = new AtomicInteger();
+  final AtomicInteger askedForNodes = new AtomicInteger();
+  volatile List<NodeStatus> nodes = List.of();
+  volatile List<ChunkStatus> copies = List.of();
+  volatile List<NodeName> silent = List.of();
+  volatile List<NodeReport<LoadReport>> load = List.of();
+  volatile int loadSpans;
+  volatile List<ClusterHealth.Answer> health = List.of();
+
+  void reset() {
+    scrubs.set(0);
+    askedForNodes.set(0);
+    nodes = List.of();
+    copies = List.of();
+    silent = List.of();
+  }
+
+  private boolean leaving;
+
+  /** The names that were forgotten. Each can be forgotten only once. */
+  private final Set<String> forgotten = ConcurrentHashMap.newKeySet();
+
+  @Override
+  public void leave() {
+    leaving = true;
+  }
+
+  @Override
+  public CompletionStage<Boolean> forget(String node, Duration timeout) {
+    return done(forgotten.add(node));
+  }
+
+  @Override
+  public LeaveStatus leaveStatus() {
+    return new LeaveStatus(leaving, 2, List.of("chunk 0 of a domain"));
+  }
+
+  @Override
+  public void scrub() {
+    scrubs.incrementAndGet();
+  }
+
+  @Override
+  public CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
+    StoreHealth.Report disk = new StoreHealth.Report(Optional.empty(), 0, 0, 2, 1, 0, 0);
+    Scrubber.Progress progress = new Scrubber.Progress(3, scrubs.get(), 4096, disk);
+    return done(List.of(new NodeReport<>(NODE, Optional.of(progress))));
+  }
+
+  @Override
+  public CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
+    askedForNodes.incrementAndGet();
+    return done(nodes);
+  }
+
+  @Override
+  public CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout) {
+    return done(nodes.stream().findFirst());
+  }
+
+  @Override
+  public CompletionStage<Map<DomainName, DomainSize>> sizes(
+      Optional<DomainName> after, DomainName last, Duration timeout) {
+    return done(Map.of(last, new DomainSize(last, 17, 1_000, 1)));
+  }
+
+  @Override
+  public CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> askForCopies(
+      NodeId node, Duration timeout) {
+    List<ChunkStatus> own = copies.stream().filter(copy -> copy.node().id().equals(node)).toList();
+    return done(
+        nodes.stream()
+            .filter(member -> member.node().id().equals(node))
+            .findAny()
+            .map(member -> new NodeReport<>(member.node(), reportOf(member, own))));
+  }
+
+  private static Optional<List<ChunkStatus>> reportOf(NodeStatus member, List<ChunkStatus> own) {
+    return member.figures().isEmpty() && own.isEmpty() ? Optional.empty() : Optional.of(own);
+  }
+
+  @Override
+  public CompletionStage<ChunkCopies> copiesOf(ChunkId chunk, Duration timeout) {
+    return done(
+        new ChunkCopies(
+            copies.stream().filter(copy -> copy.chunk().equals(chunk)).toList(), silent));
+  }
+
+  @Override
+  public CompletionStage<List<ChunkStatus>> copiesOf(DomainName domain, Duration timeout) {
+    return done(copies.stream().filter(copy -> copy.domain().equals(domain)).toList());
+  }
+
+  @Override
+  public CompletionStage<List<NodeReport<LoadReport>>> load(
+      LoadSpan span, int spans, Duration timeout) {
+    loadSpans = spans;
+    return done(load);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(Duration timeout) {
+    return done(ClusterHealth.of(health, List.of()));
+  }
+
+  @Override
+  public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
+    return done(new EraseResult.NotErased(Failure.NO_SUCH_DOMAIN));
+  }
+
+  @Override
+  public CompletionStage<List<ErasureReport>> erasures(Duration timeout) {
+    return done(List.of());
+  }
+
+  static <T> CompletionStage<T> done(T result) {
+    return CompletableFuture.completedFuture(result);
+  }
+}

@@ -1,0 +1,239 @@
+package dev.ringo.http.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.ScanResult.ScanFailed;
+import dev.ringo.client.Value;
+import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Charge;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/** Reads that follow a domain: entries are sent as they come, until the reader ends. */
+@Order(2)
+final class FollowTest {
+
+  private static final String TARGET = "/mon/data/D?follow";
+  private static final String JSON = "Accept: application/x-ndjson";
+
+  @AutoClose private RunningGateway gateway;
+
+  @BeforeEach
+  void start() {
+    gateway = RunningGateway.with("ringo.http.heartbeat-interval = 100ms");
+    gateway.post("/mon/data/D?create", "");
+  }
+
+  private void put(String key) {
+    assertThat(gateway.post("/mon/data/D/" + key, "v").status()).isEqualTo(200);
+  }
+
+  /** Reads until a text has arrived. */
+  private static String readUntil(Wire wire, String wanted) {
+    StringBuilder read = new StringBuilder();
+    while (read.indexOf(wanted) < 0) {
+      byte[] chunk = wire.readChunk();
+      assertThat(chunk).as("the reply goes on after %s", read).isNotEmpty();
+      read.append(new String(chunk, StandardCharsets.UTF_8));
+    }
+    return read.toString();
+  }
+
+  @Test
+  void entriesThatComeLaterFollow() {
+    put("first");
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      assertThat(wire.readHead().status()).isEqualTo(200);
+      assertThat(readUntil(wire, "\"0:2\"")).contains("\"key\":\"first\"");
+      put("second");
+      assertThat(readUntil(wire, "second")).doesNotContain("first").doesNotContain("end");
+      put("third");
+      assertThat(readUntil(wire, "third")).contains("\"next\":\"0:4\"");
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void oneWhoWaitsTakesNoRoomFromReplies() {
+    put("first");
+    ByteBudget watches = gateway.budgets.watches();
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      readUntil(wire, "first");
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isZero());
+      assertThat(watches.taken()).isEqualTo(Charge.WAITING);
+      long others = watches.limit() - Charge.WAITING;
+      watches.take(others);
+      assertThat(gateway.get(TARGET).status()).isEqualTo(503);
+      watches.giveBack(others);
+    }
+    gateway.allRoomComesBack();
+  }
+
+  /** Makes every look at the domain find a new entry of 100,000 bytes. */
+  private void entriesKeepComing(boolean hasBacklog) {
+    Scan later = Scan.of(new ScanCursor(0, 2));
+    Value value = new Value(FakeRingo.ENTRY, new byte[100_000]);
+    List<ScanResult.Entry> one = List.of(new ScanResult.Entry(new byte[1], value, later.from()));
+    Optional<Scan> more = hasBacklog ? Optional.of(later) : Optional.empty();
+    gateway.ringo.entriesAnswer =
+        Optional.of(FakeRingo.done(new ScanResult.Page(one, later, more)));
+  }
+
+  @Test
+  void aReaderWhoKeepsUpIsNotChargedForWhatWasSent() {
+    entriesKeepComing(false);
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      readUntil(wire, "\n");
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isZero());
+    }
+  }
+
+  @Test
+  void aSlowReaderStaysCharged() {
+    entriesKeepComing(true);
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      gateway.eventually(
+          () -> {
+            gateway.pagesWhenNothingMoves();
+            assertThat(gateway.budgets.replies().taken()).isGreaterThan(5_000_000);
+          });
+      wire.reset();
+    }
+    gateway.allRoomComesBack();
+  }
+
+  /** If the budget has no room for new entries, the reply says where to continue. */
+  @Test
+  void entriesThatThereIsNoRoomForEndIt() {
+    ByteBudget replies = gateway.budgets.replies();
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      readUntil(wire, "\n");
+      replies.take(replies.limit());
+      assertThat(gateway.post("/mon/data/D/large", "x".repeat(100_000)).status()).isEqualTo(200);
+      assertThat(readUntil(wire, "\"end\"")).contains("busy").contains("\"next\":\"0:1\"");
+      replies.giveBack(replies.limit());
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void oneWhoWaitsHearsWhereHeIs() {
+    put("first");
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET + "&from=0:2", JSON);
+      wire.readHead();
+      assertThat(readUntil(wire, "\n")).isEqualTo("{\"next\":\"0:2\"}\n");
+      assertThat(readUntil(wire, "\n")).isEqualTo("{\"next\":\"0:2\"}\n");
+    }
+  }
+
+  @Test
+  void oneWhoWaitsHearsItAlsoWhileNothingAnswers() {
+    gateway.ringo.entriesAnswersAfter = 1;
+    gateway.ringo.entriesAnswer = Optional.of(new CompletableFuture<>());
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      assertThat(readUntil(wire, "\n")).isEqualTo("{\"next\":\"0:1\"}\n");
+    }
+    gateway.allRoomComesBack();
+  }
+
+  /** A read since a time may have to skip the entries of thousands of chunks. */
+  @Test
+  void oneWhoDoesNotFollowHearsItToo() {
+    for (String key : new String[] {"a", "b", "c", "d"}) {
+      put(key);
+    }
+    gateway.ringo.entriesAnswersAfter = 1;
+    gateway.ringo.entriesAnswer = Optional.of(new CompletableFuture<>());
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", "/mon/data/D", JSON);
+      wire.readHead();
+      assertThat(readUntil(wire, "{\"next\""))
+          .contains("\"key\":\"c\"")
+          .endsWith("{\"next\":\"0:4\"}\n");
+    }
+    gateway.allRoomComesBack();
+  }
+
+  @Test
+  void aReaderWhoGoesAwayIsNotReadForAnyMore() {
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      put("first");
+      readUntil(wire, "first");
+      wire.reset();
+    }
+    gateway.allRoomComesBack();
+    int pages = gateway.ringo.pages.get();
+    gateway.pagesWhenNothingMoves();
+    assertThat(gateway.ringo.pages.get()).isLessThanOrEqualTo(pages + 1);
+  }
+
+  @Test
+  void aFailureEndsIt() {
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      put("first");
+      readUntil(wire, "first");
+      gateway.ringo.entriesAnswer =
+          Optional.of(FakeRingo.done(new ScanFailed(new Failure(Reason.TIMEOUT, "too slow"))));
+      assertThat(readUntil(wire, "end"))
+          .endsWith(
+              "{\"end\":false,\"code\":\"timeout\",\"message\":\"too slow\",\"next\":\"0:2\"}\n");
+      assertThat(wire.readChunk()).isEmpty();
+    }
+  }
+
+  @Test
+  void aLimitEndsIt() {
+    put("first");
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET + "&limit=2", JSON);
+      wire.readHead();
+      put("second");
+      assertThat(readUntil(wire, "end"))
+          .endsWith("{\"end\":true,\"entries\":2,\"next\":\"0:3\"}\n");
+      assertThat(wire.readChunk()).isEmpty();
+    }
+  }
+
+  @Test
+  void aGatewayThatEndsEndsIt() {
+    put("first");
+    try (Wire wire = gateway.connect()) {
+      wire.head("GET", TARGET, JSON);
+      wire.readHead();
+      readUntil(wire, "first");
+      var end = gateway.end(Duration.ofSeconds(30));
+      assertThat(readUntil(wire, "end"))
+          .contains("\"end\":false,\"code\":\"unavailable\"")
+          .endsWith("\"next\":\"0:2\"}\n");
+      end.toCompletableFuture().join();
+    }
+  }
+}

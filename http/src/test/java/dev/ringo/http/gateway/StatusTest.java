@@ -1,0 +1,274 @@
+package dev.ringo.http.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.NodeReport;
+import dev.ringo.monitoring.AbsentChunks;
+import dev.ringo.monitoring.ClusterHealth.Answer;
+import dev.ringo.monitoring.LoadReport;
+import dev.ringo.monitoring.NodeHealth.Filling;
+import dev.ringo.monitoring.NodeHealth;
+import dev.ringo.monitoring.OutdatedCopies;
+import dev.ringo.replica.StoreHealth.Report;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Load, health and the console, and the check whether a browser may write. */
+final class StatusTest {
+
+  private static final NodeName A = NodeName.parse("ringo-0000000000000000000000000000000a@one");
+  private static final NodeName B = NodeName.parse("ringo-0000000000000000000000000000000b@two");
+  private static final Path FILES = Path.of("src/main/resources/dev/ringo/http/page");
+
+  @AutoClose
+  private static final RunningGateway gateway =
+      RunningGateway.with("ringo.http.allowed-hosts = [Ringo.example.com]");
+
+  @BeforeEach
+  void reset() {
+    gateway.ringo.reset();
+  }
+
+  private static long[] two(long one, long other) {
+    return new long[] {one, other};
+  }
+
+  @Test
+  void theLoadHasColumnsForEachNode() {
+    LoadReport report =
+        new LoadReport(
+            1_795_318_880,
+            two(0, 3),
+            two(1, 4),
+            two(0, 1),
+            two(0, 30),
+            two(10, 40),
+            two(0, 1_500),
+            two(0, 12_000),
+            two(7, 250),
+            two(9, 2_047));
+    gateway.ringo.load =
+        List.of(new NodeReport<>(A, Optional.of(report)), new NodeReport<>(B, Optional.empty()));
+    Reply reply = gateway.get("/mon/ring/load?last=2");
+    assertThat(reply.text().replace('"', '\''))
+        .isEqualTo(
+            "[{'node':'"
+                + A
+                + "','ok':true,'end':1795318880,'seconds':5,'puts':[0,3],'gets':[1,4],'errors':[0,1],"
+                + "'bytes_in':[0,30],'bytes_out':[10,40],'put_p50':[0.0,1.5],'put_p99':[0.0,12.0],"
+                + "'get_p50':[0.007,0.25],'get_p99':[0.009,2.047]},{'node':'"
+                + B
+                + "','ok':false}]");
+    assertThat(reply.status()).isEqualTo(200);
+    assertThat(gateway.ringo.loadSpans).isEqualTo(2);
+    gateway.get("/mon/ring/load");
+    assertThat(gateway.ringo.loadSpans).isEqualTo(60);
+    assertThat(gateway.get("/mon/ring/load?hour").text()).contains("\"seconds\":30,");
+    assertThat(gateway.ringo.loadSpans).isEqualTo(120);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "61", "-1", "x", "", "99999999999"})
+  void aWrongNumberOfSpansIsRefused(String last) {
+    Reply reply = gateway.get("/mon/ring/load?last=" + last);
+    assertThat(reply.status()).isEqualTo(400);
+    assertThat(reply.text()).contains("last must be an integer from 1 to 60");
+  }
+
+  @Test
+  void healthIsAStateASentenceAndNumbers() {
+    ChunkInfo info = new ChunkInfo(DomainName.of("a/b"), 3, 2, false, false, 1);
+    NodeHealth health =
+        new NodeHealth(
+            1,
+            1,
+            0,
+            0,
+            0,
+            3,
+            1,
+            0,
+            0,
+            60,
+            List.of(new Filling(info, 40, 60)),
+            List.of(),
+            new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
+            Map.of(),
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
+    gateway.ringo.health = List.of(new Answer(A, true, false, true, Optional.of(health)));
+    assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
+        .isEqualTo(
+            "{'state':'ok','summary':'Data is moving: 1 replica is catching up, with 60 entries to go.',"
+                + "'nodes':1,'away':[],'missing_nodes':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
+                + "'unavailable':0,'force_recovered':0,'catching_up':1,'leaving':0,'misplaced_owners':0,'behind_entries':60,"
+                + "'damaged':0,'repaired':5,'differing':0,'quarantined':0,'read_only_nodes':[],"
+                + "'moving':[{'id':'"
+                + info.id()
+                + "','domain':'a/b','path':'a%2Fb','chunk':3,'node':'"
+                + A
+                + "','entries':40,'behind':60}]}");
+    assertThat(gateway.post("/mon/ring/health", "").status()).isEqualTo(405);
+  }
+
+  @Test
+  void whatIsWrongIsSaidWithItsTimeAndAdvice() {
+    gateway.ringo.health = List.of(new Answer(A, true, false, false, Optional.empty()));
+    assertThat(gateway.get("/mon/ring/health").text())
+        .startsWith("{\"state\":\"under-replicated\"")
+        .contains("\"advice\":{\"works\":\"Everything can be read and written.\",\"todo\":\"")
+        .contains(
+            "\"command\":\"./ringo start --join HOST:PORT\",\"page\":\"run/replace-a-machine\"}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "evil.example, 421",
+    "evil.example:15000, 421",
+    "evil.example., 421",
+    "localhost.evil.example, 421",
+    "10.0.0.1.evil.example, 421",
+    "ringo.example.com, 200",
+    "RINGO.example.com:80, 200",
+    "node1, 200",
+    "localhost:15000, 200",
+    "ringo.default.svc.cluster.local, 200",
+    "ringo.default.svc.cluster.local.:15000, 200",
+    "ringo.example.com., 200",
+    "10.0.0.1:15000, 200",
+    "[::1]:15000, 200"
+  })
+  void aForeignNameForTheGatewayIsRefused(String host, int status) {
+    try (Wire wire = gateway.connect()) {
+      wire.send(
+          ("GET /mon/ring/nodes HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+              .getBytes(StandardCharsets.US_ASCII));
+      Reply reply = wire.read();
+      assertThat(reply.status()).isEqualTo(status);
+      assertThat(reply.text().contains("ringo.http.allowed-hosts")).isEqualTo(status == 421);
+    }
+  }
+
+  /** Scripts in a value would run with the rights of the person who looks at the value. */
+  @Test
+  void browsersDoNotRunValues() {
+    gateway.post("/mon/data/pages?create", "");
+    String page = "<script>alert(1)</script>";
+    gateway.post("/mon/data/pages/k", page, "Content-Type: text/html");
+    for (String target : List.of("/mon/data/pages/k?single", "/mon/data/pages/k")) {
+      Reply reply = gateway.get(target);
+      assertThat(reply.text()).endsWith(page);
+      assertThat(reply.header("content-type")).contains("application/octet-stream");
+      assertThat(reply.header("x-content-type-options")).contains("nosniff");
+      assertThat(reply.header("content-security-policy").orElse("")).contains("sandbox");
+    }
+  }
+
+  private static List<String> files() {
+    try (Stream<Path> files = Files.list(FILES)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("files")
+  void eachFileOfTheConsoleIsServedUnderTheStrictPolicy(String name) throws IOException {
+    Reply reply = gateway.get("/page/" + name);
+    assertThat(reply.status()).isEqualTo(200);
+    assertThat(reply.bytes()).isEqualTo(Files.readAllBytes(FILES.resolve(name)));
+    assertThat(reply.header("content-security-policy").orElseThrow())
+        .startsWith("default-src 'none'; script-src 'self';")
+        .doesNotContain("unsafe", "*", "http");
+    assertThat(reply.header("x-content-type-options")).contains("nosniff");
+    String tag = reply.header("etag").orElseThrow();
+    Reply again = gateway.on(wire -> wire.request("GET", "/page/" + name, "If-None-Match: " + tag));
+    assertThat(again.status()).isEqualTo(304);
+    assertThat(again.bytes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "preact.js",
+        "uplot.js",
+        "uplot.css",
+        "marked.js",
+        "docs/tables.md",
+        "docs/run/add-and-remove-nodes.md",
+        "docs/run/damaged-data.md",
+        "docs/run/disk-full.md",
+        "docs/run/monitor.md",
+        "docs/run/most-nodes-lost.md",
+        "docs/run/replace-a-machine.md"
+      })
+  void theNodeHasWhatTheConsoleUses(String name) {
+    Reply reply = gateway.get("/page/" + name);
+    assertThat(reply.status()).isEqualTo(200);
+    assertThat(reply.bytes()).hasSizeGreaterThan(1_000);
+  }
+
+  @Test
+  void theRootIsTheConsole() {
+    Reply page = gateway.get("/");
+    assertThat(page.header("content-type").orElseThrow()).startsWith("text/html");
+    assertThat(page.text()).contains("<title>Ringo</title>").doesNotContain("://");
+    assertThat(gateway.on(wire -> wire.request("HEAD", "/")).header("content-length"))
+        .contains(Integer.toString(page.bytes().length));
+    assertThat(gateway.post("/", "").status()).isEqualTo(405);
+    assertThat(gateway.get("/page/none.js").status()).isEqualTo(404);
+    assertThat(gateway.get("/page/../page/console.js").status()).isEqualTo(404);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Sec-Fetch-Site: cross-site",
+        "Sec-Fetch-Site: same-site",
+        "Origin: http://evil.example",
+        "Origin: http://localhost:3000",
+        "Origin: null"
+      })
+  void aPageOfAnotherSiteMayNotWrite(String header) {
+    for (String target : List.of("/mon/data/d?create", "/mon/data/d/k", "/mon/ring/leave")) {
+      Reply refused = gateway.post(target, "x", header, "Ringo-Command: leave");
+      assertThat(refused.status()).isEqualTo(403);
+      assertThat(refused.text()).startsWith("{\"code\":\"cross-site\"");
+    }
+    assertThat(gateway.ringo.puts).hasValue(0);
+    assertThat(gateway.get("/mon/data").text()).contains("\"domains\":0");
+  }
+
+  @Test
+  void thePageItselfAndOtherProgramsMay() {
+    assertThat(gateway.post("/mon/data/d?create", "").text()).startsWith("[\"ok\"");
+    assertThat(gateway.post("/mon/data/d/k", "v").text()).startsWith("[\"ok\"");
+    String other = "Origin: http://behind.a.proxy";
+    assertThat(gateway.post("/mon/data/d/k", "v", "Sec-Fetch-Site: same-origin", other).text())
+        .startsWith("[\"ok\"");
+    assertThat(gateway.post("/mon/data/d/k", "v", "Sec-Fetch-Site: none").text())
+        .startsWith("[\"ok\"");
+    assertThat(gateway.post("/mon/data/d/k", "v", "Origin: http://test").text())
+        .startsWith("[\"ok\"");
+    assertThat(gateway.on(wire -> wire.request("GET", "/", "Origin: http://other")).status())
+        .isEqualTo(200);
+  }
+}

@@ -1,0 +1,337 @@
+package dev.ringo.http.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The paths of tables, on a real node. */
+final class TableRoutesTest {
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int LONGEST = 1024 * 1024;
+
+  @AutoClose private static RealNode node;
+
+  @BeforeAll
+  static void start() {
+    node = RealNode.start();
+    assertThat(post("/mon/table/T?create").status()).isEqualTo(201);
+  }
+
+  private static Reply post(String target) {
+    return node.send("POST", target, "");
+  }
+
+  private static Reply get(String target, String... headers) {
+    return node.send("GET", target, "", headers);
+  }
+
+  private static Reply put(String target, String value, String... headers) {
+    return node.send("PUT", target, value, headers);
+  }
+
+  private static Reply delete(String target, String... headers) {
+    return node.send("DELETE", target, "", headers);
+  }
+
+  private static JsonNode json(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static long version(Reply reply) {
+    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+    long version = json(reply.text()).get("version").longValue();
+    assertThat(version).isPositive();
+    return version;
+  }
+
+  private static String tag(long version) {
+    return "\"" + version + "\"";
+  }
+
+  /** Checks an error: its code, which never changes, and words of its message. */
+  private static void isError(Reply reply, int status, String code, String... words) {
+    assertThat(reply.status()).as(reply.text()).isEqualTo(status);
+    assertThat(reply.header("content-type")).contains("application/json");
+    JsonNode body = json(reply.text());
+    assertThat(body.get("code").textValue()).isEqualTo(code);
+    String message = body.get("message").textValue();
+    assertThat(message).endsWith(".");
+    for (String word : words) {
+      assertThat(message).contains(word);
+    }
+  }
+
+  @Test
+  void namesAreFreeAfterADeletion() {
+    for (String path : List.of("/mon/table/deleted", "/mon/data/deleted")) {
+      for (int i = 0; i < 3; i++) {
+        assertThat(post(path + "?create").status()).isIn(200, 201);
+        assertThat(node.send(path.contains("data") ? "POST" : "PUT", path + "/k", "v").status())
+            .isIn(200, 201);
+        assertThat(delete(path).text()).isEqualTo("{\"deleted\":\"deleted\"}");
+        Reply gone = get(path + "/k");
+        assertThat(gone.status() == 404 || gone.header("ringo-result").isPresent()).isTrue();
+        assertThat(delete(path).status()).isEqualTo(404);
+      }
+    }
+    assertThat(delete("/mon/data/T").status()).isEqualTo(409);
+    assertThat(get("/mon/table/T?size").status()).isEqualTo(200);
+  }
+
+  @Test
+  void aCreateAnswersWhatWasMade() {
+    Reply made = post("/mon/table/made?create&partitions=2&nrepl=1");
+    assertThat(made.status()).isEqualTo(201);
+    assertThat(made.text()).isEqualTo("{\"table\":\"made\",\"partitions\":2,\"replicas\":2}");
+    assertThat(post("/mon/table/three?create&replicas=3").text()).endsWith("\"replicas\":3}");
+    assertThat(made.header("content-type")).contains("application/json");
+    Reply everywhere = post("/mon/table/everywhere?create&replicas=all");
+    assertThat(everywhere.text())
+        .isEqualTo("{\"table\":\"everywhere\",\"partitions\":3,\"replicas\":\"all\"}");
+    Reply again = post("/mon/table/made?create&partitions=9");
+    isError(again, 409, "table-exists");
+    assertThat(json(again.text()).get("partitions").intValue()).isEqualTo(2);
+  }
+
+  @Test
+  void wrongParametersOfACreateAreRefused() {
+    isError(post("/mon/table/new"), 400, "bad-parameter", "create is missing", "PUT");
+    isError(post("/mon/table/new?create&partitions=0"), 400, "bad-parameter", "1 to 1024");
+    isError(post("/mon/table/new?create&nrepl=100"), 400, "bad-parameter", "0 to 99");
+    isError(post("/mon/table/new?create&replicas=some"), 400, "bad-parameter", "'all'");
+    isError(post("/mon/table/new?create&replicas=all&nrepl=1"), 400, "bad-parameter", "nrepl");
+    isError(get("/mon/table/new/k"), 404, "no-such-table");
+  }
+
+  @Test
+  void theLastValueIsFoundWithItsVersion() {
+    long first = version(put("/mon/table/T/a", "1"));
+    Reply second = put("/mon/table/T/a", "zwei");
+    assertThat(version(second)).isGreaterThan(first);
+    assertThat(second.header("etag")).contains(tag(version(second)));
+    Reply found = get("/mon/table/T/a");
+    assertThat(found.status()).isEqualTo(200);
+    assertThat(found.text()).isEqualTo("zwei");
+    assertThat(found.header("etag")).isEqualTo(second.header("etag"));
+    assertThat(found.header("content-type")).contains("application/octet-stream");
+    assertThat(found.header("content-length")).contains("4");
+    assertThat(found.header("cache-control")).contains("no-cache");
+    node.eventually(() -> assertThat(get("/mon/table/T/a?read=any").text()).isEqualTo("zwei"));
+    Reply head = node.send("HEAD", "/mon/table/T/a", "");
+    assertThat(head.status()).isEqualTo(200);
+    assertThat(head.header("content-length")).contains("4");
+    assertThat(head.header("etag")).isEqualTo(second.header("etag"));
+  }
+
+  @Test
+  void jsonHasTheVersionAndTheValueInBase64() {
+    long version = version(put("/mon/table/T/json", "testvalue"));
+    Reply found = get("/mon/table/T/json", "Accept: application/json");
+    assertThat(found.text())
+        .isEqualTo("{\"version\":" + version + ",\"size\":9,\"value\":\"dGVzdHZhbHVl\"}");
+    assertThat(found.header("content-type")).contains("application/json");
+    String tag = found.header("etag").orElseThrow();
+    assertThat(tag).isNotEqualTo(tag(version));
+    assertThat(
+            get("/mon/table/T/json", "Accept: application/json", "If-None-Match: " + tag).status())
+        .isEqualTo(304);
+    assertThat(version(put("/mon/table/T/json", "next", "If-Match: " + tag)))
+        .isGreaterThan(version);
+  }
+
+  @Test
+  void whoHasTheVersionIsToldSoWithoutTheValue() {
+    long version = version(put("/mon/table/T/cached", "1"));
+    Reply same = get("/mon/table/T/cached", "If-None-Match: \"3\", " + tag(version));
+    assertThat(same.status()).isEqualTo(304);
+    assertThat(same.header("etag")).contains(tag(version));
+    version(put("/mon/table/T/cached", "2"));
+    assertThat(get("/mon/table/T/cached", "If-None-Match: " + tag(version)).text()).isEqualTo("2");
+  }
+
+  @Test
+  void aWriteOnAVersionIsDoneOnlyIfTheKeyHasIt() {
+    long first = version(put("/mon/table/T/c", "1", "If-None-Match: *"));
+    Reply taken = put("/mon/table/T/c", "2", "If-None-Match: *");
+    isError(taken, 412, "version-conflict", "version " + first);
+    assertThat(taken.header("etag")).contains(tag(first));
+    assertThat(taken.header("ringo-result")).contains("not-stored");
+    assertThat(json(taken.text()).get("version").longValue()).isEqualTo(first);
+    long second = version(put("/mon/table/T/c", "3", "If-Match: " + tag(first)));
+    isError(put("/mon/table/T/c", "4", "If-Match: " + tag(first)), 412, "version-conflict");
+    isError(delete("/mon/table/T/c", "If-Match: " + tag(first)), 412, "version-conflict");
+    assertThat(get("/mon/table/T/c").text()).isEqualTo("3");
+    version(delete("/mon/table/T/c", "If-Match: " + tag(second)));
+    Reply gone = put("/mon/table/T/c", "5", "If-Match: " + tag(second));
+    isError(gone, 412, "version-conflict", "has no value");
+    assertThat(gone.header("etag")).isEmpty();
+    assertThat(json(gone.text()).get("version").longValue()).isZero();
+  }
+
+  @Test
+  void aConditionThatIsNotUnderstoodWritesNothing() {
+    long version = version(put("/mon/table/T/careful", "1"));
+    List<String> wrong =
+        List.of(
+            "If-Match: " + version,
+            "If-Match: *",
+            "If-Match: W/" + tag(version),
+            "If-Match: \"0\"",
+            "If-Match: \"abc\"",
+            "If-Match: " + tag(version) + ", \"7\"",
+            "If-Match:",
+            "If-Match: " + tag(version) + "\r\nIf-Match: \"7\"",
+            "If-Match: " + tag(version) + "\r\nIf-None-Match: *",
+            "If-None-Match: " + tag(version));
+    for (String header : wrong) {
+      isError(put("/mon/table/T/careful", "2", header), 400, "bad-condition", "If-Match");
+      isError(delete("/mon/table/T/careful", header), 400, "bad-condition", "If-Match");
+    }
+    isError(delete("/mon/table/T/careful", "If-None-Match: *"), 400, "bad-condition");
+    assertThat(get("/mon/table/T/careful").text()).isEqualTo("1");
+  }
+
+  @Test
+  void whatIsNotThereIsToldApart() {
+    isError(get("/mon/table/T/none"), 404, "no-such-key");
+    isError(get("/mon/table/none/k"), 404, "no-such-table", "?create");
+    isError(get("/mon/table/none"), 404, "no-such-table");
+    isError(get("/mon/table/none?size"), 404, "no-such-table");
+    Reply lost = put("/mon/table/none/k", "v");
+    isError(lost, 404, "no-such-table");
+    assertThat(lost.header("ringo-result")).contains("not-stored");
+    version(put("/mon/table/T/gone", "v"));
+    version(delete("/mon/table/T/gone"));
+    isError(get("/mon/table/T/gone"), 404, "no-such-key");
+    version(delete("/mon/table/T/gone"));
+  }
+
+  @Test
+  void aDomainIsNoTableAndTheOtherWayRound() {
+    assertThat(post("/mon/data/D?create").text()).startsWith("[\"ok\"");
+    isError(get("/mon/table/D/k"), 409, "is-a-domain", "/mon/data/");
+    isError(put("/mon/table/D/k", "v"), 409, "is-a-domain");
+    isError(get("/mon/table/D"), 409, "is-a-domain");
+    isError(post("/mon/table/D?create"), 409, "is-a-domain");
+    List<Reply> asDomain =
+        List.of(
+            get("/mon/data/T/k"),
+            get("/mon/data/T/k?single"),
+            get("/mon/data/T"),
+            node.send("POST", "/mon/data/T/k", "v"),
+            post("/mon/data/T?create"));
+    for (Reply reply : asDomain) {
+      assertThat(reply.status()).isEqualTo(409);
+      assertThat(reply.text()).startsWith("{\"code\":\"is-a-table\"").contains("/mon/table/");
+    }
+  }
+
+  @Test
+  void aKeyIsBytes() {
+    String path = "/mon/table/T/a%2Fb%20%FF%00";
+    version(put(path, "odd"));
+    assertThat(get(path).text()).isEqualTo("odd");
+    isError(put("/mon/table/T/", "v"), 400, "bad-key", "1 to 4096");
+    isError(put("/mon/table/T/a/b", "v"), 400, "bad-key", "%2F");
+    isError(put("/mon/table/T/" + "k".repeat(4097), "v"), 400, "bad-key");
+    assertThat(put("/mon/table/T/%zz", "v").status()).isEqualTo(400);
+    assertThat(get("/mon/table/%zz/k").status()).isEqualTo(400);
+    isError(get("/mon/table/" + "t".repeat(1025)), 400, "domain-too-long");
+  }
+
+  @Test
+  void theLongestValueComesBackAndALongerOneIsRefused() {
+    String longest = "x".repeat(LONGEST);
+    version(put("/mon/table/T/long", longest));
+    assertThat(get("/mon/table/T/long").text()).isEqualTo(longest);
+    assertThat(
+            json(get("/mon/table/T/long", "Accept: application/json").text())
+                .get("size")
+                .intValue())
+        .isEqualTo(LONGEST);
+    Reply longer = put("/mon/table/T/long", longest + "x");
+    isError(longer, 413, "value-too-large", Integer.toString(LONGEST));
+    assertThat(longer.header("ringo-result")).contains("not-stored");
+    assertThat(get("/mon/table/T/long").text()).isEqualTo(longest);
+    version(delete("/mon/table/T/long"));
+    assertThat(node.budgets.uploads().taken()).isZero();
+  }
+
+  @Test
+  void allEntriesComeWithAnEnd() {
+    post("/mon/table/list?create");
+    assertThat(get("/mon/table/list").text()).isEqualTo("{\"end\":true,\"entries\":0}\n");
+    Set<String> expected = new TreeSet<>();
+    for (int i = 0; i < 40; i++) {
+      long version = version(put("/mon/table/list/k%2F" + i, "v"));
+      expected.add(
+          "{\"key\":\"k/%d\",\"path\":\"k%%2F%d\",\"version\":%d,\"size\":1,\"value\":\"dg==\"}"
+              .formatted(i, i, version));
+    }
+    Reply all = get("/mon/table/list");
+    assertThat(all.header("content-type")).contains("application/x-ndjson");
+    List<String> lines = all.text().lines().toList();
+    assertThat(lines.get(40)).isEqualTo("{\"end\":true,\"entries\":40}");
+    assertThat(lines.subList(0, 40)).containsExactlyInAnyOrderElementsOf(expected);
+    List<String> keys = get("/mon/table/list?keys").text().lines().toList();
+    assertThat(keys).hasSize(41).contains("{\"key\":\"k/7\",\"path\":\"k%2F7\"}");
+    assertThat(keys.subList(0, 40)).isSorted();
+    assertThat(get("/mon/table/list?keys&prefix=k%2F3&after=k%2F38&limit=2").text())
+        .isEqualTo("{\"key\":\"k/39\",\"path\":\"k%2F39\"}\n{\"end\":true,\"keys\":1}\n");
+    assertThat(keys.get(40)).isEqualTo("{\"end\":true,\"keys\":40}");
+    assertThat(get("/mon/table/list?size").text()).isEqualTo("{\"size\":40}");
+    assertThat(node.send("HEAD", "/mon/table/list", "").status()).isEqualTo(200);
+  }
+
+  @Test
+  void aPageOfAnotherSiteWritesNothing() {
+    String[] foreign = {"Origin: http://evil.example"};
+    for (String method : List.of("PUT", "DELETE")) {
+      Reply reply = node.send(method, "/mon/table/T/site", "v", foreign);
+      assertThat(reply.status()).isEqualTo(403);
+      assertThat(reply.text()).contains("cross-site");
+    }
+    assertThat(node.send("POST", "/mon/table/site?create", "", foreign).status()).isEqualTo(403);
+    isError(get("/mon/table/T/site"), 404, "no-such-key");
+  }
+
+  @Test
+  void aTableIsMarkedInTheListOfDomains() {
+    post("/mon/table/marked?create&partitions=2&replicas=all");
+    assertThat(get("/mon/data").text().lines())
+        .anySatisfy(
+            line ->
+                assertThat(line)
+                    .contains("\"domain\":\"marked\"")
+                    .contains("\"replicas\":\"all\"")
+                    .endsWith("\"chunks\":2,\"table\":true}"));
+  }
+
+  @Test
+  void otherMethodsAreRefused() {
+    isError(post("/mon/table/T/k"), 405, "method-not-allowed", "PUT");
+    isError(put("/mon/table/T", "v"), 405, "method-not-allowed", "POST");
+  }
+
+  @Test
+  void aShortTimeoutIsTaken() {
+    isError(get("/mon/table/T/k?timeout=0"), 400, "bad-parameter", "timeout");
+    assertThat(put("/mon/table/T/timed", "v", "X: y").bytes())
+        .startsWith("{\"version\":".getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,66 @@
+package dev.ringo.http.gateway.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.cluster.MissingNode;
+import dev.ringo.monitoring.AbsentChunks;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.NodeHealth;
+import dev.ringo.monitoring.OutdatedCopies;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.ring.NodeName;
+import dev.ringo.replica.StoreHealth.Report;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.SizeResult.NotCounted;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The deletion of a table that the cluster needs. */
+final class LostTableTest {
+
+  private static final SizeResult SILENT = new NotCounted(new Failure(Reason.TIMEOUT, "silent"));
+
+  private static ClusterHealth health(int unavailable, MissingNode... missing) {
+    Report disk = new Report(Optional.empty(), 1, 1, 0, 0, 0, 0);
+    NodeHealth health =
+        new NodeHealth(
+            1,
+            1,
+            0,
+            unavailable,
+            0,
+            3,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of(missing),
+            disk,
+            Map.of(),
+            OutdatedCopies.NONE,
+            AbsentChunks.NONE);
+    NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
+    return ClusterHealth.of(
+        List.of(new ClusterHealth.Answer(node, true, false, true, Optional.of(health))), List.of());
+  }
+
+  @Test
+  void anIntactTableIsNotDeletedBecauseItIsBusyOrSlow() {
+    assertThat(TableRequests.refusal(SILENT, health(0))).isPresent();
+    SizeResult busy = new NotCounted(Failure.busy("table"));
+    assertThat(TableRequests.refusal(busy, health(1))).isPresent();
+    assertThat(TableRequests.refusal(new SizeResult.Size(0), health(1))).isPresent();
+  }
+
+  @Test
+  void aTableWithoutMostOfItsCopiesIsDeletedOnceNoNodeIsMissing() {
+    MissingNode missing = new MissingNode("b", Instant.EPOCH);
+    assertThat(TableRequests.refusal(SILENT, health(1, missing))).isPresent();
+    assertThat(TableRequests.refusal(SILENT, health(1))).isEmpty();
+  }
+}

@@ -1,2 +1,0 @@
-/** The format of a backup's files, which {@code docs/decisions/0019-backup.md} specifies. */
-package dev.ringo.backup;

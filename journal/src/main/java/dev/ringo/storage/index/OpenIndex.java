@@ -1,0 +1,254 @@
+package dev.ringo.storage.index;
+
+import dev.ringo.format.file.BinarySearch;
+import dev.ringo.format.file.TimeIndex;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Set;
+import java.util.function.IntSupplier;
+
+/**
+ * The index of a growing log, in memory: a hash table whose buckets are chains from the oldest
+ * entry to the newest, in arrays that take 20 to 30 bytes per entry. One thread writes while others
+ * read. A reader sees every entry whose index it got after the entry was added, and may see newer
+ * ones.
+ */
+public final class OpenIndex implements LogIndex {
+
+  private static final int SMALLEST = 16;
+
+  /** Largest average number of entries per bucket. */
+  private static final int CHAIN = 2;
+
+  /** Arrays of one size. Full arrays are replaced, so that a reader never sees half-copied ones. */
+  private record Table(
+      long[] places, int[] hashes, int[] newer, int[] oldestInBucket, int[] newestInBucket) {
+
+    static Table smallest() {
+      return new Table(
+          new long[SMALLEST],
+          new int[SMALLEST],
+          new int[SMALLEST],
+          filled(SMALLEST / CHAIN),
+          filled(SMALLEST / CHAIN));
+    }
+
+    /** Returns arrays for a quarter more entries. To double the size would waste memory. */
+    Table larger() {
+      int size = places.length + places.length / 4 + SMALLEST;
+      return new Table(
+          Arrays.copyOf(places, size),
+          Arrays.copyOf(hashes, size),
+          Arrays.copyOf(newer, size),
+          oldestInBucket,
+          newestInBucket);
+    }
+
+    Table withMoreBuckets() {
+      int buckets = 2 * oldestInBucket.length;
+      return new Table(places, hashes, new int[newer.length], filled(buckets), filled(buckets));
+    }
+
+    private static int[] filled(int length) {
+      int[] array = new int[length];
+      Arrays.fill(array, NONE);
+      return array;
+    }
+
+    void link(int slot) {
+      newer[slot] = NONE;
+      int bucket = bucket(hashes[slot]);
+      int newest = newestInBucket[bucket];
+      newestInBucket[bucket] = slot;
+      if (newest == NONE) {
+        oldestInBucket[bucket] = slot;
+      } else {
+        newer[newest] = slot;
+      }
+    }
+
+    int bucket(int hash) {
+      // CRC-32 spreads well; the number of buckets is a power of two.
+      return hash & (oldestInBucket.length - 1);
+    }
+  }
+
+  private volatile Table table = Table.smallest();
+
+  /** Number of slots in use, and the slots that have a key. For the writer's thread alone. */
+  private int size;
+
+  private final BitSet keyed = new BitSet();
+  private final TimeIndex seconds;
+
+  /** The indexes of the entries that were put with an idempotency key, and how many there are. */
+  private volatile long[] noted;
+
+  private volatile int notedCount;
+
+  public OpenIndex() {
+    this(new TimeIndex(), new long[16], 0);
+  }
+
+  private OpenIndex(TimeIndex seconds, long[] noted, int notedCount) {
+    this.seconds = seconds;
+    this.noted = noted;
+    this.notedCount = notedCount;
+  }
+
+  @Override
+  public void add(long place) {
+    add(place, false, 0, 0, false);
+  }
+
+  @Override
+  public void add(long place, boolean isKeyed, int hash, long second, boolean isNoted) {
+    put(place, isKeyed, hash);
+    seconds.add(second);
+    if (isNoted) {
+      int count = notedCount;
+      if (count == noted.length) {
+        noted = Arrays.copyOf(noted, 2 * count);
+      }
+      noted[count] = size;
+      notedCount = count + 1;
+    }
+  }
+
+  private void put(long place, boolean isKeyed, int hash) {
+    Table grown = grown();
+    grown.places[size] = place;
+    if (isKeyed) {
+      grown.hashes[size] = hash;
+      keyed.set(size);
+      grown.link(size);
+    }
+    size++;
+  }
+
+  private Table grown() {
+    Table now = table;
+    if (size == now.places.length) {
+      now = now.larger();
+    }
+    if (size >= CHAIN * now.oldestInBucket.length) {
+      now = now.withMoreBuckets();
+      keyed.stream().forEach(now::link);
+    }
+    table = now;
+    return now;
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+
+  @Override
+  public long place(int slot) {
+    return table.places[slot];
+  }
+
+  /** Whether a key leads to the entry in a slot. For the writer's thread, or for a sealed log. */
+  boolean isKeyed(int slot) {
+    return keyed.get(slot);
+  }
+
+  /** Returns the hash of the key of the entry in a slot; 0 if no key leads to it. */
+  int hash(int slot) {
+    return table.hashes[slot];
+  }
+
+  /** An iteration over the entries with one hash, from a slot on. */
+  private static final class Walk implements IntSupplier {
+    private final Table seen;
+    private final int hash;
+    private final int upTo;
+    private int slot;
+
+    Walk(Table seen, int hash, int from, int upTo) {
+      this.seen = seen;
+      this.hash = hash;
+      this.upTo = upTo;
+      // A read that continues begins with a slot of this very chain, so the walk can start there.
+      // Slots without a key have hash 0.
+      boolean goesOn = from > 0 && from <= upTo && hash != 0 && seen.hashes[from] == hash;
+      slot = goesOn ? from : seen.oldestInBucket[seen.bucket(hash)];
+      while (slot != NONE && slot < from) {
+        slot = seen.newer[slot];
+      }
+    }
+
+    @Override
+    public int getAsInt() {
+      while (slot != NONE && slot <= upTo) {
+        int current = slot;
+        slot = seen.newer[slot];
+        if (seen.hashes[current] == hash) {
+          return current;
+        }
+      }
+      return NONE;
+    }
+  }
+
+  @Override
+  public IntSupplier walk(int hash, int from, int upTo) {
+    return new Walk(table, hash, from, upTo);
+  }
+
+  @Override
+  public long newestSecond(int slot) {
+    return seconds.newest(slot);
+  }
+
+  @Override
+  public int firstSince(long second) {
+    return seconds.firstSince(second);
+  }
+
+  @Override
+  public int endBefore(long second) {
+    return seconds.endBefore(second);
+  }
+
+  long oldestSecondIn(int block) {
+    return seconds.oldestIn(block);
+  }
+
+  @Override
+  public long nextNoted(long from, long otherwise) {
+    int count = notedCount;
+    long[] seen = noted;
+    int next = BinarySearch.firstNotBelow(from, 0, count, i -> seen[i]);
+    return next < count ? Math.min(seen[next], otherwise) : otherwise;
+  }
+
+  /** Returns the indexes, up to {@code lastIndex}, of the entries with an idempotency key. */
+  long[] notedUpTo(long lastIndex) {
+    return Arrays.copyOf(
+        noted, BinarySearch.firstNotBelow(lastIndex + 1, 0, notedCount, i -> noted[i]));
+  }
+
+  @Override
+  public OpenIndex first(int count) {
+    return first(count, Set.of());
+  }
+
+  /** Returns the index without the keys of the entries at some places. */
+  public OpenIndex withoutKeysOf(Set<Long> places) {
+    return first(size, places);
+  }
+
+  private OpenIndex first(int count, Set<Long> withoutKeys) {
+    long[] kept = notedUpTo(count);
+    OpenIndex first =
+        new OpenIndex(
+            seconds.first(count), Arrays.copyOf(kept, Math.max(16, kept.length)), kept.length);
+    for (int slot = 0; slot < count; slot++) {
+      boolean hasKey = isKeyed(slot) && !withoutKeys.contains(place(slot));
+      first.put(place(slot), hasKey, hash(slot));
+    }
+    return first;
+  }
+}

@@ -1,0 +1,121 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.journal.FileCheck;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
+
+/** The known damage of a copy's log. Reads add to it, and repairs remove from it. Thread-safe. */
+public final class Damage {
+
+  /**
+   * Consecutive entries, some of which cannot be found any more, as heads of frames are damaged.
+   *
+   * @param keysKnown whether the keys of all these entries are known
+   */
+  public record Gap(long first, long last, long place, int bytes, boolean keysKnown) {
+
+    public boolean has(long index) {
+      return first <= index && index <= last;
+    }
+  }
+
+  /** Largest number of entries that are remembered. The next scrub finds the others again. */
+  private static final int MAX_ENTRIES = 10_000;
+
+  private final NavigableSet<Long> entries = new ConcurrentSkipListSet<>();
+  private final List<Gap> gaps = new CopyOnWriteArrayList<>();
+  private volatile long wanted;
+
+  public void found(long index) {
+    if (hasRoomFor(index)) {
+      entries.add(index);
+    }
+  }
+
+  /** Whether an entry is not remembered yet, and there is room for it. */
+  boolean hasRoomFor(long index) {
+    return entries.size() < MAX_ENTRIES && !entries.contains(index);
+  }
+
+  public void found(Gap gap) {
+    gaps.add(gap);
+  }
+
+  /** Notes that another copy asked for an entry that is damaged here. */
+  public void wanted(long index) {
+    wanted = index;
+  }
+
+  /** Returns the entry that another copy asked for last; 0 if it is not damaged any more. */
+  long blockedAt() {
+    long index = wanted;
+    boolean isDamaged = has(index) || gaps.stream().anyMatch(gap -> gap.has(index));
+    return isDamaged ? index : 0;
+  }
+
+  void mended(long index) {
+    entries.remove(index);
+  }
+
+  public boolean has(long index) {
+    return entries.contains(index);
+  }
+
+  boolean isNone() {
+    return entries.isEmpty() && gaps.isEmpty();
+  }
+
+  boolean hasUnknownKeys() {
+    return !gaps.isEmpty() && gaps.stream().anyMatch(gap -> !gap.keysKnown());
+  }
+
+  public boolean hasGapIn(long from, long upTo) {
+    return gaps.stream().anyMatch(gap -> gap.first() <= upTo && gap.last() >= from);
+  }
+
+  /** Returns a live view of the damaged entries' indexes, in ascending order. */
+  public Iterable<Long> entries() {
+    return entries;
+  }
+
+  public Optional<Long> entryAfter(long index) {
+    return Optional.ofNullable(entries.higher(index));
+  }
+
+  /** Whether a part of the file has known damage. {@code places} returns an entry's place. */
+  boolean explains(FileCheck.Span span, LongUnaryOperator places) {
+    LongPredicate isIn = place -> place >= span.from() && place < span.to();
+    try {
+      for (long entry : entries) {
+        if (isIn.test(places.applyAsLong(entry))) {
+          return true;
+        }
+      }
+    } catch (DamagedEntryException e) {
+      // The index is damaged. The scrubber asks again after the index was rebuilt.
+      return true;
+    }
+    return gaps.stream().anyMatch(gap -> isIn.test(gap.place()));
+  }
+
+  public List<Gap> gaps() {
+    return List.copyOf(gaps);
+  }
+
+  int size() {
+    return entries.size() + gaps.size();
+  }
+
+  Damage upTo(long last) {
+    Damage shorter = new Damage();
+    shorter.entries.addAll(entries.headSet(last, true));
+    gaps.stream().filter(gap -> gap.first() <= last).forEach(shorter.gaps::add);
+    return shorter;
+  }
+}

@@ -1,0 +1,37 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.EntryScan;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.replication.Batch;
+import java.util.Optional;
+
+/**
+ * The bytes of a log's entries. One thread appends; any thread may read the entries whose indexes
+ * it got from the log.
+ */
+public interface EntryStore {
+
+  /**
+   * Adds the entries of a batch, and returns the place of the first one.
+   *
+   * @param written place of the batch in the file of a journal on disk
+   */
+  long add(Batch batch, long written);
+
+  /** Finds entries by their places. For one thread. */
+  interface Reader {
+
+    /** Returns a scan whose next entry is the one at a place. Fails if that entry is damaged. */
+    EntryScan at(long place);
+  }
+
+  /** Returns a reader that loads about {@code ahead} bytes at a time, for consecutive entries. */
+  Reader reader(int ahead);
+
+  /** Returns the journal's file with the entries; empty if they are in memory. */
+  default Optional<EntryFile> journalFile() {
+    return Optional.empty();
+  }
+
+  void close();
+}

@@ -1,0 +1,78 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.replication.Batch;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/** Entries in the file of a journal, at the places where the journal wrote them. */
+public record FileEntries(EntryFile file) implements EntryStore {
+
+  @Override
+  public long add(Batch batch, long written) {
+    return written;
+  }
+
+  @Override
+  public Reader reader(int ahead) {
+    return new Window(Math.max(Frame.OVERHEAD, ahead));
+  }
+
+  @Override
+  public Optional<EntryFile> journalFile() {
+    return Optional.of(file);
+  }
+
+  @Override
+  public void close() {
+    file.close();
+  }
+
+  /** A part of the file in memory, which may have the next entries too. */
+  private final class Window implements Reader {
+    private final int ahead;
+    private byte[] bytes = {};
+    private long from;
+
+    Window(int ahead) {
+      this.ahead = ahead;
+    }
+
+    @Override
+    public EntryScan at(long place) {
+      long end = place;
+      boolean ends = false;
+      while (!ends) {
+        load(place, end, Frame.OVERHEAD);
+        long length = Frame.lengthAt(bytes, (int) (end - from));
+        if (length < 0 || length > Integer.MAX_VALUE / 2) {
+          throw new DamagedEntryException(end, "no intact header");
+        }
+        load(place, end, (int) length);
+        ends = Frame.at(bytes, (int) (end - from)).endsEntry();
+        end += length;
+      }
+      return new EntryScan(bytes, (int) (place - from));
+    }
+
+    /** Loads the bytes from {@code keep} to {@code length} after {@code place}, if needed. */
+    private void load(long keep, long place, int length) {
+      if (keep >= from && place + length <= from + bytes.length) {
+        return;
+      }
+      int wanted = (int) Math.max(ahead, place + length - keep);
+      try {
+        bytes = file.read(keep, wanted);
+      } catch (UncheckedIOException e) {
+        throw new DamagedEntryException(place, e.getMessage());
+      }
+      from = keep;
+      if (place + length > from + bytes.length) {
+        throw new DamagedEntryException(place, "truncated");
+      }
+    }
+  }
+}

@@ -1,0 +1,317 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.file.Disk;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.storage.index.MappedFile;
+import dev.ringo.storage.index.MergedKeys;
+import dev.ringo.storage.index.SortedKeys;
+import dev.ringo.storage.log.StoredLog.Found;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sorted keys of a copy's log. A background thread sorts the keys of the first entries in runs,
+ * and merges runs of about the same size; each search sorts the few other keys. On disk, the keys
+ * of a sealed chunk go to a file. The replica rebuilds this file from the entries if it is missing
+ * or damaged. Thread-safe.
+ *
+ * <pre>
+ *   1 ....................... sorted up to ....... last
+ *   run | run | run | run | run |    not sorted
+ * </pre>
+ */
+final class KeyOrder {
+
+  static final String FILE = "keys";
+
+  /** Entries of the smallest run, unless a test sets another number. */
+  private static final int RUN = 4096;
+
+  /** Number of runs of the same size that are merged into one. */
+  private static final int MERGED = 8;
+
+  /** Largest number of entries, in runs, whose keys a search sorts itself, within milliseconds. */
+  private static final int MOST_UNSORTED = 8;
+
+  /** A search has new keys sorted as soon as they are this fraction of a run: 1/16. */
+  private static final int SEARCHED = 16;
+
+  /** Bytes of a sorted key that the estimate for the memory of an entry includes. */
+  private static final int SHORT_KEY = 16;
+
+  private static final Logger LOG = LoggerFactory.getLogger(KeyOrder.class);
+
+  /** A single thread for all copies, so that sorting does not take all processors. */
+  private static final Executor SORTER = sorter();
+
+  /**
+   * The runs that are sorted.
+   *
+   * @param sizes number of times that the entries of each run were merged
+   * @param upTo index of the last entry in them
+   */
+  private record Sorted(List<SortedKeys> runs, List<Integer> sizes, long upTo) {
+
+    static final Sorted NONE = new Sorted(List.of(), List.of(), 0);
+
+    Sorted plus(SortedKeys run) {
+      List<SortedKeys> all = new ArrayList<>(runs);
+      List<Integer> allSizes = new ArrayList<>(sizes);
+      all.add(run);
+      allSizes.add(0);
+      return new Sorted(all, allSizes, run.upTo()).merged();
+    }
+
+    private Sorted merged() {
+      int first = runs.size() - MERGED;
+      if (first < 0 || !sizes.get(first).equals(sizes.get(runs.size() - 1))) {
+        return this;
+      }
+      List<SortedKeys> all = new ArrayList<>(runs.subList(0, first));
+      List<Integer> allSizes = new ArrayList<>(sizes.subList(0, first));
+      all.add(SortedKeys.of(written(0, runs.subList(first, runs.size()))));
+      allSizes.add(sizes.get(first) + 1);
+      return new Sorted(all, allSizes, upTo).merged();
+    }
+
+    byte[] written(long dataId, List<SortedKeys> some) {
+      return SortedKeys.written(dataId, upTo, new MergedKeys(from(some, new byte[0])));
+    }
+
+    static List<Iterator<byte[]>> from(List<SortedKeys> some, byte[] least) {
+      return new ArrayList<>(some.stream().map(run -> run.from(least)).toList());
+    }
+  }
+
+  private final int run;
+
+  /** The file with the entries of a sealed chunk. */
+  private final Optional<EntryFile> data;
+
+  private final AtomicBoolean isSorting = new AtomicBoolean();
+  private volatile Sorted sorted;
+  private volatile boolean isInFile;
+  private boolean isClosed;
+
+  /** The receiver of each change of {@link #counted}. */
+  private final LongConsumer memory;
+
+  /** The bytes that long keys take of the memory, unless they are bound for a file. */
+  private long counted;
+
+  private KeyOrder(int run, Optional<EntryFile> data, Sorted sorted, LongConsumer memory) {
+    this.run = run;
+    this.data = data;
+    this.sorted = sorted;
+    this.memory = memory;
+    count();
+  }
+
+  private static Executor sorter() {
+    ThreadPoolExecutor executor =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> {
+              Thread thread = new Thread(task, "ringo-keys");
+              thread.setDaemon(true);
+              return thread;
+            });
+    executor.allowCoreThreadTimeOut(true);
+    return executor;
+  }
+
+  /**
+   * Returns the key order of an empty log.
+   *
+   * @param memory receives the bytes by which the memory for long keys grows, on any thread
+   */
+  static KeyOrder create(LongConsumer memory) {
+    return create(RUN, memory);
+  }
+
+  static KeyOrder create(int run, LongConsumer memory) {
+    return new KeyOrder(run, Optional.empty(), Sorted.NONE, memory);
+  }
+
+  /** Closes this order, and returns that of the same log after its seal, in a file. */
+  KeyOrder sealed(Optional<EntryFile> entries) {
+    close();
+    return new KeyOrder(run, entries, sorted, memory);
+  }
+
+  /** Closes this order, and returns that of the log without the entries after an index. */
+  KeyOrder upTo(long last) {
+    close();
+    return new KeyOrder(run, data, sorted.upTo() <= last ? sorted : Sorted.NONE, memory);
+  }
+
+  /**
+   * Sorts the keys of new entries in the background, if there are many, or if the file is missing.
+   *
+   * @param upTo index of an entry that will not be cut off
+   */
+  void sort(Supplier<LogScan> log, long upTo) {
+    sort(log, upTo, run);
+  }
+
+  /** Sorts the keys of at least {@code least} new entries, or of fewer if the file is missing. */
+  private void sort(Supplier<LogScan> log, long upTo, int least) {
+    boolean isWorthIt = upTo - sorted.upTo() >= least || (data.isPresent() && !isInFile);
+    if (isWorthIt && isSorting.compareAndSet(false, true)) {
+      SORTER.execute(
+          () -> {
+            try {
+              sortNow(log.get(), upTo, data.isPresent() ? 1 : least);
+            } catch (DamagedEntryException | UncheckedIOException e) {
+              LOG.debug("Keys cannot be sorted now: {}", e.toString());
+            } finally {
+              isSorting.set(false);
+            }
+          });
+    }
+  }
+
+  private void sortNow(LogScan scan, long upTo, int least) {
+    if (data.isPresent() && !isInFile && open()) {
+      return;
+    }
+    Sorted now = sorted;
+    while (upTo - now.upTo() >= least) {
+      long last = Math.min(upTo, now.upTo() + run);
+      Iterator<byte[]> keys = sortedKeys(scan, now.upTo() + 1, last, new byte[0]);
+      Sorted more = now.plus(SortedKeys.of(SortedKeys.written(0, last, keys)));
+      if (!replace(now, more)) {
+        return;
+      }
+      now = more;
+    }
+    if (data.isPresent()) {
+      write(data.get(), now);
+    }
+  }
+
+  /** Returns false if the order is closed, or if a search has discarded the runs meanwhile. */
+  private synchronized boolean replace(Sorted before, Sorted after) {
+    if (isClosed || !sorted.equals(before)) {
+      return false;
+    }
+    sorted = after;
+    count();
+    return true;
+  }
+
+  private static Iterator<byte[]> sortedKeys(LogScan scan, long from, long upTo, byte[] least) {
+    List<byte[]> keys = scan.keys(from, upTo);
+    keys.removeIf(key -> Arrays.compareUnsigned(key, least) < 0);
+    keys.sort(Arrays::compareUnsigned);
+    return new MergedKeys(List.of(keys.iterator()));
+  }
+
+  private void write(EntryFile entries, Sorted all) {
+    byte[] file = all.written(entries.id(), all.runs());
+    synchronized (this) {
+      if (!isClosed) {
+        try {
+          Disk.replace(entries.beside(FILE), file);
+          open();
+        } catch (IOException e) {
+          LOG.warn("{} cannot be written: {}", entries.beside(FILE), e.toString());
+        }
+      }
+    }
+  }
+
+  /** Takes the keys from the file; false if there is no file that belongs to the entries. */
+  private synchronized boolean open() {
+    Optional<SortedKeys> keys =
+        data.flatMap(entries -> open(entries.beside(FILE), entries.id(), this::discard));
+    keys.ifPresent(
+        all -> {
+          sorted = new Sorted(List.of(all), List.of(0), all.upTo());
+          isInFile = true;
+        });
+    return isInFile;
+  }
+
+  static Optional<SortedKeys> open(Path path, long dataId, Runnable onDamage) {
+    try {
+      long length = Files.size(path);
+      ByteBuffer head = MappedFile.head(path, SortedKeys.Head.BYTES);
+      if (SortedKeys.Head.isValid(head, length)) {
+        MappedFile file = new MappedFile(path, 0, (int) length, crc -> true, onDamage);
+        return Optional.of(new SortedKeys(file::bytes, SortedKeys.Head.of(head), file::damaged))
+            .filter(keys -> keys.dataId() == dataId);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} is not used: {}", path, e.toString());
+    }
+    return Optional.empty();
+  }
+
+  private synchronized void discard() {
+    isInFile = false;
+    sorted = Sorted.NONE;
+    Path path = data.orElseThrow().beside(FILE);
+    LOG.warn("{} is damaged and will be rebuilt", path);
+    try {
+      Files.deleteIfExists(path);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted: {}", path, e.toString());
+    }
+  }
+
+  /** Whether enough keys are sorted for a search. If not, sorting is under way. */
+  boolean isReady(Supplier<LogScan> log, long upTo) {
+    if (data.isPresent() && !isInFile && !isSorting.get()) {
+      open();
+    }
+    // So the next search has fewer keys to sort itself.
+    sort(log, upTo, Math.max(1, run / SEARCHED));
+    return upTo - sorted.upTo() <= (long) MOST_UNSORTED * run;
+  }
+
+  /** Returns the wanted keys of the entries up to an index: as many as fit, at least one. */
+  Found find(LogScan scan, Selection wanted, long upTo, int maxEntries, int maxBytes) {
+    Sorted now = sorted;
+    List<Iterator<byte[]>> sources = Sorted.from(now.runs(), wanted.least());
+    if (now.upTo() < upTo) {
+      sources.add(sortedKeys(scan, now.upTo() + 1, upTo, wanted.least()));
+    }
+    return wanted.page(new MergedKeys(sources), maxEntries, maxBytes);
+  }
+
+  private synchronized void count() {
+    long all = sorted.runs().stream().mapToLong(SortedKeys::length).sum();
+    long bytes = isClosed || data.isPresent() ? 0 : Math.max(0, all - SHORT_KEY * sorted.upTo());
+    memory.accept(bytes - counted);
+    counted = bytes;
+  }
+
+  /** Ends the sorting and the counting, and makes sure that no file is written from now on. */
+  synchronized void close() {
+    isClosed = true;
+    count();
+  }
+}

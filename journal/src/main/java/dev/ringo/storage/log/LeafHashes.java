@@ -1,0 +1,183 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.proof.MerkleTree;
+import dev.ringo.replication.Batch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/**
+ * The leaves of a copy's {@link HashTree}, computed by reading its log from the beginning. The log
+ * notes which entries are damaged; a leaf with a damaged entry gets a hash that no other copy has.
+ * Keeps no reference to the copy. For one thread.
+ */
+public final class LeafHashes {
+
+  /** Largest size in bytes of a last leaf that is read to answer another node. */
+  private static final int MAX_TAIL_BYTES = 16 * 1024 * 1024;
+
+  /** The hash of a leaf with a damaged entry; random. */
+  private final byte[] unreadable = new byte[MerkleTree.HASH_BYTES];
+
+  private final List<byte[]> full = new ArrayList<>();
+
+  /** The hashes of the entries in the last leaf, which is not full. */
+  private List<byte[]> entries = new ArrayList<>();
+
+  private boolean isReadable = true;
+  private long next = 1;
+
+  public LeafHashes() {
+    ThreadLocalRandom.current().nextBytes(unreadable);
+  }
+
+  /** Returns the index of the first entry that was not read yet. */
+  public long next() {
+    return next;
+  }
+
+  /** Returns the number of entries in the full leaves. */
+  public long covered() {
+    return (long) full.size() * HashTree.LEAF;
+  }
+
+  /**
+   * Reads about {@code bytes} more, and returns the number of bytes that it read.
+   *
+   * @param seen receives all batches that are read
+   */
+  public long read(StoredLog log, long upTo, int bytes, Consumer<Batch> seen) {
+    long read = 0;
+    while (next <= upTo && read < bytes) {
+      long leafEnds = covered() + HashTree.LEAF;
+      read += readSome(log, Math.min(upTo, leafEnds), (int) (bytes - read), seen);
+      if (next > leafEnds) {
+        full.add(leaf());
+        entries = new ArrayList<>();
+        isReadable = true;
+      }
+    }
+    return read;
+  }
+
+  /** Forgets the hashes that only further reads need. There must be no more. */
+  public void end() {
+    entries = List.of();
+  }
+
+  private byte[] leaf() {
+    return isReadable ? MerkleTree.root(entries) : unreadable;
+  }
+
+  private long readSome(StoredLog log, long upTo, int bytes, Consumer<Batch> seen) {
+    try {
+      return add(log.read(next, upTo, Math.min(bytes, CopyLog.MAX_READ_BYTES)), seen);
+    } catch (DamagedEntryException e) {
+      return readOne(log, seen);
+    }
+  }
+
+  private long readOne(StoredLog log, Consumer<Batch> seen) {
+    try {
+      return add(log.read(next, next, CopyLog.MAX_READ_BYTES), seen);
+    } catch (DamagedEntryException e) {
+      isReadable = false;
+      next++;
+      return 1;
+    }
+  }
+
+  private long add(List<Batch> batches, Consumer<Batch> seen) {
+    long bytes = 0;
+    for (Batch batch : batches) {
+      hashEntries(batch, entries);
+      seen.accept(batch);
+      bytes += batch.bytes().length;
+      next = batch.last() + 1;
+    }
+    return Math.max(1, bytes);
+  }
+
+  private static void hashEntries(Batch batch, List<byte[]> hashes) {
+    for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
+      hashes.add(MerkleTree.leaf(ErasedEntry.hash(batch.bytes(), scan.start(), scan.end())));
+    }
+  }
+
+  /** Returns the tree up to an index; empty if that was not read, or the last leaf is too large. */
+  public Optional<HashTree> tree(StoredLog log, long upTo) {
+    int wanted = (int) (upTo / HashTree.LEAF);
+    if (wanted > full.size()) {
+      return Optional.empty();
+    }
+    List<byte[]> leaves = new ArrayList<>(full.subList(0, wanted));
+    long from = (long) wanted * HashTree.LEAF + 1;
+    if (from <= upTo) {
+      LeafHashes last = new LeafHashes();
+      last.next = from;
+      long read = 0;
+      while (last.next <= upTo && read < MAX_TAIL_BYTES) {
+        read += last.readSome(log, upTo, MAX_TAIL_BYTES, batch -> {});
+      }
+      if (last.next <= upTo) {
+        return Optional.empty();
+      }
+      leaves.add(last.leaf());
+    }
+    return Optional.of(HashTree.of(leaves));
+  }
+
+  /**
+   * Returns the hashes over any part of the log up to an index. They are for one thread, read the
+   * entries of some leaves again, and fail with a {@link DamagedEntryException} if one is damaged.
+   *
+   * @param upTo an index in a leaf that was read, or in the last leaf
+   */
+  public MerkleTree.Hashes hashes(StoredLog log, long upTo) {
+    Map<Long, List<byte[]>> leaves = new HashMap<>();
+    LongFunction<List<byte[]>> ofLeaf =
+        leaf ->
+            leaves.computeIfAbsent(
+                leaf,
+                any ->
+                    entries(
+                        log, leaf * HashTree.LEAF + 1, Math.min(upTo, (leaf + 1) * HashTree.LEAF)));
+    return (from, to) -> {
+      long leaf = from / HashTree.LEAF;
+      if (to - from < HashTree.LEAF) {
+        long begin = leaf * HashTree.LEAF;
+        return MerkleTree.root(
+            ofLeaf.apply(leaf).subList((int) (from - begin), (int) (to - begin)));
+      }
+      List<byte[]> whole = new ArrayList<>(full.subList((int) leaf, (int) (to / HashTree.LEAF)));
+      if (whole.contains(unreadable)) {
+        throw new DamagedEntryException(0, "an entry was damaged when it was last read");
+      }
+      if (to % HashTree.LEAF > 0) {
+        whole.add(
+            MerkleTree.root(
+                ofLeaf.apply(to / HashTree.LEAF).subList(0, (int) (to % HashTree.LEAF))));
+      }
+      return MerkleTree.root(whole);
+    };
+  }
+
+  private static List<byte[]> entries(StoredLog log, long from, long upTo) {
+    List<byte[]> hashes = new ArrayList<>();
+    for (long index = from; index <= upTo; ) {
+      for (Batch batch : log.read(index, upTo, CopyLog.MAX_READ_BYTES)) {
+        hashEntries(batch, hashes);
+        index = batch.last() + 1;
+      }
+    }
+    return hashes;
+  }
+}

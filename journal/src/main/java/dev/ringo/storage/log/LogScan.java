@@ -1,0 +1,271 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.replication.Batch;
+import dev.ringo.storage.index.LogIndex;
+import dev.ringo.storage.log.StoredLog.Found;
+import dev.ringo.storage.log.StoredLog.Identities;
+import dev.ringo.storage.log.StoredLog.Identity;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.PrimitiveIterator;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A reader of a log's entries for one answer. It notes damaged entries. For one thread. */
+record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reader reader) {
+
+  /** Bytes to read ahead for a single entry, or for a key: most entries are small. */
+  static final int ONE_ENTRY = 4096;
+
+  /** The place of an entry that is so damaged that it cannot be found. */
+  static final long LOST = -1;
+
+  /** Largest number of indexes in one answer. */
+  static final int MOST_INDEXES = 10_000;
+
+  /** Largest size in bytes of the entries that are read for one answer, but omitted from it. */
+  private static final long MOST_UNWANTED = 8L * 1024 * 1024;
+
+  private static final byte[] NOTHING = {};
+
+  /** Creates a scan that reads about {@code ahead} bytes at a time. */
+  LogScan(EntryStore store, LogIndex index, Damage damage, int ahead) {
+    this(store, index, damage, store.reader(ahead));
+  }
+
+  private EntryScan entryAt(int slot) {
+    return whole(slot, () -> placedAt(slot));
+  }
+
+  private EntryScan placedAt(int slot) {
+    long place = index.place(slot);
+    if (place == LOST) {
+      throw new DamagedEntryException(0, "entry " + (slot + 1) + " is lost");
+    }
+    EntryScan scan = reader.at(place);
+    scan.next();
+    index.verify(slot, scan);
+    return scan;
+  }
+
+  /** Returns the entry that the hash of a key led to, or the remains of an erased entry. */
+  private EntryScan entryOf(int slot, int hash) {
+    EntryScan entry = entryAt(slot);
+    if (entry.frame().keyCrc() != hash && !entry.frame().has(Frame.ERASED)) {
+      index.check();
+      throw new DamagedEntryException(0, "entry " + (slot + 1) + " is indexed under the wrong key");
+    }
+    return entry;
+  }
+
+  /** Reads a part of an entry, and notes the entry if it is damaged. */
+  private <T> T whole(int slot, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (DamagedEntryException e) {
+      long entry = slot + 1L;
+      if (index.place(slot) != LOST && damage.hasRoomFor(entry)) {
+        // A repair will write to the entry's place, so the index has to be right.
+        index.check();
+        damage.found(entry);
+      }
+      throw e;
+    }
+  }
+
+  private IntStream slotsOf(int hash, int upTo) {
+    IntSupplier walk = index.walk(hash, 0, upTo);
+    return IntStream.iterate(
+        walk.getAsInt(), slot -> slot != LogIndex.NONE, slot -> walk.getAsInt());
+  }
+
+  /** Returns the size of an entry on disk; 0 if it is damaged, or not user data. */
+  long userBytesAt(int slot) {
+    try {
+      EntryScan entry = placedAt(slot);
+      return entry.frame().has(Frame.SKIP) ? 0 : entry.storedBytes();
+    } catch (DamagedEntryException e) {
+      return 0;
+    }
+  }
+
+  /** The frames that may have a key: all, if keys do not lead to entries. */
+  Stream<Frame> candidates(byte[] key, boolean isIndexed, int entries) {
+    int hash = Frame.crcOf(key);
+    Stream<EntryScan> found =
+        isIndexed
+            ? slotsOf(hash, entries - 1).mapToObj(slot -> entryOf(slot, hash))
+            : IntStream.range(0, entries).mapToObj(this::entryAt);
+    return found.map(EntryScan::frame);
+  }
+
+  SortedMap<Long, byte[]> entriesOf(byte[] key, int entries, int most) {
+    SortedMap<Long, byte[]> found = new TreeMap<>();
+    int hash = Frame.crcOf(key);
+    PrimitiveIterator.OfInt slots = slotsOf(hash, entries - 1).iterator();
+    while (slots.hasNext() && found.size() < most) {
+      int slot = slots.next();
+      EntryScan entry = entryOf(slot, hash);
+      if (entry.frame().hasKey(key)) {
+        found.put(slot + 1L, whole(slot, entry::copy));
+      } else {
+        // Fails if the key differs only because it is damaged.
+        whole(slot, entry.frame()::key);
+      }
+    }
+    return found;
+  }
+
+  Found ofKey(Selection wanted, long from, long upTo, int maxEntries, int maxBytes) {
+    List<byte[]> frames = new ArrayList<>();
+    long bytes = 0;
+    int hash = Frame.crcOf(wanted.key());
+    IntSupplier walk = index.walk(hash, (int) from - 1, (int) upTo - 1);
+    for (int slot = walk.getAsInt(); slot != LogIndex.NONE; slot = walk.getAsInt()) {
+      if (frames.size() == maxEntries) {
+        return new Found(frames, slot + 1L);
+      }
+      EntryScan scan = entryOf(slot, hash);
+      Frame frame = scan.frame();
+      if (!frame.hasKey(wanted.key())) {
+        // Either another key has the same hash, or this key is damaged, and the next line fails.
+        whole(slot, frame::key);
+        continue;
+      } else if (!wanted.times().has(frame.id())) {
+        continue;
+      }
+      byte[] found = whole(slot, scan::forReader);
+      bytes += found.length;
+      if (bytes > maxBytes) {
+        return new Found(frames, slot + 1L);
+      }
+      frames.add(found);
+    }
+    return new Found(frames, 0);
+  }
+
+  /**
+   * Returns an item for each index from {@code from} on, see {@link Selection.Kind#ALL}: as many as
+   * fit, maybe none. Ends before a damaged entry, and fails if the first one is damaged.
+   */
+  Found all(TimeSpan times, long from, long upTo, int maxEntries, int maxBytes) {
+    List<byte[]> items = new ArrayList<>();
+    long bytes = 0;
+    long unwanted = 0;
+    int entries = 0;
+    for (long next = from; next <= upTo; next++) {
+      if (entries == maxEntries || items.size() == MOST_INDEXES || unwanted > MOST_UNWANTED) {
+        return new Found(items, next);
+      }
+      try {
+        int slot = (int) next - 1;
+        EntryScan entry = entryAt(slot);
+        boolean isWanted = !entry.frame().has(Frame.SKIP) && times.has(entry.frame().id());
+        byte[] item = isWanted ? whole(slot, entry::forReader) : NOTHING;
+        bytes += item.length;
+        if (bytes > maxBytes) {
+          return new Found(items, next);
+        }
+        items.add(item);
+        entries += isWanted ? 1 : 0;
+        unwanted += isWanted ? 0 : entry.frame().length();
+      } catch (DamagedEntryException e) {
+        if (items.isEmpty()) {
+          throw e;
+        }
+        return new Found(items, next);
+      }
+    }
+    return new Found(items, 0);
+  }
+
+  /** Returns the keys of the entries between two indexes, in the order of the log. */
+  List<byte[]> keys(long from, long upTo) {
+    List<byte[]> keys = new ArrayList<>();
+    for (int slot = (int) from - 1; slot < upTo; slot++) {
+      Frame frame = entryAt(slot).frame();
+      if (!frame.has(Frame.SKIP)) {
+        keys.add(whole(slot, frame::key));
+      }
+    }
+    return keys;
+  }
+
+  List<Batch> batches(LogRuns runs, long from, long upTo, int maxBytes) {
+    List<Batch> batches = new ArrayList<>();
+    long left = maxBytes;
+    for (long next = from; next <= upTo && left > 0; ) {
+      int run = runs.at(next);
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      long first = next;
+      for (long last = runs.last(run, upTo); next <= last; next++) {
+        Optional<byte[]> read = bytesOf((int) next - 1, next == from);
+        if (read.isEmpty() || (read.get().length > left && next > from)) {
+          left = 0;
+          break;
+        }
+        bytes.writeBytes(read.get());
+        left -= read.get().length;
+      }
+      if (next > first) {
+        LogRuns.Run shape = runs.runs().get(run);
+        int count = (int) (next - first);
+        batches.add(new Batch(shape.epoch(), first, count, shape.kind(), bytes.toByteArray()));
+      }
+    }
+    return batches;
+  }
+
+  /** Returns the bytes of an entry; empty if it is damaged. Fails if the first entry is damaged. */
+  private Optional<byte[]> bytesOf(int slot, boolean isFirst) {
+    try {
+      return Optional.of(whole(slot, entryAt(slot)::copy));
+    } catch (DamagedEntryException e) {
+      if (isFirst) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  Identities identities(long from, long allFrom, long upTo, int most, boolean areAllKnown) {
+    boolean isComplete = areAllKnown;
+    List<Identity> identities = new ArrayList<>();
+    long next = from - 1;
+    for (int looked = 0; looked < most && next < upTo; looked++) {
+      next = next + 1 < allFrom ? index.nextNoted(next + 1, allFrom) : next + 1;
+      if (next > upTo) {
+        return new Identities(identities, upTo, isComplete);
+      }
+      try {
+        identityOf((int) next - 1).ifPresent(identities::add);
+      } catch (DamagedEntryException e) {
+        isComplete = false;
+      }
+    }
+    return new Identities(identities, next, isComplete);
+  }
+
+  private Optional<Identity> identityOf(int slot) {
+    EntryScan scan = entryAt(slot);
+    Frame frame = scan.frame();
+    return frame.has(Frame.SKIP)
+        ? Optional.empty()
+        : whole(
+            slot,
+            () ->
+                Optional.of(
+                    new Identity(
+                        slot + 1L, frame.id(), scan.contentHash(), scan.idempotencyKey())));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.EntryScan;
+import dev.ringo.replication.Batch;
+import java.util.Arrays;
+
+/** Entries in memory, in the batches in which they arrived. */
+public final class MemoryEntries implements EntryStore {
+
+  /** Replaced when it is full, so that readers never see an array that is half copied. */
+  private volatile Batch[] batches = new Batch[16];
+
+  private int count;
+
+  /** Returns the batch's number in the upper half; the lower half is a place in its bytes. */
+  @Override
+  public long add(Batch batch, long written) {
+    if (count == batches.length) {
+      batches = Arrays.copyOf(batches, 2 * count);
+    }
+    batches[count] = batch;
+    return (long) count++ << 32;
+  }
+
+  @Override
+  public Reader reader(int ahead) {
+    return place -> new EntryScan(batches[(int) (place >>> 32)].bytes(), (int) place);
+  }
+
+  @Override
+  public void close() {
+    // The garbage collector frees the memory.
+  }
+}

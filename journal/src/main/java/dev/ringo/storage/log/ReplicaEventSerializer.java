@@ -1,0 +1,83 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.file.EventForm;
+import akka.serialization.SerializerWithStringManifest;
+import dev.ringo.format.codec.Form;
+import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.journal.PartSerializer;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Event;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The serializer of replicas' events and snapshots for a journal on disk, which stores the entries
+ * unchanged. See {@code docs/disk-format.md}.
+ */
+public final class ReplicaEventSerializer extends SerializerWithStringManifest
+    implements EntrySerializer, PartSerializer {
+
+  private static final String SEALED = "sealed";
+  private static final String TABLE = "table";
+
+  @Override
+  public int identifier() {
+    return 7466;
+  }
+
+  @Override
+  public String manifest(Object persisted) {
+    if (persisted instanceof ReplicaSnapshot) {
+      return SEALED;
+    }
+    if (persisted instanceof TableSnapshot) {
+      return TABLE;
+    }
+    return EventForm.manifest(((PersistedEvent) persisted).event());
+  }
+
+  @Override
+  public Parts split(Object persisted) {
+    Event event = ((PersistedEvent) persisted).event();
+    List<byte[]> entries =
+        event instanceof Appended appended
+            ? appended.batches().stream().map(Batch::bytes).toList()
+            : List.of();
+    return new Parts(entries, EventForm.rest(event));
+  }
+
+  @Override
+  public Object join(StoredEntries entries, byte[] rest, String manifest) {
+    PersistedEvent persisted = new PersistedEvent(EventForm.read(manifest, rest, entries.bytes()));
+    persisted.placedAt(entries.place());
+    if (entries.damaged()) {
+      persisted.foundDamaged();
+    }
+    return persisted;
+  }
+
+  @Override
+  public Optional<Iterator<byte[]>> parts(Object snapshot) {
+    return snapshot instanceof TableSnapshot table
+        ? Optional.of(new TableParts(table))
+        : Optional.empty();
+  }
+
+  @Override
+  public Object join(Iterator<byte[]> parts, String manifest) {
+    return TableParts.join(parts);
+  }
+
+  /** Writes the snapshot of a sealed chunk. That of a table is written in parts. */
+  @Override
+  public byte[] toBinary(Object snapshot) {
+    return Form.of(ReplicaSnapshot.class).written((ReplicaSnapshot) snapshot);
+  }
+
+  @Override
+  public Object fromBinary(byte[] bytes, String manifest) {
+    return Form.of(ReplicaSnapshot.class).read(bytes);
+  }
+}

@@ -1,0 +1,87 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.storage.log.StoredLog.Found;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The entries of a log that a read wants.
+ *
+ * @param key key of the entries, or the prefix of all wanted keys
+ * @param after the key after which the wanted keys begin; empty to begin with the first key
+ * @param times time span in which the entries were put; ignored for keys
+ */
+public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
+
+  /** The form of an answer. The order of the constants is a part of the wire format. */
+  public enum Kind {
+    /** The frames of the entries of one key, one after the other. */
+    KEY,
+
+    /** The frame of each entry from the first index on; no bytes for an unwanted entry. */
+    ALL,
+
+    /** A frame without value for each key, in the order of their unsigned bytes, each key once. */
+    KEYS
+  }
+
+  private static final byte[] NOTHING = {};
+  private static final EntryId NO_ENTRY = new EntryId(0);
+
+  public static final Selection ALL = all(TimeSpan.ALWAYS);
+
+  public static Selection all(TimeSpan times) {
+    return new Selection(Kind.ALL, NOTHING, NOTHING, times);
+  }
+
+  public static Selection ofKey(byte[] key, TimeSpan times) {
+    return new Selection(Kind.KEY, key, NOTHING, times);
+  }
+
+  /** Selects the keys that begin with a prefix and come after another key. */
+  public static Selection keys(byte[] prefix, byte[] after) {
+    return new Selection(Kind.KEYS, prefix, after, TimeSpan.ALWAYS);
+  }
+
+  /** Returns a lower bound of the wanted keys. */
+  byte[] least() {
+    return Arrays.compareUnsigned(key, after) > 0 ? key : after;
+  }
+
+  /** Whether a key that is not below {@link #least} is wanted. */
+  boolean hasKey(byte[] found) {
+    return found.length >= key.length
+        && Arrays.equals(found, 0, key.length, key, 0, key.length)
+        && !Arrays.equals(found, after);
+  }
+
+  /**
+   * Returns the wanted keys out of some sorted ones: as many as fit, at least one.
+   *
+   * @param sorted keys from {@link #least} on
+   */
+  Found page(Iterator<byte[]> sorted, int maxEntries, int maxBytes) {
+    List<byte[]> frames = new ArrayList<>();
+    long bytes = 0;
+    while (sorted.hasNext()) {
+      byte[] next = sorted.next();
+      if (hasKey(next)) {
+        byte[] frame = Frame.encode(NO_ENTRY, 0, next, NOTHING);
+        bytes += frame.length;
+        if (!frames.isEmpty() && (frames.size() == maxEntries || bytes > maxBytes)) {
+          return new Found(frames, 1);
+        }
+        frames.add(frame);
+      } else if (!Arrays.equals(next, after)) {
+        // Keys with the same prefix follow each other, so there are no more.
+        break;
+      }
+    }
+    return new Found(frames, 0);
+  }
+}

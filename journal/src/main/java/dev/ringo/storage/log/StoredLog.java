@@ -1,0 +1,403 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.storage.index.IndexFile;
+import dev.ringo.format.file.IntactRest;
+import dev.ringo.storage.index.LogIndex;
+import dev.ringo.storage.index.OpenIndex;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.journal.FileCheck;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ReplicaLog;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log of one copy of a domain's chunk, whose entries are found by index and by key. Only the
+ * replica appends; any thread may read up to an index that it got from the replica.
+ */
+public final class StoredLog implements CopyLog {
+
+  public record Identity(long index, EntryId id, int contentHash, Optional<IdempotencyKey> key) {}
+
+  /** Identities of entries: all the wanted ones up to the index {@code through}, if complete. */
+  public record Identities(List<Identity> list, long through, boolean isComplete) {}
+
+  /**
+   * Entries as whole frames, and the index from which to continue; 0 if there are no more. The list
+   * may be empty although there are more.
+   */
+  public record Found(List<byte[]> frames, long next) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
+
+  private final EntryStore store;
+
+  /** Whether entries can be found by their keys. */
+  private final boolean isIndexed;
+
+  private final LogIndex index;
+  private volatile LogRuns runs;
+  private volatile long entries;
+  private volatile long entryBytes;
+  private final KeyOrder keys;
+  private final Damage damage;
+  private final ArrivalTimes arrivals;
+
+  /**
+   * Creates an empty log.
+   *
+   * @param keyMemory receives the bytes by which the memory for long sorted keys grows or shrinks
+   */
+  public StoredLog(EntryStore store, boolean isIndexed, LongConsumer keyMemory) {
+    this(
+        store,
+        isIndexed,
+        new OpenIndex(),
+        LogRuns.EMPTY,
+        0,
+        0,
+        KeyOrder.create(keyMemory),
+        new Damage(),
+        new ArrivalTimes());
+  }
+
+  private StoredLog(
+      EntryStore store,
+      boolean isIndexed,
+      LogIndex index,
+      LogRuns runs,
+      long entries,
+      long entryBytes,
+      KeyOrder keys,
+      Damage damage,
+      ArrivalTimes arrivals) {
+    this.store = store;
+    this.isIndexed = isIndexed;
+    this.index = index;
+    this.runs = runs;
+    this.entries = entries;
+    this.entryBytes = entryBytes;
+    this.keys = keys;
+    this.damage = damage;
+    this.arrivals = arrivals;
+  }
+
+  /** Returns the log of the chunk after its seal, with the index in a file. */
+  public StoredLog sealed(IndexFile file, ReplicaSnapshot snapshot) {
+    return new StoredLog(
+        store,
+        !snapshot.log().info().noindex(),
+        file.with(snapshot.placesAfter()),
+        snapshot.runs(),
+        snapshot.entries(),
+        snapshot.bytes(),
+        keys.sealed(store.journalFile()),
+        damage,
+        arrivals);
+  }
+
+  /** Returns a snapshot, which omits the index of the entries up to the seal. */
+  public ReplicaSnapshot snapshot(ReplicaLog.Snapshot log) {
+    long[] places =
+        LongStream.range(log.end().seal(), index.size()).map(s -> index.place((int) s)).toArray();
+    return new ReplicaSnapshot(log, runs, entries, entryBytes, places);
+  }
+
+  /** Returns the index of all entries, if it is in memory and no entry is lost. */
+  public Optional<OpenIndex> indexInMemory() {
+    return index instanceof OpenIndex open && damage.gaps().isEmpty()
+        ? Optional.of(open)
+        : Optional.empty();
+  }
+
+  /** Adds the entries of the next batch, which a journal on disk wrote at {@code written}. */
+  public void add(Batch batch, long written) {
+    long place = store.add(batch, written);
+    EntryScan scan = new EntryScan(batch.bytes(), 0);
+    try {
+      while (scan.next()) {
+        add(scan, place + scan.start(), scan.hasIdempotencyKey());
+      }
+    } catch (DamagedEntryException e) {
+      addRest(batch, place, scan.start());
+    }
+    runs = runs.plus(batch);
+  }
+
+  private void add(EntryScan entry, long place, boolean isNoted) {
+    Frame frame = entry.frame();
+    if (frame.has(Frame.SKIP)) {
+      index.add(place);
+      return;
+    }
+    index.add(place, isIndexed, frame.keyCrc(), frame.id().seconds(), isNoted);
+    long allEntries = entries + 1;
+    entries = allEntries;
+    long allBytes = entryBytes + entry.storedBytes();
+    entryBytes = allBytes;
+  }
+
+  /** Adds the rest of a batch from a damaged entry on: first lost entries, then intact ones. */
+  private void addRest(Batch batch, long place, int damagedAt) {
+    long first = index.size() + 1L;
+    int left = (int) (batch.last() - index.size());
+    IntactRest intact = IntactRest.after(batch.bytes(), damagedAt, left);
+    EntryScan rest = new EntryScan(batch.bytes(), intact.from());
+    boolean ends = !rest.next();
+    int gapEnds = ends ? intact.from() : rest.end();
+    // The gap includes the first intact frame, which may be an entry without its notes.
+    long last = first + left - intact.count() - (ends ? 1 : 0);
+    long at = place + damagedAt;
+    boolean keysKnown = intact.count() == left && intact.lacksOnlyNotes(batch.bytes(), damagedAt);
+    damage.found(new Damage.Gap(first, last, at, gapEnds - damagedAt, keysKnown));
+    if (keysKnown) {
+      // Only the notes of this entry are damaged, and its place is where they begin.
+      add(rest, at, false);
+    }
+    while (index.size() < last) {
+      index.add(LogScan.LOST);
+    }
+    while (rest.next()) {
+      add(rest, place + rest.start(), rest.hasIdempotencyKey());
+    }
+  }
+
+  /** Returns the index of the last entry. For the replica's thread alone. */
+  public long last() {
+    return index.size();
+  }
+
+  /** Returns the log up to an index. This log stays unchanged for its readers. */
+  public StoredLog upTo(long lastIndex) {
+    long removed = 0;
+    long removedBytes = 0;
+    LogScan scan = scan(LogScan.ONE_ENTRY);
+    for (int slot = (int) lastIndex; slot < index.size(); slot++) {
+      long length = scan.userBytesAt(slot);
+      removed += length > 0 ? 1 : 0;
+      removedBytes += length;
+    }
+    return new StoredLog(
+        store,
+        isIndexed,
+        index.first((int) lastIndex),
+        runs.upTo(lastIndex),
+        entries - removed,
+        entryBytes - removedBytes,
+        keys.upTo(lastIndex),
+        damage.upTo(lastIndex),
+        arrivals);
+  }
+
+  /**
+   * Returns the log after some entries were erased in place.
+   *
+   * @param erased size of each erased entry, by its place
+   */
+  public StoredLog without(Map<Long, Long> erased) {
+    long[] found =
+        IntStream.range(0, index.size())
+            .mapToLong(index::place)
+            .filter(erased::containsKey)
+            .toArray();
+    return new StoredLog(
+        store,
+        isIndexed,
+        indexInMemory().orElseThrow().withoutKeysOf(erased.keySet()),
+        runs,
+        entries - found.length,
+        entryBytes - LongStream.of(found).map(erased::get).sum(),
+        // All keys are sorted again, without the erased ones.
+        keys.upTo(0),
+        damage,
+        arrivals);
+  }
+
+  private LogScan scan(int ahead) {
+    return new LogScan(store, index, damage, ahead);
+  }
+
+  @Override
+  public long entries() {
+    return entries;
+  }
+
+  @Override
+  public long entryBytes() {
+    return entryBytes;
+  }
+
+  /** Whether the log has known damage. Other entries can still be read. */
+  public boolean isDamaged() {
+    return !damage.isNone();
+  }
+
+  public Damage damage() {
+    return damage;
+  }
+
+  @Override
+  public int damagedPlaces() {
+    return damage.size();
+  }
+
+  @Override
+  public long blockedAt() {
+    return damage.blockedAt();
+  }
+
+  /** Returns the wanted entries between two indexes. May fail if one of them is damaged. */
+  public Found find(Selection wanted, long from, long upTo, int maxEntries, int maxBytes) {
+    if (wanted.kind() == Selection.Kind.KEYS) {
+      return keys.find(scan(MAX_READ_BYTES), wanted, upTo, maxEntries, maxBytes);
+    }
+    TimeSpan times = wanted.times();
+    // The time of a lost entry is not known, so the scan must meet it.
+    boolean isLimited = !times.equals(TimeSpan.ALWAYS) && !damage.hasGapIn(from, upTo);
+    long first = isLimited ? Math.max(from, firstSince(times.since())) : from;
+    long last = isLimited ? Math.min(upTo, index.endBefore(times.until())) : upTo;
+    if (wanted.kind() == Selection.Kind.KEY) {
+      checkKeysAreKnown();
+      return scan(LogScan.ONE_ENTRY).ofKey(wanted, first, last, maxEntries, maxBytes);
+    }
+    return from < first && first <= last
+        ? new Found(List.of(), first)
+        : scan(MAX_READ_BYTES).all(times, first, last, maxEntries, maxBytes);
+  }
+
+  /** Returns the first {@code most} whole entries of a key up to an index, by their indexes. */
+  public SortedMap<Long, byte[]> entriesOf(byte[] key, long upTo, int most) {
+    checkKeysAreKnown();
+    return scan(LogScan.ONE_ENTRY).entriesOf(key, (int) upTo, most);
+  }
+
+  /** Whether the keys are sorted. If not, sorting is under way. */
+  public boolean hasSortedKeys(long upTo) {
+    return keys.isReady(() -> scan(MAX_READ_BYTES), upTo);
+  }
+
+  /**
+   * Sorts the keys of new entries in the background, if there are enough.
+   *
+   * @param upTo index of an entry that is committed
+   */
+  public void sortKeys(long upTo) {
+    if (isIndexed && !isDamaged()) {
+      keys.sort(() -> scan(MAX_READ_BYTES), upTo);
+    }
+  }
+
+  /** Stops sorting keys and writing files in the background. */
+  public void close() {
+    keys.close();
+  }
+
+  private void checkKeysAreKnown() {
+    if (damage.hasUnknownKeys()) {
+      throw new DamagedEntryException(0, "entries of unknown keys are lost");
+    }
+  }
+
+  /** Whether the entries survive the end of the process. */
+  public boolean isOnDisk() {
+    return store.journalFile().isPresent();
+  }
+
+  /** Whether there is an entry with a key and an id up to an index. */
+  public boolean holds(byte[] key, EntryId id, long upTo) {
+    return candidates(key, upTo).anyMatch(frame -> frame.id().equals(id));
+  }
+
+  /** Whether there is an entry with a key, also if keys do not lead to entries. */
+  public boolean holds(byte[] key, long upTo) {
+    return candidates(key, upTo)
+        .anyMatch(frame -> !frame.has(Frame.SKIP) && Arrays.equals(frame.key(), key));
+  }
+
+  private Stream<Frame> candidates(byte[] key, long upTo) {
+    checkKeysAreKnown();
+    return scan(isIndexed ? LogScan.ONE_ENTRY : MAX_READ_BYTES)
+        .candidates(key, isIndexed, (int) upTo);
+  }
+
+  /** Checks the file with the index, if there is one. Fails if the file is damaged. */
+  public void checkIndex() {
+    index.check();
+  }
+
+  /** Reads some entries, and updates which of them are known to be damaged. */
+  public void check(long from, long upTo) {
+    for (long next = from; next <= upTo; next++) {
+      try {
+        read(next, next, LogScan.ONE_ENTRY);
+        damage.mended(next);
+      } catch (DamagedEntryException e) {
+        LOG.debug("entry {}: {}", next, e.getMessage());
+      }
+    }
+  }
+
+  /** Whether damage in this part of the file belongs to entries that are known to be damaged. */
+  public boolean explains(FileCheck.Span span) {
+    return damage.explains(span, this::placeOf);
+  }
+
+  /** Returns the place of an entry of a copy on disk; negative if the entry is lost. */
+  public long placeOf(long entryIndex) {
+    return index.place((int) entryIndex - 1);
+  }
+
+  /** Returns the entries up to the first damaged one: as many as fit, at least one. */
+  public List<Batch> read(long from, long upTo, int maxBytes) {
+    return scan(maxBytes).batches(runs, from, upTo, maxBytes);
+  }
+
+  /**
+   * Returns the identities of the user's entries from an index on; before {@code allFrom}, only of
+   * entries with an idempotency key. Looks at {@code most} entries, and omits damaged ones.
+   */
+  public Identities identities(long from, long allFrom, long upTo, int most) {
+    index.check();
+    return scan(MAX_READ_BYTES).identities(from, allFrom, upTo, most, !damage.hasGapIn(from, upTo));
+  }
+
+  /** Notes that the entries from an index on arrive now. Not to be called for replayed entries. */
+  public void arrived(long first) {
+    arrivals.arrived(first, System.nanoTime());
+  }
+
+  /** Returns an index before which no entry has an id of this second or a later one. */
+  long firstSince(long second) {
+    return index.firstSince(second) + 1L;
+  }
+
+  /**
+   * Returns an index before which all entries are older than {@code seconds}. The ids decide for
+   * entries that arrived before this process began.
+   */
+  public long firstWithin(long seconds, Instant now) {
+    long byIds = firstSince(now.getEpochSecond() - seconds);
+    return arrivals.firstSince(System.nanoTime() - TimeUnit.SECONDS.toNanos(seconds), byIds);
+  }
+
+  /** Returns the newest second in the known ids up to an index, or a little after it. */
+  public long newestSecond(long upTo) {
+    return upTo == 0 ? 0 : index.newestSecond((int) upTo - 1);
+  }
+}

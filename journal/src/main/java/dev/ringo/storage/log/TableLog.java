@@ -1,0 +1,361 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.format.Frame;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.CompactedSpan;
+import dev.ringo.replication.EpochRuns;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/**
+ * The log of one copy of a table's partition: its last batches, and the map with the newest entry
+ * of each key. Overwritten entries before those batches are dropped. Immutable, so later entries do
+ * not disturb its readers. Each log is made from the newest one, by one thread.
+ *
+ * <pre>
+ *   1 ............ compactedTo ............ last
+ *   only the map       |  the batches too
+ * </pre>
+ */
+public final class TableLog implements CopyLog {
+
+  /** Number of feed orders that are kept, for copies that are filled at the same time. */
+  private static final int MOST_ORDERS = 4;
+
+  /** Number of copies of a partition that are compacted in turn, and not at the same time. */
+  private static final int TURNS = 4;
+
+  private LiveMap map = LiveMap.EMPTY;
+  private LogTail tail = LogTail.EMPTY;
+  private EntryIds ids;
+  private long last;
+  private long compactedTo;
+  private long settled;
+  private long horizon;
+
+  /** Size of the map at the compaction point. Its entries stay until the next compaction. */
+  private long compactedBytes;
+
+  /**
+   * The lists of copies up to the compaction point. A copy that is filled from this log has to
+   * learn which list is in force.
+   */
+  private List<Batch> lists = List.of();
+
+  /**
+   * The feed orders, by the indexes up to which they go. Each is sorted when the first copy asks
+   * for it, and dropped when the log is compacted.
+   */
+  private Map<Long, FeedOrder> orders = new ConcurrentHashMap<>();
+
+  public TableLog(int knownEntries) {
+    ids = new EntryIds(knownEntries);
+  }
+
+  private TableLog(TableLog other) {
+    map = other.map;
+    tail = other.tail;
+    ids = other.ids;
+    last = other.last;
+    compactedTo = other.compactedTo;
+    settled = other.settled;
+    horizon = other.horizon;
+    compactedBytes = other.compactedBytes;
+    lists = other.lists;
+    orders = other.orders;
+  }
+
+  public long last() {
+    return last;
+  }
+
+  /** Returns the index up to which overwritten entries are dropped. */
+  public long compactedTo() {
+    return compactedTo;
+  }
+
+  /** Returns the lowest index whose state can be read. A read up to a lower one gets that state. */
+  public long settled() {
+    return settled;
+  }
+
+  /** Returns the index up to which tombstones may have been dropped. */
+  public long horizon() {
+    return horizon;
+  }
+
+  /** Whether the map is the result of all entries. That of a copy that is being filled is not. */
+  public boolean isComplete() {
+    return last >= settled;
+  }
+
+  @Override
+  public long entries() {
+    return map.values();
+  }
+
+  @Override
+  public long entryBytes() {
+    return map.valueBytes();
+  }
+
+  public long bytes() {
+    return map.bytes() + tail.bytes();
+  }
+
+  /** Returns 0: damage in its file keeps a table's copy from starting at all. */
+  @Override
+  public int damagedPlaces() {
+    return 0;
+  }
+
+  @Override
+  public long blockedAt() {
+    return 0;
+  }
+
+  /** Adds a batch. The log is known to be committed up to {@code committed}. */
+  public TableLog plus(Batch batch, long committed) {
+    TableLog next = new TableLog(this);
+    next.settled = Math.max(settled, Math.min(committed, last));
+    next.add(batch);
+    next.tail = tail.plus(batch);
+    return next;
+  }
+
+  private void add(Batch batch) {
+    if (batch.kind() == Batch.Kind.COMPACTED) {
+      CompactedSpan span = CompactedSpan.of(batch);
+      // The ids of the omitted entries are not known.
+      ids = ids.forgotten(batch.last(), span.newestSecond());
+      settled = Math.max(settled, span.completeFrom());
+      horizon = Math.max(horizon, span.completeFrom());
+    }
+    TableEntry.of(batch).forEach(this::add);
+    last = batch.last();
+  }
+
+  private void add(TableEntry entry) {
+    Frame frame = entry.frame();
+    ids = ids.plus(entry.version(), frame.id(), frame.contentHash());
+    map = map.with(new TableKey(frame.key()), entry, settled);
+  }
+
+  /** Returns the log without the entries after an index, none of which is known to be committed. */
+  public TableLog upTo(long keep) {
+    if (keep >= last) {
+      return this;
+    }
+    TableLog cut = new TableLog(this);
+    cut.map = mapUpTo(keep);
+    cut.tail = tail.upTo(keep);
+    cut.ids = ids.upTo(keep);
+    cut.last = keep;
+    return cut;
+  }
+
+  private LiveMap mapUpTo(long keep) {
+    LiveMap cut = map;
+    for (Batch batch : tail.above(keep)) {
+      for (TableEntry entry :
+          TableEntry.of(batch.between(Math.max(batch.first(), keep + 1), batch.last()))) {
+        cut = cut.without(new TableKey(entry.frame().key()), keep);
+      }
+    }
+    return cut;
+  }
+
+  /** Returns the map at an index, or at a later one that is committed. */
+  public LiveMap mapAt(long index) {
+    return mapUpTo(Math.max(index, settled));
+  }
+
+  public LiveMap map() {
+    return map;
+  }
+
+  /**
+   * Whether the log should be compacted now. A copy with a higher {@code turn} waits for longer.
+   *
+   * @param most size in bytes of the batches that are kept in any case, however small the map is
+   */
+  public boolean isWorthCompacting(long most, long committed, int turn) {
+    return tail.bytes() > threshold(most, turn) && tail.endOfBatchBefore(committed) > compactedTo;
+  }
+
+  /** Whether a compaction is worth it because short entries have replaced long ones. */
+  public boolean hasShrunk(long most, long committed, int turn) {
+    long worthBelow = compactedBytes - threshold(most, turn);
+    if (map.bytes() >= worthBelow) {
+      return false;
+    }
+    long upTo = tail.endOfBatchBefore(committed);
+    return upTo > compactedTo && mapUpTo(upTo).bytes() < worthBelow;
+  }
+
+  private long threshold(long most, int turn) {
+    return Math.max(most, map.weight() / 2) / TURNS * (TURNS + turn % TURNS);
+  }
+
+  /**
+   * Drops committed entries that were overwritten, and tombstones up to {@code heldByAll}. Keeps
+   * tombstones since the previous compaction, so that watchers a little behind need no reset.
+   */
+  public TableLog compacted(long committed, long heldByAll) {
+    long upTo = Math.max(compactedTo, tail.endOfBatchBefore(Math.min(committed, last)));
+    TableLog next = new TableLog(this);
+    LiveMap.Compacted left = map.compacted(upTo, Math.min(heldByAll, compactedTo));
+    next.map = left.map();
+    next.horizon = Math.max(horizon, left.newestDropped());
+    next.compactedTo = upTo;
+    next.settled = Math.max(settled, upTo);
+    next.lists = neededAbove(listsUpTo(upTo), heldByAll);
+    next.tail = LogTail.of(tail.above(upTo));
+    next.compactedBytes = next.mapUpTo(upTo).bytes();
+    next.orders = new ConcurrentHashMap<>();
+    return next;
+  }
+
+  /** Returns the lists of copies up to an index, which is not before the compaction point. */
+  private List<Batch> listsUpTo(long index) {
+    List<Batch> all = new ArrayList<>(lists);
+    tail.before(index).stream().filter(batch -> batch.kind().listsCopies()).forEach(all::add);
+    return all;
+  }
+
+  /** Returns the lists of copies above an index, and the newest one that is not above it. */
+  private static List<Batch> neededAbove(List<Batch> lists, long index) {
+    int first = 0;
+    while (first + 1 < lists.size() && lists.get(first + 1).first() <= index) {
+      first++;
+    }
+    return List.copyOf(lists.subList(first, lists.size()));
+  }
+
+  /** Returns a key's entry as of an index; a tombstone if its deletion is still known. */
+  public Optional<TableEntry> get(byte[] key, long upTo) {
+    return get(new TableKey(key), upTo);
+  }
+
+  public Optional<TableEntry> get(TableKey key, long upTo) {
+    TableEntry newest = map.find(key);
+    return newest == null
+        ? Optional.empty()
+        : Optional.ofNullable(newest.at(Math.max(upTo, settled)));
+  }
+
+  /** Calls an action with the entry that each key had at an index, including tombstones. */
+  public void forEachAt(long index, BiConsumer<byte[], TableEntry> action) {
+    map.forEachAt(Math.max(index, settled), (key, entry) -> action.accept(key.bytes(), entry));
+  }
+
+  /** Returns the wanted keys that had a value at an index, sorted: as many as fit, at least one. */
+  public StoredLog.Found keys(Selection wanted, long index, int maxEntries, int maxBytes) {
+    NavigableSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
+    forEachAt(
+        index,
+        (key, entry) -> {
+          boolean isFull = first.size() > maxEntries;
+          if (!entry.isTombstone()
+              && wanted.hasKey(key)
+              && Arrays.compareUnsigned(key, wanted.least()) >= 0
+              && (!isFull || Arrays.compareUnsigned(key, first.last()) < 0)) {
+            first.add(key);
+            if (isFull) {
+              first.pollLast();
+            }
+          }
+        });
+    return wanted.page(first.iterator(), maxEntries, maxBytes);
+  }
+
+  /**
+   * Returns the entries between two indexes: as many as fit, at least one. Omits overwritten
+   * entries up to the compaction point, and at least up to {@code liveUpTo}.
+   */
+  public List<Batch> read(EpochRuns runs, long from, long upTo, long liveUpTo, int maxBytes) {
+    long compacted = Math.max(compactedTo, Math.min(liveUpTo, last));
+    if (from > compacted) {
+      return tail.read(from, upTo, maxBytes);
+    }
+    if (orders.size() >= MOST_ORDERS && !orders.containsKey(compacted)) {
+      orders.clear();
+    }
+    FeedOrder sorted = orders.computeIfAbsent(compacted, this::inOrder);
+    List<Batch> batches = new ArrayList<>();
+    long end = Math.min(upTo, compacted);
+    int left = maxBytes;
+    for (long next = from; next <= end && left > 0; ) {
+      Batch batch = sorted.batch(runs, next, end, left);
+      batches.add(batch);
+      left -= batch.bytes().length;
+      next = batch.last() + 1;
+    }
+    return batches;
+  }
+
+  private FeedOrder inOrder(long upTo) {
+    List<TableEntry> entries = map.entriesAt(upTo);
+    entries.sort(Comparator.comparingLong(TableEntry::version));
+    return new FeedOrder(
+        entries.toArray(new TableEntry[0]),
+        listsUpTo(upTo),
+        Math.max(settled, upTo),
+        ids.secondBefore(upTo + 1));
+  }
+
+  /** Returns the known identities of entries from an index on, {@code most} at most. */
+  public StoredLog.Identities identities(long from, long upTo, int most) {
+    List<StoredLog.Identity> list = ids.between(from, upTo, most);
+    long through = list.size() < most ? upTo : list.get(list.size() - 1).index();
+    return new StoredLog.Identities(list, through, true);
+  }
+
+  /** Returns the newest second in the ids before an index, including unknown ids. */
+  public long newestSecondBefore(long index) {
+    return ids.secondBefore(index);
+  }
+
+  public Content content() {
+    return new Content(
+        compactedTo, settled, horizon, lists, map.entriesAt(compactedTo), tail.batches(), ids);
+  }
+
+  /** The parts of a log, for a snapshot. */
+  public record Content(
+      long compactedTo,
+      long settled,
+      long horizon,
+      List<Batch> lists,
+      List<TableEntry> entries,
+      List<Batch> tail,
+      EntryIds ids) {
+
+    public TableLog log() {
+      TableLog log = new TableLog(1);
+      for (TableEntry entry : entries) {
+        TableKey key = new TableKey(entry.frame().key());
+        log.map = log.map.with(key, entry, compactedTo);
+      }
+      log.compactedTo = compactedTo;
+      log.compactedBytes = log.map.bytes();
+      log.last = compactedTo;
+      log.settled = compactedTo;
+      tail.forEach(log::add);
+      log.tail = LogTail.of(tail);
+      log.settled = settled;
+      log.horizon = horizon;
+      log.lists = lists;
+      log.ids = ids;
+      return log;
+    }
+  }
+}

@@ -1,0 +1,6 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.replication.ReplicaLog;
+
+/** The whole state of a table partition's copy, which replaces all events before it. */
+public record TableSnapshot(ReplicaLog.Snapshot log, TableLog.Content entries) {}

@@ -1,0 +1,51 @@
+package dev.ringo.storage.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.format.DamagedEntryException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class MappedFileTest {
+
+  @TempDir private Path directory;
+
+  /** Its pages would end the process, again after each start, as nobody would make it anew. */
+  @Test
+  void aFileThatCannotBeReadIsDamaged() throws IOException {
+    Files.createFile(directory.resolve("file"));
+    AtomicInteger reports = new AtomicInteger();
+    // The system opens a directory, but does not read its bytes.
+    int length = (int) Files.size(directory);
+    MappedFile file = new MappedFile(directory, 0, length, crc -> true, reports::incrementAndGet);
+    assertThatThrownBy(file::bytes).isInstanceOf(DamagedEntryException.class);
+    assertThat(reports).hasValue(1);
+    assertThatThrownBy(file::check).isInstanceOf(DamagedEntryException.class);
+    assertThat(reports).hasValue(2);
+  }
+
+  /** With 65,530 mappings, Linux would give the JVM no more memory. */
+  @Test
+  void releasedMappingsEndAlthoughTheHeapHasRoom() throws IOException {
+    Path path = Files.write(directory.resolve("file"), new byte[1]);
+    List<MappedFile> files =
+        Stream.generate(() -> new MappedFile(path, 0, 1, crc -> true, () -> {}))
+            .limit(55_000)
+            .toList();
+    files.subList(0, 30_000).forEach(MappedFile::bytes);
+    // The first mappings get old, so that the usual collections leave them alone.
+    System.gc();
+    files.subList(30_000, files.size()).forEach(MappedFile::bytes);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> MappedFile.mappings() < 47_000);
+    files.forEach(MappedFile::release);
+  }
+}

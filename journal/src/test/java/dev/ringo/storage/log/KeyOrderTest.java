@@ -1,0 +1,208 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.storage.index.OpenIndex;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.OpenFiles;
+import dev.ringo.storage.log.StoredLog.Found;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Epoch;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.Size;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** The sorted keys of a log in a real file, compared with a sorted set. */
+final class KeyOrderTest {
+
+  private static final byte[] NOTHING = {};
+  private static final int RUN = 3;
+
+  /** The data file of a copy, as a journal writes it, and its index. */
+  private static final class Log {
+    private final Path directory = Files.createTempDirectory("keys");
+    private final Path data = directory.resolve("data");
+    private final NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    private final EntryFile file = new EntryFile(data, new OpenFiles(10));
+    private final OpenIndex index = new OpenIndex();
+    private KeyOrder order = KeyOrder.create(RUN, bytes -> {});
+    private boolean isSealed;
+
+    Log() throws IOException {
+      byte[] id = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(7).array();
+      Files.write(data, Frame.encode(new EntryId(0), Frame.FILE | Frame.SKIP, NOTHING, id));
+    }
+
+    void put(byte[] key) throws IOException {
+      if (!isSealed) {
+        byte[] entry = Frame.encode(new EntryId(1L << 32), 0, key, new byte[key.length % 3]);
+        index.add(Files.size(data), true, Frame.crcOf(key), 1, false);
+        Files.write(data, entry, StandardOpenOption.APPEND);
+        keys.add(key);
+      }
+    }
+
+    LogScan scan() {
+      return new LogScan(new FileEntries(file), index, new Damage(), 100);
+    }
+
+    void sort() {
+      order.sort(this::scan, index.size());
+    }
+
+    void seal() {
+      isSealed = true;
+      order = order.sealed(Optional.of(file));
+      sort();
+    }
+
+    /** Restarts the copy. An open log's keys are sorted again; a sealed one's are in a file. */
+    void restart() {
+      order.close();
+      order = KeyOrder.create(RUN, bytes -> {});
+      if (isSealed) {
+        order = order.sealed(Optional.of(file));
+      }
+    }
+
+    Found find(byte[] prefix, byte[] after, int most) {
+      Awaitility.await()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> order.isReady(this::scan, index.size()));
+      Selection wanted = Selection.keys(prefix, after);
+      return order.find(scan(), wanted, index.size(), most, Integer.MAX_VALUE);
+    }
+
+    /** Returns all keys with a prefix, read page by page. */
+    List<byte[]> all(byte[] prefix, int page) {
+      List<byte[]> found = new ArrayList<>();
+      boolean hasMore = true;
+      while (hasMore) {
+        Found some = find(prefix, found.isEmpty() ? NOTHING : found.get(found.size() - 1), page);
+        some.frames().forEach(frame -> found.add(Frame.at(frame, 0).key()));
+        hasMore = some.next() > 0;
+      }
+      return found;
+    }
+
+    void check(byte[] prefix, int page) {
+      List<byte[]> expected =
+          keys.stream()
+              .filter(key -> Arrays.equals(Arrays.copyOf(key, prefix.length), prefix))
+              .filter(key -> key.length >= prefix.length)
+              .toList();
+      assertThat(all(prefix, page)).containsExactlyElementsOf(expected);
+    }
+
+    void delete() throws IOException {
+      order.close();
+      file.close();
+      Files.deleteIfExists(directory.resolve(KeyOrder.FILE));
+      Files.delete(data);
+      Files.delete(directory);
+    }
+  }
+
+  /** Returns keys of few different bytes, one of which is negative as a {@code byte}. */
+  @Provide
+  Arbitrary<byte[]> keys() {
+    Arbitrary<Byte> bytes = Arbitraries.of((byte) 0, (byte) 'a', (byte) 'b', (byte) 0xff);
+    return bytes.array(byte[].class).ofMinSize(1).ofMaxSize(6);
+  }
+
+  @Property(tries = 100)
+  void pagesHaveEachKeyOnceInOrderWhateverHappenedToTheLog(
+      @ForAll @Size(max = 120) List<@net.jqwik.api.From("keys") byte[]> keys,
+      @ForAll @Size(max = 8) List<@IntRange(max = 119) Integer> restarts,
+      @ForAll @IntRange(max = 119) int seal,
+      @ForAll @IntRange(min = 1, max = 20) int page)
+      throws IOException {
+    Log log = new Log();
+    for (int i = 0; i < keys.size(); i++) {
+      log.put(keys.get(i));
+      log.sort();
+      if (i == seal) {
+        log.seal();
+      }
+      if (restarts.contains(i)) {
+        log.restart();
+        log.check(Arrays.copyOf(keys.get(i), i % 3), page);
+      }
+    }
+    log.check(NOTHING, page);
+    for (byte[] key : keys.subList(0, Math.min(5, keys.size()))) {
+      log.check(Arrays.copyOf(key, 1), page);
+      log.check(key, page);
+    }
+    log.delete();
+  }
+
+  @Test
+  void manyKeysAreInTheFileOfASealedLogAndADamagedOneIsMadeAnew() throws IOException {
+    Log log = new Log();
+    for (int i = 0; i < 3_000; i++) {
+      log.put(
+          ("user/" + i * 7 % 2_000 + "/" + "x".repeat(i % 50)).getBytes(StandardCharsets.UTF_8));
+    }
+    log.seal();
+    Path file = log.directory.resolve(KeyOrder.FILE);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(file));
+    byte[] whole = Files.readAllBytes(file);
+    assertThat(DerivedFiles.damage(log.directory, 7)).isEmpty();
+    log.restart();
+    log.check("user/19".getBytes(StandardCharsets.UTF_8), 7);
+    log.restart();
+    try (RandomAccessFile changed = new RandomAccessFile(file.toFile(), "rw")) {
+      changed.seek(whole.length / 2);
+      changed.write(whole[whole.length / 2] ^ 1);
+    }
+    assertThat(DerivedFiles.damage(log.directory, 7))
+        .singleElement()
+        .satisfies(why -> assertThat(why).contains("damaged"));
+    assertThatThrownBy(() -> log.all(NOTHING, 100)).isInstanceOf(DamagedEntryException.class);
+    log.check(NOTHING, 1_000);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(Files.readAllBytes(file)).isEqualTo(whole));
+    log.delete();
+  }
+
+  @Test
+  void aLogThatIsCutForgetsTheKeysBehindTheCut() {
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
+    for (int i = 1; i <= 3; i++) {
+      byte[] entry = Frame.encode(new EntryId(1L << 32), 0, new byte[] {(byte) i}, NOTHING);
+      log.add(new Batch(new Epoch(1, 1), i, 1, Batch.Kind.DATA, entry), 0);
+    }
+    Selection all = Selection.keys(NOTHING, NOTHING);
+    assertThat(log.find(all, 1, 3, 9, 999).frames()).hasSize(3);
+    assertThat(log.find(all, 1, 2, 9, 999).frames()).hasSize(2);
+    assertThat(log.upTo(1).find(all, 1, 1, 9, 999).frames()).hasSize(1);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.ringo.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class TableLogTest {
+
+  private static final Epoch EPOCH = new Epoch(1, 7);
+
+  private static Batch put(long index) {
+    byte[] frame = Frame.encode(EntryId.at(1_000), 0, new byte[] {1}, new byte[] {(byte) index});
+    return new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame);
+  }
+
+  private static Batch list(long index) {
+    byte[] frame =
+        Frame.encode(new EntryId(0), Frame.SKIP | Frame.COPIES, new byte[0], new byte[8]);
+    return new Batch(EPOCH, index, 1, Batch.Kind.COPIES, frame);
+  }
+
+  /** A copy accepts no appends while it is compacted, and appends need a majority. */
+  @Test
+  void theCopiesOfAPartitionAreCompactedOneAfterTheOther() {
+    assertThat(IntStream.range(0, 4).map(TableLogTest::entriesUntilCompacted).toArray())
+        .isSorted()
+        .doesNotHaveDuplicates();
+  }
+
+  private static int entriesUntilCompacted(int turn) {
+    TableLog log = new TableLog(10);
+    int entries = 0;
+    while (!log.isWorthCompacting(1_000, entries, turn)) {
+      entries++;
+      log = log.plus(put(entries), entries - 1);
+    }
+    return entries;
+  }
+
+  /** The tombstones since the last compaction stay, and must not delay the next one. */
+  @Test
+  void aLogOfManyDeletedKeysDoesNotGrow() {
+    assertThat(deletedKeys(true).most()).isLessThan(100_000);
+  }
+
+  /** Each compaction writes all tombstones that a copy elsewhere may still need. */
+  @Test
+  void aLogThatKeepsItsTombstonesIsCompactedMoreAndMoreSeldom() {
+    assertThat(deletedKeys(false).compactions()).isBetween(10, 60);
+  }
+
+  private record Deleted(long most, int compactions) {}
+
+  /** Deletes many keys, and returns the largest size of the log and the number of compactions. */
+  private static Deleted deletedKeys(boolean areHeldByAll) {
+    TableLog log = new TableLog(10);
+    long most = 0;
+    int compactions = 0;
+    for (int index = 1; index <= 20_000; index++) {
+      byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
+      byte[] frame =
+          Frame.encode(EntryId.at(1_000), Frame.SKIP | Frame.TOMBSTONE, key, new byte[0]);
+      log = log.plus(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
+      if (log.isWorthCompacting(10_000, index, 3)) {
+        log = log.compacted(index, areHeldByAll ? index : 0);
+        compactions++;
+      }
+      most = Math.max(most, log.bytes());
+    }
+    return new Deleted(most, compactions);
+  }
+
+  /** The list of copies is in the part of the log that this copy has compacted. */
+  @Test
+  void aCopyThatIsFedWhatIsLiveGetsTheNewestListOfCopies() {
+    TableLog log = new TableLog(10);
+    for (Batch batch : List.of(list(1), put(2), put(3), list(4), put(5))) {
+      log = log.plus(batch, batch.first() - 1);
+    }
+    TableLog compacted = log.compacted(3, 3);
+    assertThat(compacted.compactedTo()).isEqualTo(3);
+    EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 5);
+    List<Batch> fed = compacted.read(runs, 1, 5, 5, 100_000);
+    assertThat(fed)
+        .filteredOn(batch -> batch.kind() == Batch.Kind.COPIES)
+        .extracting(Batch::first)
+        .containsExactly(1L, 4L);
+    assertThat(fed.get(fed.size() - 1).last()).isEqualTo(5);
+  }
+
+  /** The filling of a copy may stop anywhere. The copy then votes by the last list that it has. */
+  @Test
+  void aCopyThatIsFedGetsEachListOfCopiesThatItMayLack() {
+    TableLog log = new TableLog(10);
+    for (Batch batch : List.of(list(1), put(2), list(3), put(4), list(5), put(6), list(7))) {
+      log = log.plus(batch, batch.first() - 1);
+    }
+    EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 7);
+    List<Batch> fed = log.compacted(7, 4).content().log().read(runs, 4, 7, 0, 100_000);
+    assertThat(fed)
+        .filteredOn(batch -> batch.kind() == Batch.Kind.COPIES)
+        .extracting(Batch::first)
+        .containsExactly(5L, 7L);
+  }
+}

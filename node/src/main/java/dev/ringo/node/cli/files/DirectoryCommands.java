@@ -1,0 +1,136 @@
+package dev.ringo.node.cli.files;
+
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.JournalLock;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.storage.log.DerivedFiles;
+import dev.ringo.format.file.EntryReader;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.TextTable;
+import dev.ringo.node.server.Encryption;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.NodeId;
+import dev.ringo.replica.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that create the directories of nodes, and list their contents. */
+public final class DirectoryCommands {
+
+  private DirectoryCommands() {}
+
+  @Command(
+      name = "create-node",
+      description =
+          "Creates the directory of a new node below DATA_DIR, and prints its path, for"
+            + " 'ringo start --data'.",
+      footer = {"  ringo create-node data", "  ringo start --data $(ringo create-node data)"})
+  static void createNode(
+      @Parameters(
+              paramLabel = "DATA_DIR",
+              description = "The parent of this host's node directories.")
+          Path dataDirectory,
+      @Option(
+              names = "--id",
+              paramLabel = "HEX32",
+              description = "The id of the node; by default a random one.")
+          NodeId id)
+      throws IOException {
+    NodeId node = id == null ? NodeId.random() : id;
+    System.out.println(NodeDirectory.create(dataDirectory, node).path());
+  }
+
+  @Command(
+      name = "invite",
+      description = "Prints an invitation for 'ringo start --invitation', valid for an hour.",
+      footer = {"  ringo invite data/4ad594cc5efbab13f5ff471b5d16b9c6"})
+  static void invite(
+      @Parameters(
+              paramLabel = "DIR",
+              description = "The directory of a node on this machine, or that of its --tls.")
+          Path directory)
+      throws IOException {
+    Path inNode = directory.resolve("tls");
+    System.out.println(Encryption.invitation(Files.isDirectory(inNode) ? inNode : directory));
+  }
+
+  @Command(
+      name = "info",
+      description = "Lists the replicas in the directory of a node, which may be running.",
+      footer = {
+        "  ringo info data/4ad594cc5efbab13f5ff471b5d16b9c6",
+        "  for node in data/*; do ringo info $node --json; done | jq -r 'select(.damaged > 0).id'"
+      })
+  static void info(
+      @Parameters(paramLabel = "NODE_DIR", description = "The directory of a node.") Path directory,
+      @Mixin JsonOption json)
+      throws IOException {
+    NodeDirectory node = NodeDirectory.read(directory);
+    List<Map<String, Object>> copies = copiesIn(node);
+    if (!json.isWanted()) {
+      System.out.println("node   " + node.node());
+      System.out.println("store  " + Long.toHexString(node.store()));
+      System.out.println("in use " + (JournalLock.isTaken(directory) ? "yes" : "no"));
+      System.out.println();
+    }
+    TextTable table = new TextTable("domain", "chunk", "id", "entries", "bytes", "epoch", "damage");
+    for (Map<String, Object> copy : copies) {
+      table.add(
+          copy.get("domain"),
+          copy.get("chunk"),
+          copy.get("id"),
+          copy.get("entries"),
+          copy.get("bytes"),
+          copy.get("epoch"),
+          copy.get("damaged").equals(0L) ? "no" : "yes");
+    }
+    json.print(table, copies);
+    if (!json.isWanted()) {
+      try (Stream<Path> found = Files.list(directory)) {
+        found
+            .map(path -> path.getFileName().toString())
+            .filter(name -> name.startsWith(FileJournal.ASIDE))
+            .sorted()
+            .forEach(name -> System.out.println("quarantined: " + name));
+      }
+    }
+  }
+
+  private static List<Map<String, Object>> copiesIn(NodeDirectory node) throws IOException {
+    List<Map<String, Object>> copies = new ArrayList<>();
+    for (Path copy : ChunkFile.in(node.path())) {
+      ChunkFile chunk = ChunkFile.read(copy, bytes -> {});
+      long entries = 0;
+      long damaged = DerivedFiles.damage(chunk).size();
+      try (EntryReader reader = EntryReader.of(chunk, what -> {})) {
+        while (reader.next()) {
+          entries++;
+        }
+        damaged += reader.damagedPlaces();
+      }
+      if (chunk.info().isPresent()) {
+        ChunkInfo info = chunk.info().get();
+        Map<String, Object> fields = Json.object("node", node.node().toString());
+        fields.put("domain", info.domain().toString());
+        fields.put("chunk", info.number());
+        fields.put("id", info.id().toString());
+        fields.put("entries", entries);
+        fields.put("bytes", Files.size(copy.resolve("data")));
+        fields.put("epoch", chunk.log().promised().number());
+        fields.put("damaged", damaged);
+        copies.add(fields);
+      }
+    }
+    return copies;
+  }
+}

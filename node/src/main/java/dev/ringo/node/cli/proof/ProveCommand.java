@@ -1,0 +1,57 @@
+package dev.ringo.node.cli.proof;
+
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.StandardOutput;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.proof.ChunkRoot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "prove",
+    description =
+        "Prints a proof of the values of a key, of the state of a domain, or that a"
+            + " domain was only appended to.",
+    footer = {
+      "  ringo prove archive greeting > proof",
+      "  ringo prove archive > monday",
+      "  ringo prove archive --since monday > tuesday"
+    })
+public final class ProveCommand implements Callable<Integer> {
+
+  @Parameters(index = "0", paramLabel = "DOMAIN", description = "An existing domain.")
+  private String domain;
+
+  @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key.")
+  private String key;
+
+  @Option(
+      names = "--since",
+      paramLabel = "PROOF",
+      description = "An earlier proof. Proves that the domain still contains everything it did then.")
+  private Path earlier;
+
+  @Mixin private GatewayClient gateway;
+
+  @Override
+  public Integer call() throws IOException {
+    String path = key == null ? Paths.proof(domain) : Paths.proof(domain, key);
+    if (earlier != null) {
+      ChunkRoot log = ProofFile.read(earlier).newest().state().log();
+      path = Paths.proof(domain) + "?chunk=" + log.chunk() + "&entries=" + log.entries();
+    }
+    try (InputStream proof = gateway.get(path).body();
+        OutputStream out = StandardOutput.open()) {
+      proof.transferTo(out);
+    }
+    return ExitCode.OK;
+  }
+}

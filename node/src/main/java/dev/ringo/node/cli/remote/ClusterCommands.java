@@ -1,0 +1,306 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.TextTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for the cluster and its nodes. */
+public final class ClusterCommands {
+
+  private static final String SCRUB = "/mon/ring/scrub";
+  private static final String LEAVE = "/mon/ring/leave";
+  private static final String COMMAND = "Ringo-Command";
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration LEAVE_LIMIT = Duration.ofMinutes(4);
+
+  private ClusterCommands() {}
+
+  @Command(
+      name = "status",
+      description =
+          "Prints the state of the cluster. Exits with 1 unless all data is fully"
+            + " replicated.",
+      footer = {
+        "  ringo status",
+        "  ringo status --json | jq .state",
+        "  ringo status > /dev/null || mail -s 'Ringo is not ok' root < /dev/null"
+      })
+  static int status(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
+    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
+    Object state = health.get("state");
+    if (json.isWanted()) {
+      System.out.println(Json.text(health));
+    } else {
+      System.out.println(state + ": " + health.get("summary"));
+      printAdvice(health);
+      printNodes(gateway.get(Paths.NODES).rows(), missing(health));
+      printFigures(health);
+    }
+    return "ok".equals(state) ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private static void printAdvice(Map<?, ?> health) {
+    if (health.get("since") != null) {
+      System.out.println("since: " + health.get("since"));
+    }
+    if (health.get("advice") instanceof Map<?, ?> advice) {
+      System.out.println("works: " + advice.get("works"));
+      System.out.println("to do: " + advice.get("todo"));
+      System.out.println("    " + advice.get("command"));
+    }
+  }
+
+  private static void printNodes(List<Map<?, ?>> nodes, List<String> missing) {
+    long answering = nodes.stream().filter(node -> Reply.is(node, "ok")).count();
+    List<String> silent =
+        Stream.concat(
+                nodes.stream()
+                    .filter(node -> !Reply.is(node, "ok"))
+                    .map(node -> String.valueOf(node.get("node"))),
+                missing.stream())
+            .distinct()
+            .toList();
+    System.out.printf(
+        "nodes: %d of %d answer%s%n",
+        answering,
+        answering + silent.size(),
+        silent.isEmpty() ? "" : ", not " + String.join(", ", silent));
+  }
+
+  /** Returns the nodes that ended or vanished without leaving, whether still members or not. */
+  private static List<String> missing(Map<?, ?> health) {
+    return health.get("missing_nodes") instanceof List<?> nodes
+        ? nodes.stream().map(node -> String.valueOf(Reply.map(node).get("node"))).toList()
+        : List.of();
+  }
+
+  private static void printFigures(Map<?, ?> health) {
+    health.forEach(
+        (name, value) -> {
+          if (value instanceof Number number) {
+            System.out.println(String.valueOf(name).replace('_', ' ') + ": " + number);
+          }
+        });
+    if (health.get("moving") instanceof List<?> moving) {
+      moving.forEach(item -> System.out.println("moving: " + words(Reply.map(item))));
+    }
+  }
+
+  private static String words(Map<?, ?> fields) {
+    return fields.entrySet().stream()
+        .map(field -> field.getKey() + " " + field.getValue())
+        .collect(Collectors.joining(", "));
+  }
+
+  @Command(
+      name = "ring",
+      description =
+          "Prints the nodes with their replicas, disks and memory. 'shards' is a node's"
+            + " share of the ring, out of 1,024; 'trouble' says why a disk cannot be written.",
+      footer = {
+        "  ringo ring",
+        "  ringo ring --url http://10.0.0.2:15000",
+        "  ringo ring --json | jq -r 'select(.ok | not).node'"
+      })
+  static void ring(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
+    TextTable table =
+        new TextTable(
+            "node ok shards owners replicas used size memory damaged trouble".split(" ", -1));
+    List<Map<?, ?>> nodes = gateway.get(Paths.NODES).rows();
+    for (Map<?, ?> node : nodes) {
+      List<?> disk = Reply.list(node.get("disk"));
+      boolean known = disk.size() > 3;
+      table.add(
+          node.get("node"),
+          Reply.is(node, "ok") ? "yes" : "no",
+          Reply.is(node, "on_ring") ? node.get("shards") : null,
+          node.get("owners"),
+          node.get("replicas"),
+          known ? disk.get(0) : null,
+          known ? disk.get(2) : null,
+          known ? disk.get(3) : null,
+          node.get("damaged"),
+          node.get("disk_error"));
+    }
+    json.print(table, nodes);
+  }
+
+  @Command(
+      name = "scrub",
+      description = "Verifies the data on all nodes' disks and repairs any damage.",
+      footer = {"  ringo scrub             starts a scrub", "  ringo scrub --status    shows its progress"})
+  static void scrub(
+      @Option(names = "--status", description = "Shows the progress without starting a scrub.") boolean status,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    Request request = status ? gateway.get(SCRUB) : gateway.post(SCRUB).with(COMMAND, "scrub");
+    List<Map<?, ?>> nodes = request.rows();
+    TextTable table =
+        new TextTable("node", "replicas", "left", "bytes read", "damaged", "repaired", "differing");
+    for (Map<?, ?> node : nodes) {
+      table.add(
+          Stream.of("node", "replicas", "left", "bytes", "damaged", "repaired", "differing")
+              .map(node::get)
+              .toArray());
+    }
+    json.print(table, nodes);
+    try {
+      printSilent(nodes, gateway);
+    } catch (CommandFailure e) {
+      System.err.println("ringo scrub: not known whether all nodes answered: " + e.getMessage());
+    }
+  }
+
+  private static void printSilent(List<Map<?, ?>> nodes, GatewayClient gateway) {
+    Set<String> silent = new TreeSet<>(missing(gateway.get(Paths.HEALTH).map()));
+    gateway.get(Paths.NODES).rows().forEach(node -> silent.add(String.valueOf(node.get("node"))));
+    nodes.forEach(node -> silent.remove(String.valueOf(node.get("node"))));
+    if (!silent.isEmpty()) {
+      System.err.println(
+          "ringo scrub: these nodes do not answer, or have no disk: " + String.join(", ", silent));
+    }
+  }
+
+  @Command(
+      name = "leave",
+      description =
+          "Gracefully removes the node at --url from the cluster. Waits until it has handed"
+            + " over its replicas and stopped. Exits with 1 if replicas remain.",
+      footer = "  ringo leave --url http://10.0.0.2:15000")
+  static void leave(@Mixin GatewayClient gateway, @Mixin JsonOption json)
+      throws InterruptedException {
+    gateway.requireOne();
+    long copies = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave").map(), json);
+    long deadline = System.nanoTime() + LEAVE_LIMIT.toNanos();
+    String trouble = "";
+    while (System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL.toMillis());
+      Request status = gateway.get(LEAVE);
+      try {
+        copies = reportLeaving(status.map(), json);
+        trouble = "";
+      } catch (CommandFailure failure) {
+        if (status.isRefused()) {
+          reportLeft(copies, json);
+          return;
+        }
+        // The node may still have copies to hand over.
+        trouble = ": " + failure.getMessage();
+      }
+    }
+    throw CommandFailure.failed(
+        "the node has not left within " + LEAVE_LIMIT.toMinutes() + " minutes" + trouble);
+  }
+
+  /** A node that has handed over all copies says so before it closes its gateway. */
+  private static void reportLeft(long copies, JsonOption json) {
+    if (copies > 0) {
+      throw CommandFailure.failed(
+          "the node has stopped, and may not have handed over "
+              + copies
+              + " replicas: keep its directory until the other nodes report ok in 'ringo status'");
+    }
+    json.say("left: the gateway is closed", Json.object("left", true));
+  }
+
+  /** Prints the progress, and returns the number of copies that the node still has. */
+  private static long reportLeaving(Map<?, ?> status, JsonOption json) {
+    long copies = Reply.number(status, "replicas");
+    List<?> waitsFor = Reply.list(status.get("waiting_for"));
+    json.say(
+        "leaving: " + copies + " replicas to be handed over " + waitsFor,
+        Json.object("left", false, "replicas", copies, "waiting_for", waitsFor));
+    return copies;
+  }
+
+  @Command(
+      name = "forget",
+      description =
+          "Forgets nodes that are permanently lost. This is only necessary if a majority is"
+            + " lost. Without --yes it only reports what would be lost. A node that comes back"
+            + " rejoins with its data.",
+      footer = {
+        "  ringo status",
+        "  ringo forget ringo-30cd73cf81e27b3c65d35f53e4c79e26@10.0.0.2 --yes"
+      })
+  static void forget(
+      @Mixin GatewayClient gateway,
+      @Parameters(
+              paramLabel = "NODE",
+              arity = "1..*",
+              description = "An unresponsive node, as listed by 'ringo status'.")
+          List<String> nodes,
+      @Option(names = "--yes", description = "Confirms the operation.") boolean isSure) {
+    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
+    List<String> away = missing(health);
+    for (String node : nodes) {
+      if (!away.contains(node)) {
+        throw CommandFailure.failed(
+            node + " is not missing. Missing nodes: " + (away.isEmpty() ? "none" : away));
+      }
+    }
+    System.out.println("Without " + String.join(", ", nodes) + ":");
+    losses(health).forEach(loss -> System.out.println("  " + loss));
+    if (!isSure) {
+      System.out.println(
+          "Make sure that they are shut down. If they keep running, a deletion on either"
+            + " side will later delete the other side's data of the same name.");
+      System.out.println("Nothing has been changed. Add --yes to continue without them.");
+      return;
+    }
+    for (String node : nodes) {
+      String name = PercentEncoding.encode(node);
+      gateway.post("/mon/ring/forget?name=" + name).with(COMMAND, "forget").text();
+    }
+    System.out.println("The cluster continues without them.");
+  }
+
+  private static List<String> losses(Map<?, ?> health) {
+    List<String> losses =
+        Stream.of(
+                loss(health, "missing", "cannot be read, as none of their replicas is left"),
+                loss(
+                    health,
+                    "unavailable",
+                    "may be missing their latest values, as a majority of their replicas are lost"),
+                loss(health, "force_recovered", "may be missing values that only the missing nodes have"))
+            .flatMap(Optional::stream)
+            .toList();
+    // A node that was not seen since all nodes started is known only by its address.
+    if (missing(health).stream().anyMatch(node -> !node.contains("@"))) {
+      String unknown = "domains and tables that were only on the missing nodes, if there are any";
+      return Stream.concat(losses.stream(), Stream.of(unknown)).toList();
+    }
+    return losses.isEmpty() ? List.of(withoutKnownLoss(health)) : losses;
+  }
+
+  /** Health may count too few lost chunks while copies move, and none while a node is silent. */
+  private static String withoutKnownLoss(Map<?, ?> health) {
+    if (!missing(health).containsAll(Reply.list(health.get("away")))) {
+      return "the losses are not known while other nodes are unresponsive: try again later";
+    }
+    return Reply.number(health, "catching_up") + Reply.number(health, "leaving") > 0
+        ? "the losses are not known while replicas are moving: try again later"
+        : "nothing is lost";
+  }
+
+  private static Optional<String> loss(Map<?, ?> health, String figure, String what) {
+    long chunks = Reply.number(health, figure);
+    return chunks == 0 ? Optional.empty() : Optional.of("chunks that " + what + ": " + chunks);
+  }
+}

@@ -1,0 +1,332 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.StandardOutput;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for domains, their keys and their values. */
+public final class DomainCommands {
+
+  private static final String A_DOMAIN = "An existing domain.";
+
+  private DomainCommands() {}
+
+  @Command(
+      name = "create",
+      description = "Creates a domain.",
+      footer = {
+        "  ringo create archive                the default number of replicas",
+        "  ringo create archive --replicas 5   five replicas",
+        "  ringo create archive --keep 90d     values expire after 90 days"
+      })
+  static void create(
+      @Parameters(paramLabel = "DOMAIN", description = "Its name.") String domain,
+      @Option(
+              names = "--replicas",
+              paramLabel = "N",
+              description = "Total number of replicas (default: ringo.domain.replicas).")
+          Integer replicas,
+      @Option(
+              names = "--keycache",
+              description = "Lets clients cache which chunks contain a key.")
+          boolean keycache,
+      @Option(
+              names = "--noindex",
+              description = "Omits the index of keys: 'get' finds nothing, 'cat' prints all.")
+          boolean noindex,
+      @Mixin RuleCommands.Keep keep,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    Request request =
+        gateway.post(
+            Paths.domain(domain)
+                + "?create"
+                + (replicas == null ? "" : "&replicas=" + replicas)
+                + (keycache ? "&keycache" : "")
+                + (noindex ? "&noindex" : ""));
+    List<?> created = Reply.list(Reply.ok(request.text()).get(0));
+    keep.apply(domain, gateway);
+    String copies = request.header("Ringo-Replicas");
+    json.say(
+        "created: chunk %s, owner %s%s"
+            .formatted(
+                created.get(1),
+                created.get(0),
+                copies == null ? "" : ", replicas " + copies + " (not enough nodes)"),
+        Json.object("chunk", created.get(1), "owner", created.get(0), "replicas", copies));
+  }
+
+  @Command(
+      name = "delete",
+      description = "Permanently deletes a domain. Without --yes it only reports what would be lost.",
+      footer = {"  ringo delete archive", "  ringo delete archive --yes"})
+  static void delete(
+      @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
+      @Option(names = "--yes", description = "Confirms the deletion.") boolean isSure,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    deletePath(Paths.domain(domain), isSure, gateway, json);
+  }
+
+  /** Deletes a domain or table, given its path. Without a confirmation, only prints the loss. */
+  public static void deletePath(String path, boolean isSure, GatewayClient gateway, JsonOption json)
+      throws IOException {
+    if (isSure) {
+      json.say("deleted", gateway.request("DELETE", path).map());
+      return;
+    }
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    Map<?, ?> found =
+        find(name, "?size", gateway)
+            .orElseThrow(
+                () -> CommandFailure.notFound("no domain or table has this name; see 'ringo ls'"));
+    boolean isTable = found.containsKey("table");
+    if (isTable != path.startsWith(Paths.TABLES)) {
+      String kind = isTable ? "table: 'ringo table drop'" : "domain: 'ringo delete'";
+      throw CommandFailure.notFound(name + " is a " + kind + " deletes it");
+    }
+    if (!isTable) {
+      Object refusal = gateway.get(Paths.RULES + name).map().get("deletion");
+      if (refusal != null) {
+        throw CommandFailure.failed("the deletion would be " + refusal);
+      }
+    }
+    json.say(
+        ("%s entries of %s bytes would be lost. Nothing has been changed: --yes deletes"
+            + " them permanently.")
+            .formatted(found.get("entries"), found.get("size")),
+        found);
+  }
+
+  private static Optional<Map<?, ?>> find(String path, String query, GatewayClient gateway) {
+    for (Map<?, ?> domain : gateway.get(Paths.DOMAINS + query).list("domains")) {
+      if (path.equals(domain.get("path"))) {
+        return Optional.of(domain);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns what tells a domain or table from an earlier one of its name; empty if the caller may
+   * not read it.
+   */
+  public static String creationOf(String name, GatewayClient gateway) {
+    return new Retries()
+        .repeat(() -> find(Paths.encode("name", name), "", gateway))
+        // The creation of a table is made of its options, and its id changes with each deletion.
+        .map(found -> String.valueOf(found.get(found.containsKey("table") ? "id" : "creation")))
+        .orElse("");
+  }
+
+  /** Whether two known creations are not the same. */
+  public static boolean isOther(Object creation, String now) {
+    return creation != null && !creation.equals("") && !now.isEmpty() && !creation.equals(now);
+  }
+
+  @Command(
+      name = "put",
+      description = "Adds a value under a key: the argument, a file, or standard input.",
+      footer = {
+        "  ringo put archive greeting 'hello, world'",
+        "  ringo put archive photo --file photo.jpg",
+        "  tar c /etc | ringo put archive etc-2026-11-22"
+      })
+  static void put(
+      @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
+      @Parameters(paramLabel = "KEY", description = "1 to 4,096 bytes.") String key,
+      @Parameters(arity = "0..1", paramLabel = "VALUE", description = "The value.") String value,
+      @Mixin ValueOption source,
+      @Option(
+              names = "--idempotency-key",
+              paramLabel = "TEXT",
+              description =
+                  "1 to 128 bytes that identify the put for ten minutes, so that retries are"
+            + " deduplicated.")
+          String named,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    String idempotencyKey = named == null ? UUID.randomUUID().toString() : named;
+    Request request =
+        gateway
+            .post(Paths.item(domain, key))
+            .with("Content-Type", "application/octet-stream")
+            .with("Idempotency-Key", idempotencyKey);
+    try {
+      source.send(value, request);
+      List<?> stored = Reply.ok(request.text());
+      json.say(
+          "stored: chunk %s, entry %s, owner %s"
+              .formatted(stored.get(1), stored.get(2), stored.get(0)),
+          Json.object("chunk", stored.get(1), "id", stored.get(2), "owner", stored.get(0)));
+    } catch (CommandFailure failure) {
+      throw request.isUnknown()
+          ? failure.withHint(
+              "; it may be stored: put it again with --idempotency-key " + idempotencyKey)
+          : failure;
+    }
+  }
+
+  private static final class Form {
+
+    @Option(names = "--single", description = "The first value only, its bytes and nothing else.")
+    private boolean single;
+
+    @Option(
+        names = "--raw",
+        description = "As the gateway writes them: '<length> ok <bytes>' for each.")
+    private boolean raw;
+  }
+
+  @Command(
+      name = "get",
+      description =
+          "Prints the values of a key in the order of their puts, a line each. --json adds the id"
+              + " and time of each entry.",
+      footer = {
+        "  ringo get archive greeting",
+        "  ringo get archive photo --single > photo.jpg",
+        "  ringo get archive greeting --since 2026-12-01T08:00:00Z",
+        "  ringo get archive greeting --json | jq -r '.value | @base64d'"
+      })
+  static void get(
+      @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
+      @Parameters(paramLabel = "KEY", description = "The key.") String key,
+      @ArgGroup Form form,
+      @Mixin TimeOptions times,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    boolean single = form != null && form.single;
+    boolean raw = form != null && form.raw;
+    if (json.isWanted() && raw) {
+      throw CommandFailure.usage("--json and --raw cannot be combined");
+    }
+    String query = (single ? "&single" : "") + times.query();
+    Request request = gateway.get(Paths.item(domain, key) + query.replaceFirst("&", "?"));
+    if (json.isWanted()) {
+      request.with("Accept", "application/json");
+    }
+    try (BufferedInputStream body = new BufferedInputStream(request.body());
+        OutputStream out = StandardOutput.open()) {
+      String missing = request.header("Ringo-Result");
+      if (missing != null) {
+        throw Reply.failure(missing, missing, false);
+      }
+      if (json.isWanted() && !single) {
+        Values.copyLines(body, out);
+      } else if (single || raw) {
+        body.transferTo(out);
+        if (json.isWanted()) {
+          out.write('\n');
+        }
+      } else {
+        Values.copy(body, out);
+      }
+    }
+  }
+
+  @Command(
+      name = "head",
+      description =
+          "Prints the size, id and time of a key's first value. Exits with 5 if the key has"
+            + " no values.",
+      footer = {
+        "  ringo head archive greeting",
+        "  ringo head archive greeting > /dev/null || ringo put archive greeting hello"
+      })
+  static void head(
+      @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
+      @Parameters(paramLabel = "KEY", description = "The key.") String key,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    Request request = gateway.request("HEAD", Paths.item(domain, key) + "?single");
+    request.text();
+    String tag = request.header("ETag");
+    Instant time = Instant.ofEpochMilli(request.connection.getLastModified());
+    Map<String, Object> fields =
+        Json.object("key", key, "size", request.connection.getContentLengthLong());
+    if (tag != null) {
+      fields.put("id", tag.replace("\"", ""));
+    }
+    if (time.getEpochSecond() > 0) {
+      fields.put("time", json.isWanted() ? (Object) time.getEpochSecond() : time);
+    }
+    json.say(
+        fields.entrySet().stream()
+            .map(field -> "%-6s%s".formatted(field.getKey(), field.getValue()))
+            .collect(Collectors.joining("\n")),
+        fields);
+  }
+
+  @Command(
+      name = "ls",
+      description =
+          "Prints the names of all domains. Those that are not printable are percent-encoded.",
+      footer = {"  ringo ls", "  ringo ls --json | jq -r 'select(.replicas < 3).domain'"})
+  static void ls(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
+    print(gateway, false, json);
+  }
+
+  public static void print(GatewayClient gateway, boolean tables, JsonOption json)
+      throws IOException {
+    List<Map<?, ?>> found = gateway.get(Paths.DOMAINS).list("domains");
+    found.removeIf(domain -> domain.containsKey("table") != tables);
+    try (OutputStream out = StandardOutput.open()) {
+      for (Map<?, ?> domain : found) {
+        out.write(StandardOutput.line(shown(domain, "domain", json)));
+      }
+    }
+  }
+
+  /** Returns a line of a list: JSON for programs, or only the name for people. */
+  private static String shown(Map<?, ?> line, String name, JsonOption json) {
+    return json.isWanted()
+        ? Json.text(line)
+        : Paths.shown(String.valueOf(line.get(name)), String.valueOf(line.get("path")));
+  }
+
+  @Command(
+      name = "keys",
+      description =
+          "Prints the keys of a domain in the order of their bytes. Those that are not printable are"
+              + " percent-encoded.",
+      footer = {
+        "  ringo keys archive",
+        "  ringo keys archive user/ --limit 10",
+        "  ringo keys archive user/ --after user/17",
+        "  ringo keys archive --json | jq -r .path"
+      })
+  static void keys(
+      @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
+      @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KeyOptions.PREFIX)
+          String prefix,
+      @Mixin KeyOptions keys,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    printKeys(gateway.get(Paths.domain(domain) + keys.query(prefix)), json);
+  }
+
+  public static void printKeys(Request request, JsonOption json) throws IOException {
+    try (OutputStream out = StandardOutput.open()) {
+      request.list("keys", key -> out.write(StandardOutput.line(shown(key, "key", json))));
+    }
+  }
+}

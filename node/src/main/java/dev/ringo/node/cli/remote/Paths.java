@@ -1,0 +1,87 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.cli.CommandFailure;
+
+/** The gateway's paths. Names and keys are bytes; on the command line, they are text in UTF-8. */
+public final class Paths {
+
+  public static final String DOMAINS = "/mon/data";
+
+  /** The list of all nodes, including the fields that the Erlang gateway did not have. */
+  static final String NODES = "/mon/ring/nodes?detail";
+
+  public static final String HEALTH = "/mon/ring/health";
+
+  public static final String TABLES = "/mon/table/";
+
+  public static final String RULES = "/mon/rules/";
+
+  private static final char NOT_A_CHARACTER = '\uFFFD';
+
+  private Paths() {}
+
+  public static String domain(String domain) {
+    return DOMAINS + "/" + encode("domain name", domain);
+  }
+
+  /** Returns the path of the proof for the contents of a domain. */
+  public static String proof(String domain) {
+    return "/mon/proofs/" + encode("domain name", domain);
+  }
+
+  public static String proof(String domain, String key) {
+    return proof(domain) + "/" + encode("key", key);
+  }
+
+  static String rules(String domain) {
+    return RULES + encode("domain name", domain);
+  }
+
+  public static String item(String domain, String key) {
+    return domain(domain) + "/" + encode("key", key);
+  }
+
+  public static String table(String table) {
+    return TABLES + encode("table's name", table);
+  }
+
+  public static String tableItem(String table, String key) {
+    return table(table) + "/" + encode("key", key);
+  }
+
+  public static String copiesOf(String domain) {
+    return "/mon/domains/domain?name=" + encode("domain name", domain) + "&detail";
+  }
+
+  /** Returns a cursor, {@code <chunk number>:<index>}. Fails if it is malformed. */
+  public static String cursor(String cursor) {
+    if (!cursor.matches("\\d{1,18}:\\d{1,18}")) {
+      throw CommandFailure.usage(
+          "--from " + cursor + ": must be a cursor from a 'next' field, such as 0:1");
+    }
+    return cursor;
+  }
+
+  /** Returns a name or key for people: as text if it is printable, or else percent-encoded. */
+  public static String shown(String text, String path) {
+    boolean printable =
+        text.codePoints().noneMatch(c -> c == NOT_A_CHARACTER || Character.isISOControl(c));
+    return printable ? text : path;
+  }
+
+  static String domainsOn(String node) {
+    return "/mon/domains/node?name=" + encode("node", node);
+  }
+
+  static String encode(String what, String text) {
+    if (text.isEmpty()) {
+      throw CommandFailure.usage("the " + what + " is empty");
+    }
+    if (text.indexOf(NOT_A_CHARACTER) >= 0) {
+      throw CommandFailure.usage(
+          "the " + what + " is not UTF-8; over HTTP, percent-encoded, it may have any bytes");
+    }
+    return PercentEncoding.encode(text);
+  }
+}

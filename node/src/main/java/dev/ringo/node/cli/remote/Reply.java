@@ -1,0 +1,143 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** A reader of the gateway's JSON. Fails if a reply has another form. */
+public final class Reply {
+
+  /** The beginning of the error codes for "not found". */
+  static final String NO_SUCH = "no-such-";
+
+  private Reply() {}
+
+  /** Returns the elements after "ok" in the reply to a create or a put. */
+  public static List<?> ok(String json) {
+    List<?> reply = list(parse(json));
+    if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
+      return reply.subList(1, reply.size());
+    }
+    String error =
+        reply.size() > 1 && "error".equals(reply.get(0)) ? String.valueOf(reply.get(1)) : json;
+    throw error.equals("Domain doesn't exist")
+        ? failure(NO_SUCH + "domain", error, false)
+        : CommandFailure.failed(error);
+  }
+
+  /** Returns the message of an error, which is plain text, a JSON string or a JSON object. */
+  static String message(String error) {
+    if (error.startsWith("\"")) {
+      return String.valueOf(parse(error));
+    }
+    return error.startsWith("{") ? String.valueOf(map(error).get("message")) : error;
+  }
+
+  /** Returns the code of an error, or an empty text. */
+  static String code(String error) {
+    if (error.equals("\"Unknown domain\"")) {
+      return NO_SUCH + "domain";
+    }
+    return error.startsWith("{") ? String.valueOf(map(error).get("code")) : "";
+  }
+
+  /**
+   * Returns the failure for an error code.
+   *
+   * @param mayPass whether a failure with an unlisted code is temporary
+   */
+  public static CommandFailure failure(String code, String message, boolean mayPass) {
+    return switch (code) {
+      case "no-such-domain" ->
+          CommandFailure.notFound(
+              "there is no such domain: list domains with 'ringo ls', or create one with 'ringo"
+            + " create'");
+      case "no-such-table" ->
+          CommandFailure.notFound(
+              "there is no such table: list tables with 'ringo table ls', or create one with"
+            + " 'ringo table create'");
+      case "no-such-key" -> CommandFailure.notFound("the key has no values");
+      case "version-conflict" -> CommandFailure.conflict(message);
+      case "bad-parameter" -> CommandFailure.usage(message);
+      // The gateway has looked for an intact copy until its timeout.
+      case "damaged" -> CommandFailure.failed(message);
+      case "busy", "too-many-requests" -> CommandFailure.busy(message);
+      case "unauthorized" ->
+          CommandFailure.failed(message + " Set RINGO_TOKEN, or --token-file with a file.");
+      default -> mayPass ? CommandFailure.temporary(message) : CommandFailure.failed(message);
+    };
+  }
+
+  /** Returns the fields of a list's last line. Fails unless they mark the list as complete. */
+  public static Map<?, ?> requireEnd(String what, String line) {
+    Map<?, ?> end = line.isEmpty() ? Map.of() : map(line);
+    if (!is(end, "end")) {
+      Object next = end.get("next");
+      String why = end.isEmpty() ? "" : end.get("message") + (next == null ? ": " : " ");
+      String hint = next == null ? "try again" : "Resume with --from " + next;
+      throw CommandFailure.temporary("the " + what + " ended prematurely: " + why + hint);
+    }
+    return end;
+  }
+
+  public static List<?> list(Object value) {
+    if (value instanceof List<?> list) {
+      return list;
+    }
+    throw unexpected(String.valueOf(value));
+  }
+
+  public static Map<?, ?> map(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return map;
+    }
+    throw unexpected(String.valueOf(value));
+  }
+
+  public static Map<?, ?> map(String json) {
+    return map(parse(json));
+  }
+
+  /** Returns a whole number. Fails if the field is missing or has another type. */
+  public static long number(Map<?, ?> fields, String name) {
+    if (fields.get(name) instanceof Number number) {
+      return number.longValue();
+    }
+    throw unexpected(Json.text(fields));
+  }
+
+  /** Returns the maximum of a field over the copies of each chunk, by the chunk's number. */
+  public static NavigableMap<Long, Long> mostOfChunks(List<Map<?, ?>> copies, String field) {
+    NavigableMap<Long, Long> most = new TreeMap<>();
+    copies.forEach(copy -> most.merge(number(copy, "chunk"), number(copy, field), Math::max));
+    return most;
+  }
+
+  static List<Map<?, ?>> rows(String json) {
+    List<Map<?, ?>> rows = new ArrayList<>();
+    list(parse(json)).forEach(row -> rows.add(map(row)));
+    return rows;
+  }
+
+  static boolean is(Map<?, ?> fields, String name) {
+    return Boolean.TRUE.equals(fields.get(name));
+  }
+
+  public static Object parse(String json) {
+    try {
+      return Json.parse(json);
+    } catch (IOException e) {
+      throw unexpected(json);
+    }
+  }
+
+  private static CommandFailure unexpected(String json) {
+    String start = json.length() > 200 ? json.substring(0, 200) + "..." : json;
+    return CommandFailure.failed("this is not the reply of a Ringo gateway: " + start);
+  }
+}

@@ -1,0 +1,167 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.TextTable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for tokens. */
+@Command(
+    name = "token",
+    description = "Creates, lists and revokes access tokens.",
+    synopsisSubcommandLabel = "COMMAND",
+    footer = {
+      "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
+      "  ringo token list",
+      "  ringo token revoke shipper"
+    })
+public final class TokenCommand {
+
+  private static final String PATH = "/mon/tokens";
+  private static final List<String> RIGHTS = List.of("read", "append", "write", "admin");
+
+  /** The options for the rights of a new token. */
+  private static final class Rights {
+
+    @Option(names = "--read", paramLabel = "NAME", description = "Allows reading these domains and tables.")
+    private List<String> read = List.of();
+
+    @Option(names = "--append", paramLabel = "NAME", description = "Allows appending to these domains.")
+    private List<String> append = List.of();
+
+    @Option(
+        names = "--write",
+        paramLabel = "NAME",
+        description = "Like --append, and allows setting and deleting keys in these tables.")
+    private List<String> write = List.of();
+
+    @Option(
+        names = "--admin",
+        paramLabel = "NAME",
+        description =
+            "Allows everything on these domains and tables, including creating them. --admin"
+            + " '*' also allows cluster administration.")
+    private List<String> admin = List.of();
+
+    String query() {
+      List<List<String>> names = List.of(read, append, write, admin);
+      return Stream.iterate(0, i -> i < RIGHTS.size(), i -> i + 1)
+          .filter(i -> !names.get(i).isEmpty())
+          .map(
+              i ->
+                  RIGHTS.get(i)
+                      + "="
+                      + names.get(i).stream().map(Rights::pattern).collect(Collectors.joining(",")))
+          .collect(Collectors.joining("&"));
+    }
+
+    /** Percent-encodes a name, but not the star at the end of a prefix. */
+    private static String pattern(String name) {
+      boolean isPrefix = name.endsWith("*");
+      String text = isPrefix ? name.substring(0, name.length() - 1) : name;
+      return PercentEncoding.encode(text) + (isPrefix ? "*" : "");
+    }
+  }
+
+  @Command(
+      name = "create",
+      description =
+          "Creates a token and prints its secret, which is shown only once. NAME* matches"
+            + " all names with that prefix. Permission options can be repeated.",
+      footer = {
+        "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
+        "  ringo token create operator --admin '*' > operator.token"
+      })
+  static void create(
+      @Parameters(paramLabel = "TOKEN_NAME", description = "Names the token in lists and logs.")
+          String name,
+      @Mixin Rights rights,
+      @Option(
+              names = "--expires",
+              paramLabel = "AGE",
+              description = "After 90d, 12h, 5m or 30s; by default never.")
+          String expires,
+      @Option(
+              names = "--requests",
+              paramLabel = "N",
+              description = "Maximum requests per second on each node.")
+          Long requests,
+      @Option(
+              names = "--bytes",
+              paramLabel = "N",
+              description = "Maximum bytes per second on each node.")
+          Long bytes,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    String query =
+        rights.query()
+            + more("expires", expires)
+            + more("requests", requests)
+            + more("bytes", bytes);
+    Map<?, ?> made = gateway.post(path(name) + "?" + query).map();
+    json.say(String.valueOf(made.get("token")), made);
+  }
+
+  private static String more(String name, Object value) {
+    return value == null ? "" : "&" + name + "=" + PercentEncoding.encode(value.toString());
+  }
+
+  private static String path(String name) {
+    return PATH + "/" + PercentEncoding.encode(name);
+  }
+
+  @Command(
+      name = "list",
+      description = "Prints all tokens, without their secrets.",
+      footer = {"  ringo token list", "  ringo token list --json | jq -r .name"})
+  static void list(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
+    List<Map<?, ?>> tokens = gateway.get(PATH).list("tokens");
+    TextTable table = new TextTable("name", "permissions", "expires", "requests/s", "bytes/s");
+    for (Map<?, ?> token : tokens) {
+      String rights =
+          RIGHTS.stream()
+              .map(right -> names(right, token.get(right)))
+              .filter(Objects::nonNull)
+              .collect(Collectors.joining(" "));
+      table.add(
+          token.get("name"),
+          rights,
+          token.get("expires"),
+          token.get("requests"),
+          token.get("bytes"));
+    }
+    json.print(table, tokens);
+  }
+
+  /** Returns a right with its names, or null if the token lacks the right. */
+  private static String names(String right, Object names) {
+    return names == null
+        ? null
+        : right
+            + ":"
+            + Reply.list(names).stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+
+  @Command(
+      name = "revoke",
+      description = "Revokes a token. Within seconds no node accepts it any more.",
+      footer = "  ringo token revoke shipper")
+  static void revoke(
+      @Parameters(paramLabel = "TOKEN_NAME", description = "As shown by 'ringo token list'.")
+          String name,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    gateway.request("DELETE", path(name)).text();
+    json.say("revoked: " + name, Json.object("revoked", name));
+  }
+}

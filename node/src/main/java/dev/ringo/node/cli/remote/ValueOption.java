@@ -1,0 +1,27 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.node.cli.CommandFailure;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The source of a put's value: an argument, a file, or standard input. */
+public final class ValueOption {
+
+  @Option(names = "--file", paramLabel = "FILE", description = "A file that holds the value.")
+  private Path file;
+
+  /** Sends the argument unless it is null, or else the file or standard input. */
+  public void send(String value, Request request) {
+    if (value != null && file != null) {
+      throw CommandFailure.usage("there are two values, one as an argument and one in --file");
+    }
+    if (file != null) {
+      request.send(file);
+    } else if (value != null) {
+      request.send(value.getBytes(StandardCharsets.UTF_8));
+    } else {
+      request.send(System.in, -1);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package dev.ringo.node.cli.table;
+
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.bulk.EntryLine;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.StandardOutput;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "watch",
+    description =
+        "Prints the changes of a table, like 'ringo table cat', until Ctrl-C. \"reset\" means"
+            + " that deletions may have been missed, and that the keys of a partition follow"
+            + " again.",
+    footer = {
+      "  ringo table watch sessions --all",
+      "  ringo table watch sessions a1 | jq -r .value"
+    })
+final class TableWatchCommand implements Callable<Integer> {
+
+  /** Longest silence of a stream, above the 4 s between a gateway's signs of life. */
+  private static final Duration SILENCE = Duration.ofSeconds(20);
+
+  @Parameters(index = "0", paramLabel = "TABLE", description = TableCommand.A_TABLE)
+  private String table;
+
+  @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "Only this key.")
+  private String key;
+
+  @Option(names = "--all", description = "Starts with the existing entries.")
+  private boolean all;
+
+  @Mixin private GatewayClient gateway;
+
+  private final Retries retries;
+
+  /** The position to resume at, or null to begin now. */
+  private String from;
+
+  TableWatchCommand() {
+    this(new Retries());
+  }
+
+  TableWatchCommand(Retries retries) {
+    this.retries = retries;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    String path = (key == null ? Paths.table(table) : Paths.tableItem(table, key)) + "?watch";
+    from = all ? (key == null ? "start" : "0") : null;
+    try (OutputStream out = StandardOutput.open()) {
+      while (true) {
+        try {
+          watch(from == null ? path : path + "&from=" + from, out);
+        } catch (CommandFailure e) {
+          retries.pauseAfter(e);
+        }
+      }
+    }
+  }
+
+  /** Prints server-sent events. Each has its data in one line of JSON. */
+  private void watch(String path, OutputStream out) throws IOException {
+    Map<String, String> event = new HashMap<>();
+    try (BufferedReader lines = gateway.get(path).within(SILENCE).lines()) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        String[] field = line.split(": ", 2);
+        if (field.length == 2) {
+          event.put(field[0], field[1]);
+        } else if (line.isEmpty() && event.containsKey("data")) {
+          print(event, out);
+          out.flush();
+          retries.worked();
+          event.clear();
+        } else if (line.equals(":")) {
+          // The watch of a quiet key gets nothing but these signs of life.
+          retries.worked();
+        }
+      }
+    }
+    throw CommandFailure.temporary("the gateway closed the watch");
+  }
+
+  private void print(Map<String, String> event, OutputStream out) throws IOException {
+    Map<?, ?> data = Reply.map(event.get("data"));
+    switch (event.getOrDefault("event", "")) {
+      case "put", "delete" -> EntryLine.write(data, out);
+      case "reset" -> out.write(StandardOutput.line(Json.text(Map.of("reset", data))));
+      case "failed" -> {
+        String code = String.valueOf(data.get("code"));
+        throw Reply.failure(code, String.valueOf(data.get("message")), !code.equals("invalid"));
+      }
+      default -> {
+        // The event is "caught-up", or comes from a later version.
+      }
+    }
+    if (event.containsKey("id")) {
+      from = PercentEncoding.encode(event.get("id"));
+    }
+  }
+}

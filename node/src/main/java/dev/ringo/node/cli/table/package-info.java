@@ -1,0 +1,2 @@
+/** The commands for tables: requests to a gateway. */
+package dev.ringo.node.cli.table;

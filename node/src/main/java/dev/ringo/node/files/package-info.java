@@ -1,2 +1,0 @@
-/** The commands that read the directory of a node, which may be running. */
-package dev.ringo.node.files;

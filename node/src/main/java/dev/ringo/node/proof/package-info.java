@@ -1,2 +1,0 @@
-/** The commands that request proofs, and that check them without the cluster. */
-package dev.ringo.node.proof;

@@ -1,0 +1,103 @@
+package dev.ringo.node.server;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/** The options that {@code start} and {@code start-nodes} share. */
+public final class AddressOptions {
+
+  @Option(
+      names = "--host",
+      paramLabel = "ADDR",
+      description =
+          "The address to listen on (127.0.0.1). A node with a directory remembers its"
+            + " address and ports.")
+  private Optional<String> host = Optional.empty();
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      converter = Endpoint.PortConverter.class,
+      description = "The port for other nodes (25520).")
+  private Optional<Integer> port = Optional.empty();
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "N",
+      converter = Endpoint.PortConverter.class,
+      description = "The port of the gateway (15000).")
+  private Optional<Integer> httpPort = Optional.empty();
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "A file of settings, in HOCON or JSON, such as ringo.domain.replicas = 5.")
+  private Optional<Path> configFile = Optional.empty();
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Overrides a setting, also one from the file; can be repeated.")
+  private List<String> settings = List.of();
+
+  @Option(
+      names = "--tls",
+      paramLabel = "DIR",
+      description =
+          "The directory with tls.crt, tls.key and ca.crt; the first node generates them if"
+            + " it is empty. By default 'tls' in the node's own directory, unless the node"
+            + " listens on 127.0.0.1.")
+  private Optional<Path> certificates = Optional.empty();
+
+  @Option(names = "--insecure", description = "Listens for other machines without encryption.")
+  private boolean isInsecure;
+
+  /** Returns the given settings. Options override the file. */
+  GivenSettings given() {
+    return NodeConfig.given(configFile, settings())
+        .with("--host", GivenSettings.HOST, host)
+        .with("--port", GivenSettings.PORT, port)
+        .with("--http-port", GivenSettings.HTTP_PORT, httpPort);
+  }
+
+  /** Returns the node's address. Parts that are not given come from the last address. */
+  public NodeAddress address(Supplier<Optional<NodeAddress>> last) {
+    boolean isWhole = host.isPresent() && port.isPresent() && httpPort.isPresent();
+    NodeAddress otherwise =
+        (isWhole ? Optional.<NodeAddress>empty() : last.get()).orElse(NodeAddress.DEFAULT);
+    GivenSettings given = given();
+    return new NodeAddress(
+        given.text(GivenSettings.HOST).orElse(otherwise.host()),
+        given.port(GivenSettings.PORT).orElse(otherwise.port()),
+        given.port(GivenSettings.HTTP_PORT).orElse(otherwise.httpPort()));
+  }
+
+  public Optional<Path> configFile() {
+    return configFile;
+  }
+
+  public List<String> settings() {
+    List<String> all = new ArrayList<>(settings);
+    certificates.ifPresent(path -> all.add("ringo.tls.directory=" + path.toAbsolutePath()));
+    if (isInsecure) {
+      all.add("ringo.tls.insecure=on");
+    }
+    return all;
+  }
+
+  /** Returns the options that pass these settings to another node. */
+  public List<String> settingWords() {
+    List<String> words = new ArrayList<>();
+    configFile.ifPresent(file -> words.addAll(List.of("--config", file.toString())));
+    if (configFile.isPresent()) {
+      // The file may set the directory and the cluster of another node.
+      words.addAll(List.of("--set", GivenSettings.DATA + "=", "--set", GivenSettings.JOIN + "="));
+    }
+    settings().forEach(setting -> words.addAll(List.of("--set", setting)));
+    return words;
+  }
+}

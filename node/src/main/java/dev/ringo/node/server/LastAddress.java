@@ -1,0 +1,96 @@
+package dev.ringo.node.server;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValueFactory;
+import dev.ringo.format.file.Disk;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.replica.NodeDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code address} with a node's last address, the default for its next start. It is JSON,
+ * but reading it loads neither Jackson nor the log, which would delay the start of several nodes.
+ */
+public record LastAddress(Path file) {
+
+  private static final ConfigParseOptions JSON =
+      ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
+
+  private static final String HOST = "host";
+  private static final String PORT = "port";
+  private static final String HTTP_PORT = "httpPort";
+
+  static LastAddress in(Path directory) {
+    return new LastAddress(directory.resolve("address"));
+  }
+
+  /** Returns the last address with the lowest port among some nodes. */
+  public static Optional<NodeAddress> firstOf(List<Path> directories) {
+    return directories.stream()
+        .flatMap(directory -> in(directory).read().stream())
+        .filter(address -> address.port() > 0)
+        .min(Comparator.comparingInt(NodeAddress::port));
+  }
+
+  /** Returns the last address of the node in a data directory as settings, if it exists. */
+  static Optional<Config> asSettings(Path data) {
+    try {
+      return NodeDirectory.find(data).map(LastAddress::in).flatMap(LastAddress::settings);
+    } catch (IOException e) {
+      throw CommandFailure.usage("--data: " + e.getMessage());
+    }
+  }
+
+  private Optional<Config> settings() {
+    return read()
+        .map(
+            address ->
+                new GivenSettings(ConfigFactory.empty())
+                    .with(file.toString(), GivenSettings.HOST, Optional.of(address.host()))
+                    .with(file.toString(), GivenSettings.PORT, Optional.of(address.port()))
+                    .with(file.toString(), GivenSettings.HTTP_PORT, Optional.of(address.httpPort()))
+                    .all());
+  }
+
+  Optional<NodeAddress> read() {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try {
+      Config address = ConfigFactory.parseFile(file.toFile(), JSON);
+      return Optional.of(
+          new NodeAddress(
+              address.getString(HOST), address.getInt(PORT), address.getInt(HTTP_PORT)));
+    } catch (ConfigException e) {
+      throw CommandFailure.failed(
+          file
+              + " is damaged: delete it, and name the node's address with --host and the options"
+              + " for its ports");
+    }
+  }
+
+  void write(NodeAddress address) {
+    try {
+      Map<String, Object> json =
+          Map.of(HOST, address.host(), PORT, address.port(), HTTP_PORT, address.httpPort());
+      String text = ConfigValueFactory.fromMap(json).render(ConfigRenderOptions.concise());
+      Disk.replace(file, text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      LoggerFactory.getLogger(LastAddress.class)
+          .warn("{} could not be written: {}", file, e.toString());
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.ringo.node.server;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The host and the ports on which a node listens. */
+public record NodeAddress(String host, int port, int httpPort) {
+
+  static final NodeAddress DEFAULT = new NodeAddress("127.0.0.1", 25520, 15000);
+
+  /** Returns the ports, by the command-line options that set them. */
+  public Map<String, Integer> ports() {
+    Map<String, Integer> ports = new LinkedHashMap<>();
+    ports.put("--port", port);
+    ports.put("--http-port", httpPort);
+    return ports;
+  }
+
+  /** Whether only programs on this machine can reach the node. */
+  public boolean isLoopback() {
+    try {
+      return InetAddress.getByName(host).isLoopbackAddress();
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+
+  /** Whether one of the nodes to join may reach this node; true if there are none. */
+  boolean isReachedBy(List<Endpoint> join) {
+    return !isLoopback()
+        || join.isEmpty()
+        || join.stream().anyMatch(to -> at(to.host()).isLoopback());
+  }
+
+  NodeAddress at(String otherHost) {
+    return new NodeAddress(otherHost, port, httpPort);
+  }
+
+  /** Returns the address of another node on the same host, whose ports are higher by a number. */
+  public NodeAddress plus(int number) {
+    return new NodeAddress(host, port + number, httpPort + number);
+  }
+}

@@ -1,0 +1,159 @@
+package dev.ringo.node.server;
+
+import static com.typesafe.config.ConfigValueFactory.fromAnyRef;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import dev.ringo.node.cli.Version;
+import dev.ringo.node.server.settings.KnownSettings;
+import dev.ringo.node.server.settings.SettingsFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The settings of a node. Options have the highest priority, then system properties, the settings
+ * file, {@code ringo-disk.conf} for a node on disk, {@code ringo-node.conf}, and the defaults.
+ */
+public final class NodeConfig {
+
+  /** System properties that look like settings but are none. */
+  private static final List<String> NO_SETTINGS =
+      List.of("ringo.node.archive", "ringo.node.jvm", "ringo.log.tag", "ringo.test");
+
+  private static final String TLS_DIRECTORY = "ringo.tls.directory";
+
+  private NodeConfig() {}
+
+  /** Returns the configuration of a node. Fails if a {@code --set} is wrong. */
+  public static Config of(NodeOptions options, Collection<String> roles) {
+    Config byOptions =
+        ConfigFactory.parseMap(
+            Map.of(
+                "akka.remote.artery.canonical.hostname",
+                options.address().host(),
+                "akka.remote.artery.canonical.port",
+                options.address().port(),
+                GivenSettings.HOST,
+                options.address().host(),
+                GivenSettings.PORT,
+                options.address().port(),
+                "ringo.http.host",
+                options.address().host(),
+                GivenSettings.HTTP_PORT,
+                options.address().httpPort(),
+                "akka.cluster.roles",
+                List.copyOf(roles),
+                "akka.cluster.app-version",
+                Version.ofRingo()));
+    if (options.joinsOthers()) {
+      // Interval at which Akka asks the other nodes. A node that may begin a cluster waits longer.
+      byOptions = byOptions.withValue("akka.cluster.seed-node-timeout", fromAnyRef("2 s"));
+    }
+    if (options.directory().isPresent()) {
+      String directory = options.directory().get().path().toString();
+      byOptions = byOptions.withValue("ringo.journal.directory", fromAnyRef(directory));
+    }
+    Config given =
+        byOptions
+            .withFallback(changes(options.settings()))
+            .withFallback(ConfigFactory.defaultOverrides())
+            .withFallback(SettingsFile.read(options.configFile()));
+    return encrypted(withDefaults(given, options.directory().isPresent()), options);
+  }
+
+  /** Adds the defaults for a node on disk or in memory. */
+  static Config withDefaults(Config given, boolean onDisk) {
+    return SettingsFile.resolve(
+        given
+            .withFallback(onDisk ? ConfigFactory.parseResources("ringo-disk.conf") : none())
+            .withFallback(defaults()));
+  }
+
+  /**
+   * Turns on encryption, with the certificates in {@code ringo.tls.directory}, or else in the
+   * node's own directory if other machines can reach the node or the directory has certificates.
+   */
+  private static Config encrypted(Config config, NodeOptions options) {
+    String named = config.getString(TLS_DIRECTORY);
+    Optional<String> own =
+        options
+            .directory()
+            .map(directory -> directory.path().resolve("tls").toAbsolutePath())
+            .filter(path -> !options.address().isLoopback() || Files.exists(path))
+            .filter(path -> !config.getBoolean("ringo.tls.insecure"))
+            .map(Path::toString);
+    return (named.isEmpty() ? own : Optional.of(named))
+        .map(
+            directory ->
+                config
+                    .withValue(TLS_DIRECTORY, fromAnyRef(directory))
+                    .withValue("akka.remote.artery.transport", fromAnyRef("tls-tcp")))
+        .orElse(config);
+  }
+
+  /** Returns the settings of {@code --set}, of system properties and of the file. */
+  static GivenSettings given(Optional<Path> configFile, List<String> settings) {
+    Config file = SettingsFile.read(configFile);
+    Config given = changes(settings).withFallback(ConfigFactory.defaultOverrides());
+    // The file may refer to defaults, which take time to read.
+    return new GivenSettings(
+        file.isEmpty()
+            ? given
+            : given
+                .withFallback(file)
+                .resolveWith(
+                    SettingsFile.resolve(given.withFallback(file).withFallback(defaults()))));
+  }
+
+  /** Fails if a setting of Ringo is unknown or wrong. */
+  public static void check(Optional<Path> configFile, List<String> settings) {
+    changes(settings);
+    checkSurroundings(configFile);
+  }
+
+  /** Fails if a setting of Ringo in the file or in system properties is unknown or wrong. */
+  public static void checkSurroundings(Optional<Path> configFile) {
+    Config file = SettingsFile.read(configFile);
+    Config properties = systemProperties();
+    // Reading the defaults takes time, and most nodes use only options.
+    if (!file.isEmpty() || hasSettings(properties)) {
+      Config all = properties.withFallback(file).withFallback(defaults());
+      known().check(SettingsFile.resolve(all));
+    }
+  }
+
+  private static boolean hasSettings(Config properties) {
+    return properties.entrySet().stream()
+        .anyMatch(entry -> KnownSettings.isGroup(ConfigUtil.splitPath(entry.getKey()).get(0)));
+  }
+
+  private static Config systemProperties() {
+    Config properties = ConfigFactory.defaultOverrides();
+    for (String key : NO_SETTINGS) {
+      properties = properties.withoutPath(key);
+    }
+    return properties;
+  }
+
+  private static Config changes(List<String> settings) {
+    return settings.isEmpty() ? none() : known().parse(settings);
+  }
+
+  private static KnownSettings known() {
+    return new KnownSettings(defaults().resolve());
+  }
+
+  private static Config none() {
+    return ConfigFactory.empty();
+  }
+
+  private static Config defaults() {
+    return ConfigFactory.parseResources("ringo-node.conf")
+        .withFallback(ConfigFactory.defaultReferenceUnresolved());
+  }
+}

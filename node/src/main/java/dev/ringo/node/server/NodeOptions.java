@@ -1,0 +1,45 @@
+package dev.ringo.node.server;
+
+import dev.ringo.cluster.Membership;
+import dev.ringo.ring.NodeId;
+import dev.ringo.replica.NodeDirectory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The options for the start of a node. A node without a directory keeps its data in memory. */
+public record NodeOptions(
+    NodeId id,
+    Optional<NodeDirectory> directory,
+    NodeAddress address,
+    List<Endpoint> join,
+    Optional<Path> configFile,
+    List<String> settings) {
+
+  public NodeOptions {
+    join = List.copyOf(join);
+    settings = List.copyOf(settings);
+  }
+
+  public Set<String> roles() {
+    return directory
+        .map(found -> Membership.roles(id, found.store(), address.host()))
+        .orElseGet(() -> Membership.roles(id, address.host()));
+  }
+
+  /** Whether the node waits for others to begin the cluster. */
+  public boolean joinsOthers() {
+    return !join.isEmpty() && !SeedNodes.isSame(join.get(0), cluster());
+  }
+
+  /** Whether the node may begin a cluster: it waits for no others, was in none, and none runs. */
+  boolean mayBegin(List<Endpoint> lastMembers, Predicate<Endpoint> runs) {
+    return !joinsOthers() && lastMembers.isEmpty() && join.stream().noneMatch(runs);
+  }
+
+  Endpoint cluster() {
+    return new Endpoint(address.host(), address.port());
+  }
+}

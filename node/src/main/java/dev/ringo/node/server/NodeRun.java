@@ -1,0 +1,372 @@
+package dev.ringo.node.server;
+
+import akka.Done;
+import akka.actor.Address;
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
+import akka.cluster.UniqueAddress;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.VoteMemory;
+import dev.ringo.embedded.RingoStore;
+import dev.ringo.http.auth.Tokens;
+import dev.ringo.http.gateway.Gateway;
+import dev.ringo.http.gateway.GatewaySettings;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.rpc.tls.Invitation;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's process from its start to its end.
+ *
+ * <pre>
+ * ports free? -> actor system -> join -> shards -> gateway -> ready ... stopped (0), failed (1)
+ *                     ^                                              |
+ *                     └───────── removed by the others ──────────────┘
+ * </pre>
+ *
+ * <p>The others remove a node that they could not reach for a while. It joins them again with what
+ * it holds, on disk or in memory.
+ */
+final class NodeRun {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
+  private static final int MOST_ATTEMPTS = 5;
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration ONLY_ONE_LIMIT = Duration.ofSeconds(15);
+  private static final Duration FIRST_JOIN_PAUSE = Duration.ofMillis(300);
+
+  /** Longest pause between attempts. A very busy node may take as long to answer. */
+  private static final Duration LONGEST_JOIN_PAUSE = Duration.ofSeconds(20);
+
+  private static final Duration REJOIN_PACE = Duration.ofSeconds(2);
+
+  /** Time for an actor system to end. After it, only a new process can join again. */
+  private static final Duration END_LIMIT = Duration.ofMinutes(1);
+
+  /** The state that survives a restart of the node's actor system. */
+  private static final class Kept {
+    final LastMembers lastMembers;
+    final NodeMemory copies = new NodeMemory();
+    final VoteMemory votes = new VoteMemory();
+    final Set<String> roles;
+    Optional<Encryption> encryption = Optional.empty();
+    Optional<Endpoint> newerCluster = Optional.empty();
+    boolean isReady;
+
+    Kept(NodeOptions options) {
+      lastMembers =
+          options
+              .directory()
+              .map(directory -> LastMembers.in(directory.path()))
+              .orElseGet(LastMembers::inMemory);
+      // Computed once, as the roles contain the id of the store.
+      roles = options.roles();
+    }
+  }
+
+  private final NodeOptions options;
+  private final Kept kept;
+  private final ActorSystem<Void> system;
+  private final StartWaits waiting;
+
+  private NodeRun(NodeOptions options, Kept kept, ActorSystem<Void> system) {
+    this.options = options;
+    this.kept = kept;
+    this.system = system;
+    this.waiting = new StartWaits(system, options, END_LIMIT);
+    RemotingShutdownTimeout.install(system);
+  }
+
+  /** Runs the node until it ends, and returns the exit code. */
+  static int run(
+      NodeOptions options,
+      Optional<Invitation> invitation,
+      boolean untilStdinEnds,
+      PrintStream out) {
+    Kept kept = new Kept(options);
+    Config config = config(options, kept);
+    NodeLog.apply(config);
+    checkGateway(config, options);
+    Ports.requireFree(options.address().host(), options.address().ports());
+    boolean mayBegin = options.mayBegin(otherLastMembers(options, kept), Endpoint::isListening);
+    kept.encryption = Encryption.prepare(config, options.address(), mayBegin, invitation);
+    OrderlyStop stop = OrderlyStop.install(config.getDuration("ringo.node.stop-timeout"));
+    if (untilStdinEnds) {
+      stop.stopAtEndOf(System.in);
+    }
+    try {
+      runUntilStopped(options, kept, stop, out);
+      return ExitCode.OK;
+    } catch (StartWaits.Stopped e) {
+      return ExitCode.OK;
+    } catch (CommandFailure e) {
+      stop.endsWith(e.exitCode());
+      throw e;
+    } catch (Throwable e) {
+      stop.endsWith(ExitCode.FAILED);
+      throw e;
+    }
+  }
+
+  /** Runs the node, and restarts it whenever the cluster has removed it. */
+  private static void runUntilStopped(
+      NodeOptions options, Kept kept, OrderlyStop stop, PrintStream out) {
+    for (int attempt = 1; ; attempt++) {
+      NodeRun run = new NodeRun(options, kept, createSystem(options, kept));
+      boolean serves = false;
+      try {
+        run.waiting.unlessItEnds(() -> run.serve(stop, out));
+        serves = true;
+        run.waiting.forTheEnd();
+        return;
+      } catch (CommandFailure e) {
+        attempt = serves ? 0 : attempt;
+        if (e.exitCode() != ExitCode.DOWNED || attempt == MOST_ATTEMPTS) {
+          throw e;
+        }
+        LOG.warn("The cluster removed this node as unreachable; rejoining");
+        // After a long separation, the last members are only those of the node's own part.
+        kept.newerCluster = kept.votes.takeNewerCluster().map(SeedNodes::endpointOf);
+      }
+    }
+  }
+
+  private static Config config(NodeOptions options, Kept kept) {
+    Config config = NodeConfig.of(options, kept.roles);
+    // After a restart, a node first waits for others that may already be in a cluster.
+    return otherLastMembers(options, kept).isEmpty()
+        ? config
+        : config.withValue("akka.cluster.seed-node-timeout", ConfigValueFactory.fromAnyRef("10 s"));
+  }
+
+  private static List<Endpoint> otherLastMembers(NodeOptions options, Kept kept) {
+    return Stream.concat(kept.lastMembers.read(options.join()).stream(), kept.newerCluster.stream())
+        .distinct()
+        .filter(member -> !SeedNodes.isSame(member, options.cluster()))
+        .toList();
+  }
+
+  private static void checkGateway(Config config, NodeOptions options) {
+    try {
+      GatewaySettings.of(config);
+    } catch (RuntimeException e) {
+      throw StartFailures.explain(e, "--http-port", options.cluster());
+    }
+  }
+
+  private static ActorSystem<Void> createSystem(NodeOptions options, Kept kept) {
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(config(options, kept)), kept.copies, kept.votes);
+    try {
+      return ActorSystem.create(Behaviors.empty(), "ringo", setup);
+    } catch (Exception e) { // Scala throws undeclared checked exceptions.
+      throw StartFailures.explain(e, "--port", options.cluster());
+    }
+  }
+
+  private void serve(OrderlyStop stop, PrintStream out) {
+    startStore();
+    // The replay of the commit log may have taken long, and does not count.
+    waiting.within(setting("start-timeout"));
+    Cluster cluster = Cluster.get(system);
+    // Before it joins, the node has no cluster to leave.
+    stop.covers(system);
+    join(cluster);
+    awaitShards();
+    kept.encryption.ifPresent(encryption -> encryption.keep(system));
+    InetSocketAddress gateway = bindGateway();
+    Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
+    if (!kept.isReady) {
+      printReady(out, address, gateway);
+    } else {
+      LOG.info("Rejoined the cluster as {}", address);
+    }
+    Tokens.get(system).first().thenAccept(token -> printToken(out, token));
+  }
+
+  private void printReady(PrintStream out, Endpoint address, InetSocketAddress gateway) {
+    kept.isReady = true;
+    out.println(
+        "ready node=%s cluster=%s http=%s://%s"
+            .formatted(
+                options.id(),
+                address,
+                kept.encryption.isPresent() ? "https" : "http",
+                new Endpoint(options.address().host(), gateway.getPort())));
+    out.flush();
+    reportToSystemd();
+    kept.encryption.ifPresent(
+        encryption ->
+            encryption.invite(
+                options.directory().map(found -> found.path().toAbsolutePath().getParent()), out));
+  }
+
+  /** Reports to systemd that the node is ready, if systemd waits for that ({@code Type=notify}). */
+  private static void reportToSystemd() {
+    if (!Optional.ofNullable(System.getenv("NOTIFY_SOCKET")).orElse("").isEmpty()) {
+      try {
+        // Java cannot send datagrams over Unix sockets.
+        new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+      } catch (IOException e) {
+        LOG.warn("Failed to notify systemd that this node is ready: {}", e.toString());
+      }
+    }
+  }
+
+  /** Prints the first token, or only the path of its file if systemd would log the output. */
+  private void printToken(PrintStream out, String token) {
+    out.println(
+        options
+            .directory()
+            .filter(found -> System.getenv("JOURNAL_STREAM") != null)
+            .map(found -> "The administrator's token is in " + found.path().resolve("admin-token"))
+            .orElse(
+                "export RINGO_TOKEN=" + token + "    # the administrator's token, shown only now"));
+    out.flush();
+  }
+
+  private void startStore() {
+    try {
+      RingoStore.start(system);
+    } catch (Exception e) { // Scala throws undeclared checked exceptions.
+      throw StartFailures.explain(e, "--port", options.cluster());
+    }
+  }
+
+  private void join(Cluster cluster) {
+    CompletableFuture<Done> up = new CompletableFuture<>();
+    cluster.registerOnMemberUp(() -> up.complete(Done.done()));
+    // If the others do not answer, a first node begins alone. Both clusters unite later.
+    Address self = cluster.selfAddress();
+    kept.votes.join(
+        SeedNodes.of(self, options.join()).stream().filter(one -> !one.equals(self)).toList());
+    List<Endpoint> last = otherLastMembers(options, kept);
+    if (last.isEmpty()) {
+      joinOthers(cluster, up);
+    } else {
+      rejoin(cluster, last, up);
+    }
+    requireToBeTheOnly(cluster);
+    ClusterView.get(system).expect(last.stream().map(Endpoint::toString).toList());
+    kept.lastMembers.keep(system, setting("forget-member-after"));
+    options
+        .directory()
+        .ifPresent(directory -> LastAddress.in(directory.path()).write(options.address()));
+  }
+
+  /**
+   * Joins the nodes of {@code --join}, or begins a cluster. Asks only if a port is open, and with
+   * growing pauses, as each question cancels the one before. Fails if no port was open for {@code
+   * ringo.node.join-timeout}, or if none took the node in within the time for a start.
+   */
+  private void joinOthers(Cluster cluster, CompletableFuture<Done> up) {
+    List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
+    if (seeds.get(0).equals(cluster.selfAddress())) {
+      if (options.join().isEmpty()) {
+        LOG.info("Forming a new cluster, which other nodes join with --join {}", options.cluster());
+      }
+      cluster.joinSeedNodes(seeds);
+      waiting.until("joining", up);
+      return;
+    }
+    Rejoin.announceThatItOnlyJoins(system, up);
+    Duration limit = setting("join-timeout");
+    Duration limitIfOpen = setting("start-timeout");
+    Duration pause = FIRST_JOIN_PAUSE;
+    long begin = System.nanoTime();
+    long lastOpen = begin;
+    while (cluster.selfMember().status().equals(MemberStatus.removed())) {
+      if (System.nanoTime() - begin > limitIfOpen.toNanos()) {
+        throw waiting.notTakenIn(limitIfOpen);
+      } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
+        lastOpen = System.nanoTime();
+        cluster.joinSeedNodes(seeds);
+        waiting.upTo(pause, up);
+        pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_JOIN_PAUSE));
+      } else if (System.nanoTime() - lastOpen > limit.toNanos()) {
+        throw waiting.notTakenIn(limit);
+      } else {
+        waiting.upTo(POLL, up);
+      }
+    }
+    waiting.until("joining", up);
+  }
+
+  /** Waits until the cluster has removed a former process of this node. */
+  private void requireToBeTheOnly(Cluster cluster) {
+    CompletableFuture<Void> never = new CompletableFuture<>();
+    long since = System.nanoTime();
+    while (!cluster.selfUniqueAddress().equals(addressOfThis())) {
+      if (System.nanoTime() - since > ONLY_ONE_LIMIT.toNanos()) {
+        throw CommandFailure.failed(
+            "the member at %s is node %s too: is one of their directories a copy of the other?"
+                .formatted(addressOfThis(), options.id()));
+      }
+      waiting.upTo(POLL, never);
+    }
+  }
+
+  private UniqueAddress addressOfThis() {
+    return ClusterView.get(system).membership().addresses().get(options.id());
+  }
+
+  private void rejoin(Cluster cluster, List<Endpoint> last, CompletableFuture<Done> up) {
+    Endpoint self = options.cluster();
+    List<Endpoint> members = Rejoin.members(last, options.join(), self, Endpoint::isListening);
+    kept.votes.know(
+        last.stream()
+            .map(one -> SeedNodes.addressOf(cluster.selfAddress(), one.host(), one.port()))
+            .toList());
+    Rejoin rejoin = new Rejoin(cluster, self, members);
+    Duration limit = setting("rejoin-timeout");
+    long since = System.nanoTime();
+    while (!up.isDone() && System.nanoTime() - since < limit.toNanos()) {
+      rejoin.attempt();
+      waiting.upTo(REJOIN_PACE, up);
+    }
+    if (!up.isDone()) {
+      throw CommandFailure.failed(
+          ("could not rejoin the cluster within %d s (ringo.node.rejoin-timeout): a majority"
+            + " of the last members, %s, must be running. %s")
+              .formatted(limit.toSeconds(), members, Rejoin.WAY_OUT));
+    }
+    waiting.within(setting("start-timeout"));
+  }
+
+  private InetSocketAddress bindGateway() {
+    Endpoint at = new Endpoint(options.address().host(), options.address().httpPort());
+    return waiting.untilBound(
+        "--http-port", at, Gateway.bind(system, RingoClient.get(system), at.host(), at.port()));
+  }
+
+  private void awaitShards() {
+    while (!waiting.until("waiting for its shards", RingoStore.isReady(system))) {
+      waiting.upTo(POLL, new CompletableFuture<>());
+    }
+  }
+
+  private Duration setting(String name) {
+    return system.settings().config().getDuration("ringo.node." + name);
+  }
+}

@@ -1,0 +1,158 @@
+package dev.ringo.node.server;
+
+import akka.Done;
+import akka.actor.Address;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The return of a node to its last cluster. If all nodes are starting, one of them begins the
+ * cluster, but only once most of them run. So a node that cannot reach the others never begins a
+ * second cluster.
+ */
+final class Rejoin {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
+
+  /** Number of attempts after which the node looks for the reason why they fail. */
+  private static final int QUIET_ATTEMPTS = 5;
+
+  /** The name of an actor that a node has if it only joins, for instance with a new disk. */
+  private static final String ONLY_JOINS = "ringo-only-joins";
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  static final String WAY_OUT =
+      "If some are permanently gone or have new addresses, specify a running node with"
+            + " --join HOST:PORT, or, if none is running, all remaining nodes";
+
+  private final Cluster cluster;
+  private final Endpoint self;
+  private final List<Endpoint> members;
+  private final long began = System.nanoTime();
+  private long askedAt;
+  private List<Address> tried = List.of();
+  private int attempts;
+  private int attemptsAlone;
+
+  /** The running members that will not begin the cluster. */
+  private final Set<Endpoint> onlyJoining = ConcurrentHashMap.newKeySet();
+
+  Rejoin(Cluster cluster, Endpoint self, List<Endpoint> members) {
+    this.cluster = cluster;
+    this.self = self;
+    Set<Endpoint> all = new LinkedHashSet<>(members);
+    all.removeIf(member -> SeedNodes.isSame(member, self));
+    all.add(self);
+    this.members = all.stream().sorted(Comparator.comparing(Endpoint::toString)).toList();
+  }
+
+  /** Lets the others find out that this node will not begin the cluster, until it has joined. */
+  static void announceThatItOnlyJoins(ActorSystem<?> system, CompletionStage<Done> up) {
+    Behavior<Done> untilUp = Behaviors.receiveMessage(done -> Behaviors.stopped());
+    up.thenAccept(system.systemActorOf(untilUp, ONLY_JOINS, Props.empty())::tell);
+  }
+
+  private void askWhetherItOnlyJoins(Endpoint member) {
+    Address address = SeedNodes.addressOf(cluster.selfAddress(), member.host(), member.port());
+    cluster
+        .system()
+        .actorSelection(address + "/system/" + ONLY_JOINS)
+        .resolveOne(ANSWER_LIMIT)
+        .thenRun(() -> onlyJoining.add(member));
+  }
+
+  /** Tries to join, depending on which members run. Call it until the node is a member. */
+  void attempt() {
+    List<Endpoint> running =
+        members.stream().filter(member -> member.equals(self) || member.isListening()).toList();
+    attemptsAlone = running.size() == 1 ? attemptsAlone + 1 : 0;
+    if (attemptsAlone == QUIET_ATTEMPTS) {
+      List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
+      LOG.warn("None of the last members {} answers. {}.", others, WAY_OUT);
+    }
+    onlyJoining.retainAll(running);
+    if (++attempts > QUIET_ATTEMPTS) {
+      running.subList(0, running.indexOf(self)).forEach(this::askWhetherItOnlyJoins);
+    }
+    List<Endpoint> seeds = seeds(members, running, onlyJoining, self);
+    List<Address> addresses = SeedNodes.of(cluster.selfAddress(), seeds);
+    if (!addresses.equals(tried)) {
+      LOG.info("Of the last members {} these are running: {}", members, running);
+    }
+    long now = System.nanoTime();
+    // A node that begins a cluster needs time to ask the others first.
+    boolean asksAgain = !seeds.get(0).equals(self) && isTimeToAsk(began, askedAt, now);
+    if (!addresses.equals(tried) || asksAgain) {
+      tried = addresses;
+      askedAt = now;
+      cluster.joinSeedNodes(addresses);
+    }
+  }
+
+  /**
+   * Whether to ask again. The pauses grow, as each question cancels the one before, and busy nodes
+   * answer late.
+   */
+  static boolean isTimeToAsk(long began, long askedAt, long now) {
+    return now - askedAt > (now - began) / 4;
+  }
+
+  /**
+   * Returns the members of which most have to run before a node may begin the cluster: the last
+   * members and those of {@code --join}. The latter are all if the node is among them and none of
+   * the others runs, as these may be lost for good.
+   */
+  static List<Endpoint> members(
+      List<Endpoint> last, List<Endpoint> given, Endpoint self, Predicate<Endpoint> runs) {
+    // A name in place of an address would change the order, on which all nodes have to agree.
+    List<Endpoint> join =
+        given.stream()
+            .map(
+                named ->
+                    last.stream()
+                        .filter(one -> SeedNodes.isSame(named, one))
+                        .findFirst()
+                        .orElse(named))
+            .toList();
+    boolean namesItself = join.stream().anyMatch(named -> SeedNodes.isSame(named, self));
+    Stream<Endpoint> others =
+        last.stream()
+            .filter(member -> join.stream().noneMatch(named -> SeedNodes.isSame(named, member)));
+    if (namesItself && others.noneMatch(runs)) {
+      return join;
+    }
+    Set<Endpoint> both = new LinkedHashSet<>(last);
+    both.addAll(join);
+    return List.copyOf(both);
+  }
+
+  /** Returns the nodes to join. If the node itself is the first, it may begin the cluster. */
+  static List<Endpoint> seeds(
+      List<Endpoint> members, List<Endpoint> running, Set<Endpoint> onlyJoining, Endpoint self) {
+    boolean mayBegin =
+        onlyJoining.containsAll(running.subList(0, running.indexOf(self)))
+            && 2 * running.size() > members.size();
+    List<Endpoint> seeds = new ArrayList<>(mayBegin ? running : members);
+    seeds.remove(self);
+    if (mayBegin) {
+      seeds.add(0, self);
+    }
+    return seeds;
+  }
+}

@@ -1,0 +1,186 @@
+package dev.ringo.node.server;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.InvitedNode;
+import dev.ringo.ring.NodeId;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.rpc.tls.Invitation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+    name = "start",
+    description = {
+      "Starts a node and runs until it is stopped. When it is ready, it prints one"
+            + " line:",
+      "  ready node=<HEX32> cluster=<host:port> http=<url>",
+      "RINGO_JAVA_OPTS holds options for its JVM, such as -Xmx2g."
+    },
+    footer = {
+      "  ringo start",
+      "  ringo start --data data/4ad594cc5efbab13f5ff471b5d16b9c6 --host 10.0.0.2 --join"
+          + " 10.0.0.1:25520",
+      "  RINGO_JAVA_OPTS=-Xmx2g ringo start --set ringo.log.level=DEBUG"
+    })
+public final class StartCommand implements Callable<Integer> {
+
+  @ArgGroup private Place place = new Place();
+
+  private static final class Place {
+
+    @Option(
+        names = "--id",
+        paramLabel = "HEX32",
+        description = "The id of an in-memory node, which is its position on the ring; by default a"
+            + " random one.")
+    private Optional<NodeId> id = Optional.empty();
+
+    @Option(
+        names = "--data",
+        paramLabel = "NODE_DIR",
+        description =
+            "The node's directory, or one in which the node finds or creates its directory."
+            + " Without it the node keeps its data in memory. A node that lost its disk comes"
+            + " back with an empty directory that is named by its id.")
+    private Optional<Path> data = Optional.empty();
+  }
+
+  @Option(
+      names = "--join",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      description = {
+        "Cluster addresses of nodes to join; without them the node returns to its last cluster, or"
+            + " starts a new one.",
+        "If all nodes get the same list of all nodes, the first listed starts the cluster."
+      })
+  private List<Endpoint> join = List.of();
+
+  @Option(
+      names = "--invitation",
+      paramLabel = "WORD",
+      converter = InvitationConverter.class,
+      defaultValue = "${env:RINGO_INVITATION}",
+      description =
+          "Joins the node that made the invitation, which 'ringo invite' prints, and gets"
+              + " certificates from it.")
+  private Optional<Invitation> invitation = Optional.empty();
+
+  static final class InvitationConverter implements ITypeConverter<Invitation> {
+
+    @Override
+    public Invitation convert(String text) {
+      try {
+        return Invitation.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException("this is not an invitation: 'ringo invite' prints one");
+      }
+    }
+  }
+
+  @Option(
+      names = "--until-stdin-ends",
+      hidden = true,
+      description = "Shuts down gracefully when standard input is closed; used by start-nodes.")
+  private boolean untilStdinEnds;
+
+  @Mixin private AddressOptions addresses;
+
+  /** Returns the given settings. Options override the file. */
+  GivenSettings given() {
+    return addresses
+        .given()
+        .with("--id", GivenSettings.DATA, place.id.map(inMemory -> ""))
+        .with("--data", GivenSettings.DATA, place.data.map(Path::toString))
+        .with("--invitation", GivenSettings.INVITATION, invitation.map(Invitation::toString))
+        .with(
+            "--join",
+            GivenSettings.JOIN,
+            Optional.of(join.stream().map(Endpoint::toString).toList()).filter(l -> !l.isEmpty()));
+  }
+
+  /** Returns the settings of the node that would start. Creates no files. */
+  Config config() {
+    NodeConfig.checkSurroundings(addresses.configFile());
+    GivenSettings given = given();
+    Optional<Path> data = given.text(GivenSettings.DATA).map(Path::of);
+    Config last = data.flatMap(LastAddress::asSettings).orElse(ConfigFactory.empty());
+    return NodeConfig.withDefaults(given.all().withFallback(last), data.isPresent());
+  }
+
+  @Override
+  public Integer call() {
+    NodeConfig.checkSurroundings(addresses.configFile());
+    GivenSettings given = given();
+    join = given.join();
+    invitation = given.invitation();
+    Optional<NodeDirectory> directory =
+        given.text(GivenSettings.DATA).map(Path::of).map(this::open);
+    NodeOptions options =
+        new NodeOptions(
+            directory.map(NodeDirectory::node).or(() -> place.id).orElseGet(NodeId::random),
+            directory,
+            addresses.address(
+                () ->
+                    directory.flatMap(found -> LastAddress.in(found.path()).read()).or(this::here)),
+            join.isEmpty() ? inviting() : join,
+            addresses.configFile(),
+            Stream.concat(ownCertificates(given, directory), addresses.settings().stream())
+                .toList());
+    if (!options.address().isReachedBy(options.join())) {
+      throw CommandFailure.usage(
+          "--join: %s cannot reach this node at %s: add --host with the address of this machine"
+              .formatted(options.join().get(0), options.cluster()));
+    }
+    return NodeRun.run(options, invitation, untilStdinEnds, System.out);
+  }
+
+  /** Returns the setting for the certificates of an invited node, unless another one is given. */
+  private Stream<String> ownCertificates(GivenSettings given, Optional<NodeDirectory> directory) {
+    String setting = "ringo.tls.directory";
+    boolean hasOther = invitation.isEmpty() || given.text(setting).isPresent();
+    return directory
+        .filter(found -> !hasOther)
+        .map(found -> setting + "=" + found.path().resolve("tls").toAbsolutePath())
+        .stream();
+  }
+
+  /** Returns the address at which the inviting node reaches this one. */
+  private Optional<NodeAddress> here() {
+    return invitation.map(from -> NodeAddress.DEFAULT.at(InvitedNode.ownHost(from)));
+  }
+
+  private List<Endpoint> inviting() {
+    return invitation.map(from -> new Endpoint(from.host(), from.port())).stream().toList();
+  }
+
+  private NodeDirectory open(Path path) {
+    try {
+      Optional<Path> found = NodeDirectory.find(path);
+      if (join.isEmpty() && invitation.isEmpty() && found.map(NodeDirectory::isNew).orElse(true)) {
+        throw CommandFailure.usage(
+            ("--data: %s is empty, and does not say which cluster the node belongs to. Add"
+            + " --join HOST:PORT of a running node. For the first node of a new cluster, 'ringo"
+            + " create-node' creates a directory")
+                .formatted(path));
+      }
+      return found.isPresent()
+          ? NodeDirectory.open(found.get())
+          : NodeDirectory.create(path, NodeId.random());
+    } catch (IOException e) {
+      throw CommandFailure.usage("--data: " + e.getMessage());
+    }
+  }
+}

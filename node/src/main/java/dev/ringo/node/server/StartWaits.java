@@ -1,0 +1,148 @@
+package dev.ringo.node.server;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.CoordinatedShutdown.Reason;
+import akka.actor.typed.ActorSystem;
+import dev.ringo.node.cli.CommandFailure;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The waits during a start. If the actor system ends meanwhile, a failure explains why. */
+final class StartWaits {
+
+  static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final ActorSystem<?> system;
+  private final NodeOptions options;
+
+  /** Completes when the actor system should have ended some time ago. */
+  private final CompletableFuture<Done> late = new CompletableFuture<>();
+
+  private Duration limit = Duration.ofMinutes(1);
+  private long since = System.nanoTime();
+
+  /**
+   * Creates the waits for a node.
+   *
+   * @param endLimit the time in which the actors have to end after all else has stopped
+   */
+  StartWaits(ActorSystem<?> system, NodeOptions options, Duration endLimit) {
+    this.system = system;
+    this.options = options;
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseActorSystemTerminate(),
+            "ringo-end-limit",
+            () -> {
+              late.completeOnTimeout(Done.done(), endLimit.toMillis(), TimeUnit.MILLISECONDS);
+              return CompletableFuture.completedFuture(Done.done());
+            });
+  }
+
+  void within(Duration newLimit) {
+    limit = newLimit;
+    since = System.nanoTime();
+  }
+
+  <T> T until(String doing, CompletionStage<T> step) {
+    CompletableFuture<T> future = step.toCompletableFuture();
+    if (!upTo(limit.minusNanos(System.nanoTime() - since), future)) {
+      throw CommandFailure.failed(
+          "not ready within %d s: still %s (ringo.node.start-timeout sets the time)"
+              .formatted(limit.toSeconds(), doing));
+    }
+    return future.join();
+  }
+
+  /** Waits for a step up to a limit. Returns whether the step is done. */
+  boolean upTo(Duration most, CompletableFuture<?> step) {
+    try {
+      CompletableFuture.anyOf(step, ended()).get(most.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new CompletionException(e.getCause());
+    } catch (InterruptedException e) {
+      throw new CancellationException("interrupted");
+    }
+    if (!step.isDone()) {
+      forTheEnd();
+      throw new Stopped();
+    }
+    return true;
+  }
+
+  /** Runs a step. If it fails because the actor system ends, reports the reason for the end. */
+  void unlessItEnds(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
+        throw e;
+      }
+      forTheEnd();
+      throw new Stopped();
+    }
+  }
+
+  <T> T untilBound(String option, Endpoint at, CompletionStage<T> bound) {
+    try {
+      return until("binding " + at, bound);
+    } catch (CompletionException e) {
+      throw StartFailures.explain(e.getCause(), option, at);
+    }
+  }
+
+  /** Waits for the end of the actor system. Fails unless the end was requested. */
+  void forTheEnd() {
+    CompletableFuture.anyOf(ended(), late).join();
+    if (!ended().isDone()) {
+      throw CommandFailure.failed("the node was stopped, but its actor system did not terminate");
+    }
+    Reason reason =
+        CoordinatedShutdown.get(system)
+            .getShutdownReason()
+            .orElse(CoordinatedShutdown.unknownReason());
+    if (reason.equals(CoordinatedShutdown.clusterDowningReason())) {
+      throw CommandFailure.downed(
+          ("the cluster continued without this node, %s: it could not be reached, or it was"
+            + " in a minority")
+              .formatted(options.cluster()));
+    }
+    if (reason.equals(CoordinatedShutdown.incompatibleConfigurationDetectedReason())) {
+      throw CommandFailure.failed(
+          ("the cluster of --join %s has incompatible settings or an incompatible release;"
+            + " its log says which")
+              .formatted(joined()));
+    }
+    if (!(reason instanceof OrderlyStop.StopRequested)
+        && !reason.equals(CoordinatedShutdown.clusterLeavingReason())) {
+      throw CommandFailure.failed("the node stopped unexpectedly: " + reason);
+    }
+  }
+
+  CommandFailure notTakenIn(Duration joinLimit) {
+    return CommandFailure.failed(
+        ("no node of --join %s accepted this one within %d s: check that a node is running"
+            + " there, that this is its cluster port (25520), and that all nodes or none use"
+            + " TLS")
+            .formatted(joined(), joinLimit.toSeconds()));
+  }
+
+  private CompletableFuture<?> ended() {
+    return system.getWhenTerminated().toCompletableFuture();
+  }
+
+  private String joined() {
+    return String.join(",", options.join().stream().map(Endpoint::toString).toList());
+  }
+}

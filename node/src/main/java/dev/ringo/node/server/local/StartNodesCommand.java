@@ -1,0 +1,132 @@
+package dev.ringo.node.server.local;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.server.AddressOptions;
+import dev.ringo.node.server.Endpoint;
+import dev.ringo.node.server.LastAddress;
+import dev.ringo.node.server.NodeAddress;
+import dev.ringo.node.server.NodeConfig;
+import dev.ringo.node.server.Ports;
+import dev.ringo.ring.NodeId;
+import dev.ringo.replica.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "start-nodes",
+    description =
+        "Starts a cluster on this host, with a process and consecutive ports for each node, and"
+            + " runs until it is stopped. RINGO_JAVA_OPTS holds options for the nodes' JVMs.",
+    footer = {
+      "  ringo start-nodes --in-memory 3",
+      "  ringo start-nodes data --nodes 3    creates three nodes in data, the first"
+            + " time",
+      "  ringo start-nodes data              the nodes whose directories are in data"
+    })
+public final class StartNodesCommand implements Callable<Integer> {
+
+  private static final int MOST_NODES = 100;
+
+  @ArgGroup(multiplicity = "1")
+  private Nodes nodes;
+
+  private static final class Nodes {
+
+    @Option(
+        names = "--in-memory",
+        required = true,
+        paramLabel = "N",
+        description = "Starts N nodes that keep their data in memory.")
+    private int inMemory;
+
+    @ArgGroup(exclusive = false, multiplicity = "1")
+    private OnDisk onDisk;
+  }
+
+  private static final class OnDisk {
+
+    @Parameters(
+        paramLabel = "DATA_DIR",
+        description = "Starts the nodes that have a directory here, created by 'ringo create-node'.")
+    private Path dataDirectory;
+
+    @Option(
+        names = "--nodes",
+        paramLabel = "N",
+        description = "Creates new nodes first, until DATA_DIR has N.")
+    private Optional<Integer> wanted = Optional.empty();
+  }
+
+  @Mixin private AddressOptions addresses;
+
+  @Override
+  public Integer call() throws IOException {
+    List<Path> directories = nodes.onDisk == null ? List.of() : directories(nodes.onDisk);
+    int count = nodes.onDisk == null ? nodes.inMemory : directories.size();
+    if (count < 1 || count > MOST_NODES) {
+      throw CommandFailure.usage(
+          nodes.onDisk == null
+              ? "--in-memory %d: must be 1 to %d nodes".formatted(count, MOST_NODES)
+              : "%s has the directories of %d nodes, but needs 1 to %d: '--nodes 3' creates three"
+                  .formatted(nodes.onDisk.dataDirectory, count, MOST_NODES));
+    }
+    NodeAddress first = addresses.address(() -> LastAddress.firstOf(directories));
+    first.ports().forEach((option, port) -> requirePorts(option, port, count));
+    NodeConfig.check(addresses.configFile(), addresses.settings());
+    Optional<Path> data = Optional.ofNullable(nodes.onDisk).map(onDisk -> onDisk.dataDirectory);
+    for (int number = 0; number < count; number++) {
+      Ports.requireFree(first.host(), first.plus(number).ports());
+    }
+    SharedCertificates certificates = SharedCertificates.prepare(addresses, first, data);
+    return new Fleet(count, directories, first, certificates).run(System.out, System.err);
+  }
+
+  private static List<Path> directories(OnDisk onDisk) throws IOException {
+    Path parent = onDisk.dataDirectory;
+    if (onDisk.wanted.isPresent()) {
+      int wanted = onDisk.wanted.get();
+      if (wanted < 1 || wanted > MOST_NODES) {
+        throw CommandFailure.usage(
+            "--nodes %d: must be 1 to %d nodes".formatted(wanted, MOST_NODES));
+      }
+      Files.createDirectories(parent);
+      for (int count = directoriesIn(parent).size(); count < wanted; count++) {
+        NodeDirectory.create(parent, NodeId.random());
+      }
+    }
+    return directoriesIn(parent);
+  }
+
+  private static List<Path> directoriesIn(Path parent) {
+    try (Stream<Path> found = Files.list(parent)) {
+      return found
+          .filter(NodeDirectory::isNamedByNode)
+          .filter(Files::isDirectory)
+          .sorted()
+          .toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw CommandFailure.usage(CommandFailure.reason(e));
+    }
+  }
+
+  private static void requirePorts(String option, int first, int count) {
+    if (first < 1 || first + count - 1 > Endpoint.LAST_PORT) {
+      throw CommandFailure.usage(
+          "%s %d: %d ports from there on are not within 1 to %d"
+              .formatted(option, first, count, Endpoint.LAST_PORT));
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package dev.ringo.node.server.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValueType;
+import dev.ringo.node.cli.CommandFailure;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The known settings with their defaults, against which all settings are checked. */
+public record KnownSettings(Config defaults) {
+
+  /** Settings that only command-line options can change, with these options. */
+  private static final Map<String, String> BY_OPTION =
+      Map.of(
+          "akka.remote.artery.canonical.hostname", "--host",
+          "akka.remote.artery.canonical.port", "--port",
+          "ringo.http.host", "--host",
+          "ringo.journal.directory", "--data",
+          "akka.cluster.seed-nodes", "--join",
+          "akka.cluster.roles", "--id");
+
+  /** Groups in which users choose the names. */
+  private static final List<String> OPEN_GROUPS =
+      List.of(
+          "akka.actor.serializers.",
+          "akka.actor.serialization-bindings.",
+          "akka.actor.serialization-identifiers.",
+          "akka.serialization.jackson.");
+
+  private static final String RINGO = "ringo";
+  private static final String AKKA = "akka";
+  private static final String SYSTEM_PROPERTIES = "system properties";
+
+  /** Whether a top-level name is {@code akka} or {@code ringo}, which may be misspelt. */
+  public static boolean isGroup(String name) {
+    return SimilarKeys.isSpellingOf(name, AKKA) || SimilarKeys.isSpellingOf(name, RINGO);
+  }
+
+  /** Parses assignments such as {@code key=value}. */
+  public Config parse(List<String> assignments) {
+    Config changes = ConfigFactory.empty();
+    for (String assignment : assignments) {
+      int equals = assignment.indexOf('=');
+      if (equals < 1) {
+        throw CommandFailure.usage("--set " + assignment + ": must be KEY=VALUE");
+      }
+      String key = assignment.substring(0, equals).strip();
+      String value = assignment.substring(equals + 1).strip();
+      changes = changes.withValue(key, read(key, value));
+    }
+    return changes;
+  }
+
+  private ConfigValue read(String key, String value) {
+    ConfigValue text = ConfigValueFactory.fromAnyRef(value, "--set");
+    return require("--set " + key, key, text) == SettingKind.LIST
+        ? ConfigValueFactory.fromIterable(listOf(value), "--set")
+        : text;
+  }
+
+  private static List<String> listOf(String value) {
+    String items =
+        value.startsWith("[") && value.endsWith("]")
+            ? value.substring(1, value.length() - 1)
+            : value;
+    return Arrays.stream(items.split(",", -1))
+        .map(String::strip)
+        .filter(s -> !s.isEmpty())
+        .toList();
+  }
+
+  /**
+   * Checks the settings of Ringo, and those of Akka that an option overrides. Other unknown keys
+   * may belong to plugins, so they are wrong only if they look like a known key.
+   */
+  public void check(Config all) {
+    for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(all.root()).entrySet()) {
+      check(List.of(entry.getKey()), entry.getValue());
+    }
+  }
+
+  private void check(List<String> names, ConfigValue value) {
+    if (value instanceof ConfigObject group) {
+      new TreeMap<>(group).forEach((name, child) -> check(append(names, name), child));
+      return;
+    }
+    String key = ConfigUtil.joinPath(names);
+    ConfigValue byDefault = find(names);
+    if (value.equals(byDefault)) {
+      return;
+    }
+    if (names.get(0).equals(RINGO) || BY_OPTION.containsKey(key)) {
+      require(place(key, value), key, value);
+    } else if (byDefault == null && OPEN_GROUPS.stream().noneMatch(key::startsWith)) {
+      Optional<String> meant = meantBy(names, value);
+      if (meant.isPresent()) {
+        throw unknown(place(key, value), meant);
+      }
+    }
+  }
+
+  private static List<String> append(List<String> names, String name) {
+    List<String> all = new ArrayList<>(names);
+    all.add(name);
+    return all;
+  }
+
+  /** Returns the known key that a key misspells, or gives without the group {@code ringo}. */
+  private Optional<String> meantBy(List<String> names, ConfigValue value) {
+    Optional<String> whole =
+        isGroup(names.get(0)) ? SimilarKeys.corrected(names, defaults) : Optional.empty();
+    Config ringo = defaults.getConfig(RINGO);
+    // Other groups may hold the variables of the file.
+    boolean lacksRingo = !isSystemProperty(value) && ringo.root().containsKey(names.get(0));
+    return whole.isEmpty() && lacksRingo
+        ? SimilarKeys.corrected(names, ringo).map(key -> RINGO + "." + key)
+        : whole;
+  }
+
+  private static boolean isSystemProperty(ConfigValue value) {
+    return value.origin().description().equals(SYSTEM_PROPERTIES);
+  }
+
+  private static String place(String key, ConfigValue value) {
+    return isSystemProperty(value) ? "-D" + key : value.origin().description() + ": " + key;
+  }
+
+  /** Returns the type of a setting. Fails with the setting's place if it is unknown or wrong. */
+  SettingKind require(String place, String key, ConfigValue value) {
+    if (BY_OPTION.containsKey(key)) {
+      throw CommandFailure.usage(place + ": this setting is determined by " + BY_OPTION.get(key));
+    }
+    ConfigValue byDefault = find(namesIn(place, key));
+    if (byDefault == null) {
+      throw unknown(place, SimilarKeys.closest(key, defaults));
+    }
+    if (byDefault.valueType() == ConfigValueType.OBJECT) {
+      throw CommandFailure.usage(
+          place
+              + ": this is a group of settings: "
+              + String.join(", ", new TreeMap<>((ConfigObject) byDefault).keySet()));
+    }
+    SettingKind kind = SettingKind.of(byDefault);
+    if (!kind.allows(value, !key.startsWith(RINGO + "."))) {
+      throw CommandFailure.usage(
+          "%s=%s: must be %s (default: %s)"
+              .formatted(place, value.unwrapped(), kind.allowed(), byDefault.unwrapped()));
+    }
+    return kind;
+  }
+
+  /** Returns a default value or a group of settings, or null if it does not exist. */
+  private ConfigValue find(List<String> names) {
+    ConfigValue value = defaults.root();
+    for (String name : names) {
+      value = value instanceof ConfigObject group ? group.get(name) : null;
+    }
+    return value;
+  }
+
+  private static CommandFailure unknown(String place, Optional<String> meant) {
+    String hint =
+        meant
+            .map(similar -> "did you mean " + similar + "?")
+            .orElse("docs/configuration.md lists all settings");
+    return CommandFailure.usage(place + ": there is no such setting; " + hint);
+  }
+
+  private static List<String> namesIn(String place, String key) {
+    try {
+      return ConfigUtil.splitPath(key);
+    } catch (ConfigException e) {
+      throw CommandFailure.usage(place + ": this is not the name of a setting");
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package dev.ringo.node.server.tls;
+
+import dev.ringo.format.file.Disk;
+import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.Pem;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Date;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Certificates of nodes, and the certificate authority that a cluster creates for itself. */
+public final class OwnCertificates {
+
+  private static final Logger LOG = LoggerFactory.getLogger(OwnCertificates.class);
+  private static final Duration AUTHORITY_VALID = Duration.ofDays(3653);
+  private static final Duration VALID = Duration.ofDays(365);
+
+  /** Remaining validity at which a certificate is renewed. */
+  private static final Duration RENEWED_BEFORE = VALID.dividedBy(3);
+
+  /** Time by which certificates are valid earlier, as the clocks of other machines may be slow. */
+  private static final Duration SLOW_CLOCKS = Duration.ofHours(1);
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final int SERIAL_BITS = 127;
+
+  /** The subject that distinguishes these certificates from an operator's. */
+  private static final String SUBJECT = "CN=Ringo node";
+
+  private OwnCertificates() {}
+
+  /** Creates a certificate authority. */
+  public static Authority newAuthority() throws IOException {
+    byte[] number = new byte[4];
+    RANDOM.nextBytes(number);
+    X500Name name = new X500Name("CN=Ringo CA " + new BigInteger(1, number).toString(16));
+    try {
+      KeyPair keys = newKeys();
+      X509v3CertificateBuilder builder = builder(name, name, keys.getPublic(), AUTHORITY_VALID);
+      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+      builder.addExtension(
+          Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+      return new Authority(
+          Pem.text("CERTIFICATE", signed(builder, keys.getPrivate())),
+          Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    } catch (GeneralSecurityException | OperatorCreationException e) {
+      throw new IOException(e);
+    }
+  }
+
+  /**
+   * Creates a certificate for a node, unless its directory has one from the authority that names
+   * the host and stays valid for long enough. Never replaces an operator's certificate.
+   *
+   * @param host the name or address at which clients and other nodes reach the node
+   */
+  public static void renew(Path directory, Authority authority, String host) throws IOException {
+    Path file = directory.resolve("tls.crt");
+    Set<String> names = namesOf(host);
+    X509Certificate issuer = authority.certificate();
+    try {
+      PublicKey key;
+      if (Files.exists(file)) {
+        X509Certificate last = Pem.certificates(Files.readString(file)).get(0);
+        if (!last.getSubjectX500Principal().getName().equals(SUBJECT)
+            || isGood(last, issuer, names)) {
+          return;
+        }
+        key = last.getPublicKey();
+      } else {
+        putKeyAside(directory.resolve("tls.key"));
+        KeyPair keys = newKeys();
+        Authority.writeNodeKey(directory, Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        key = keys.getPublic();
+      }
+      String chain =
+          Pem.text("CERTIFICATE", issue(authority, issuer, key, names))
+              + Pem.text("CERTIFICATE", issuer.getEncoded());
+      Disk.replace(file, chain.getBytes(StandardCharsets.US_ASCII));
+    } catch (GeneralSecurityException | OperatorCreationException e) {
+      throw new IOException(e);
+    }
+  }
+
+  /** Renames a key that has no certificate, as it may be an operator's. */
+  private static void putKeyAside(Path key) throws IOException {
+    if (Files.exists(key)) {
+      Path aside = Files.move(key, key.resolveSibling("tls.key.old-" + System.currentTimeMillis()));
+      LOG.warn("{} had no tls.crt: it is now {}, and the node generates a new key", key, aside);
+    }
+  }
+
+  private static boolean isGood(X509Certificate last, X509Certificate issuer, Set<String> names) {
+    try {
+      // The clock may have been fast when the certificate was made.
+      last.checkValidity();
+      last.verify(issuer.getPublicKey());
+      Collection<List<?>> named = last.getSubjectAlternativeNames();
+      return named != null
+          && named.stream().map(name -> name.get(1)).toList().containsAll(names)
+          && Instant.now().plus(RENEWED_BEFORE).isBefore(last.getNotAfter().toInstant());
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Returns the host's name and IP, and the names that this machine has for itself. */
+  private static Set<String> namesOf(String host) throws IOException {
+    Set<String> names = new LinkedHashSet<>();
+    if (!isAddress(host)) {
+      names.add(host);
+    }
+    names.add(InetAddress.getByName(host).getHostAddress());
+    names.addAll(List.of("localhost", "127.0.0.1"));
+    return names;
+  }
+
+  private static byte[] issue(
+      Authority authority, X509Certificate issuer, PublicKey key, Set<String> names)
+      throws IOException, GeneralSecurityException, OperatorCreationException {
+    X509v3CertificateBuilder builder =
+        builder(
+            X500Name.getInstance(issuer.getSubjectX500Principal().getEncoded()),
+            new X500Name(SUBJECT),
+            key,
+            VALID);
+    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+    builder.addExtension(
+        Extension.authorityKeyIdentifier,
+        false,
+        new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer));
+    builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+    builder.addExtension(
+        Extension.extendedKeyUsage,
+        false,
+        new ExtendedKeyUsage(
+            new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
+    builder.addExtension(
+        Extension.subjectAlternativeName,
+        false,
+        new GeneralNames(
+            names.stream().map(OwnCertificates::generalName).toArray(GeneralName[]::new)));
+    return signed(builder, authority.privateKey());
+  }
+
+  private static GeneralName generalName(String name) {
+    return new GeneralName(isAddress(name) ? GeneralName.iPAddress : GeneralName.dNSName, name);
+  }
+
+  private static boolean isAddress(String host) {
+    return host.indexOf(':') >= 0 || host.matches("[\\d.]+");
+  }
+
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, PublicKey key, Duration valid)
+      throws IOException, GeneralSecurityException {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    X509v3CertificateBuilder builder =
+        new JcaX509v3CertificateBuilder(
+            issuer,
+            new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE),
+            Date.from(now.minus(SLOW_CLOCKS)),
+            Date.from(now.plus(valid)),
+            subject,
+            key);
+    return builder.addExtension(
+        Extension.subjectKeyIdentifier,
+        false,
+        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+  }
+
+  private static byte[] signed(X509v3CertificateBuilder builder, PrivateKey key)
+      throws IOException, OperatorCreationException {
+    return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)).getEncoded();
+  }
+
+  private static KeyPair newKeys() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
+  }
+}

@@ -1,0 +1,2 @@
+/** The certificates that nodes create for themselves. */
+package dev.ringo.node.server.tls;

@@ -1,2 +1,0 @@
-/** The commands for tables: requests to a gateway. */
-package dev.ringo.node.table;

@@ -1,2 +1,0 @@
-/** The certificates that nodes create for themselves. */
-package dev.ringo.node.tls;

@@ -1,0 +1,227 @@
+package dev.ringo.node.cli.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.ExternalValue;
+import dev.ringo.format.Frame;
+import dev.ringo.format.ValueDigest;
+import dev.ringo.node.CommandRun;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.server.tls.OwnCertificates;
+import dev.ringo.proof.ChunkRoot;
+import dev.ringo.proof.DomainState;
+import dev.ringo.proof.GrowthProof;
+import dev.ringo.proof.MerkleTree;
+import dev.ringo.proof.ProvenEntry;
+import dev.ringo.proof.SignedState;
+import dev.ringo.proof.ValuesProof;
+import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.Certificates;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CheckProofCommandTest {
+
+  private static final byte[] KEY = "greeting".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] SHORT = "hello, world".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] LONG = new byte[300_000];
+
+  @TempDir private Path directory;
+
+  private final List<byte[]> entries = new ArrayList<>();
+  private Path authority;
+
+  @BeforeEach
+  void fillAChunk() throws IOException {
+    Authority own = OwnCertificates.newAuthority();
+    own.write(directory);
+    OwnCertificates.renew(directory, own, "127.0.0.1");
+    authority = directory.resolve("ca.crt");
+    for (int i = 1; i < 10; i++) {
+      entries.add(Frame.encode(new EntryId(i), 0, new byte[] {(byte) i}, new byte[i]));
+    }
+    entries.add(Frame.encode(new EntryId(10), 0, KEY, SHORT));
+    ValueDigest digest = new ValueDigest();
+    digest.add(ByteBuffer.wrap(LONG));
+    ExternalValue value = digest.describe(new EntryId(11));
+    ByteArrayOutputStream inAFile = new ByteArrayOutputStream();
+    inAFile.writeBytes(value.note());
+    inAFile.writeBytes(value.frame(new EntryId(11), KEY));
+    entries.add(inAFile.toByteArray());
+  }
+
+  private MerkleTree.Hashes hashes() {
+    List<byte[]> leaves =
+        entries.stream()
+            .map(entry -> MerkleTree.leaf(ErasedEntry.hash(entry, 0, entry.length)))
+            .toList();
+    return (from, to) -> MerkleTree.root(leaves.subList((int) from, (int) to));
+  }
+
+  private ChunkRoot rootOf(int size) {
+    return ChunkRoot.of(0, size, hashes().over(0, size), ChunkRoot.NONE);
+  }
+
+  private SignedState signed(ChunkRoot log) {
+    String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    Certificates.Signer signer = Certificates.in(directory).signer();
+    return SignedState.of(
+        new DomainState("a", "00ff00ff00ff00ff", now, log), signer.chain(), signer::sign);
+  }
+
+  private byte[] proofOf(int index) throws IOException {
+    return proofOf(ProvenEntry.of(index, entries.get(index - 1), pathTo(index)));
+  }
+
+  private List<byte[]> pathTo(int index) {
+    return MerkleTree.inclusion(hashes(), index - 1, entries.size());
+  }
+
+  private byte[] proofOf(ProvenEntry entry) throws IOException {
+    return new ObjectMapper()
+        .writeValueAsBytes(new ValuesProof(signed(rootOf(entries.size())), List.of(entry)));
+  }
+
+  /** Returns the proof of an entry, with other bytes as the part before its value. */
+  private byte[] forged(int index, byte[] beforeValue) throws IOException {
+    ProvenEntry right = ProvenEntry.of(index, entries.get(index - 1), pathTo(index));
+    String bytes = HexFormat.of().formatHex(beforeValue);
+    return proofOf(new ProvenEntry(index, bytes, right.path()));
+  }
+
+  private CommandRun check(byte[] proof, byte[] value) throws IOException {
+    Path proofFile = Files.write(directory.resolve("proof"), proof);
+    Path valueFile = Files.write(directory.resolve("value"), value);
+    return CommandRun.of(
+        "check-proof", proofFile.toString(), valueFile.toString(), "--ca", authority.toString());
+  }
+
+  private static byte[] changed(byte[] bytes, int at) {
+    byte[] changed = bytes.clone();
+    changed[at] ^= (byte) (1 << at % Byte.SIZE);
+    return changed;
+  }
+
+  @Test
+  void aChangeAnywhereInTheProofIsFound() throws IOException {
+    byte[] proof = proofOf(10);
+    CommandRun right = check(proof, SHORT);
+    assertThat(right.err()).isEmpty();
+    assertThat(right.out()).contains("'greeting' in a had this value", "Ringo node");
+    int certificates = new String(proof, StandardCharsets.UTF_8).indexOf("-----BEGIN");
+    int signature = new String(proof, StandardCharsets.UTF_8).indexOf("\"signature");
+    for (int at = 0; at < proof.length; at += at > certificates && at < signature ? 37 : 1) {
+      assertThat(check(changed(proof, at), SHORT).code()).as("byte %d", at).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aChangeAnywhereInTheValueIsFound() throws IOException {
+    for (int at = 0; at < SHORT.length; at++) {
+      assertThat(check(proofOf(10), changed(SHORT, at)).code()).isEqualTo(1);
+    }
+    assertThat(check(proofOf(11), LONG).code()).isZero();
+    assertThat(check(proofOf(11), changed(LONG, 280_000)).err()).contains("not proven");
+    assertThat(check(proofOf(11), SHORT).err()).contains("not proven");
+  }
+
+  @Test
+  void aPartOfTheValueIsNotTheValue() throws IOException {
+    byte[] entry = entries.get(9);
+    int last = entry.length - Frame.MAGIC_BYTES;
+    byte[] beforeWorld = Arrays.copyOf(entry, last - "world".length());
+    byte[] world = "world".getBytes(StandardCharsets.UTF_8);
+    assertThat(check(forged(10, beforeWorld), world).err()).contains("not proven");
+  }
+
+  @Test
+  void theDescriptionOfALongValueIsNotTheValue() throws IOException {
+    byte[] entry = entries.get(10);
+    EntryScan scan = new EntryScan(entry, 0);
+    scan.next();
+    byte[] description = scan.frame().value();
+    int valueAt = entry.length - Frame.MAGIC_BYTES - description.length;
+    assertThat(check(forged(11, Arrays.copyOf(entry, valueAt)), description).err())
+        .contains("not proven");
+  }
+
+  @Test
+  void aHashInPlaceOfAnErasedEntryProvesNoOtherValue() throws IOException {
+    byte[] entry = entries.get(10);
+    ByteBuffer hash = ByteBuffer.wrap(ErasedEntry.hash(entry, 0, entry.length));
+    EntryId firstOfHash = new EntryId(hash.getLong());
+    byte[] rest = new byte[hash.remaining()];
+    hash.get(rest);
+    byte[] note = Frame.encode(firstOfHash, Frame.NOTE | Frame.ERASED, new byte[0], rest);
+    byte[] never = "never stored".getBytes(StandardCharsets.UTF_8);
+    byte[] head = Frame.beforeValue(new EntryId(11), 0, KEY, never.length, Frame.crcOf(never));
+    ByteArrayOutputStream both = new ByteArrayOutputStream();
+    both.writeBytes(note);
+    both.writeBytes(head);
+    assertThat(check(forged(11, both.toByteArray()), never).err()).contains("not proven");
+  }
+
+  @Test
+  void anotherAuthorityIsNotTrusted() throws IOException {
+    byte[] proof = proofOf(10);
+    OwnCertificates.newAuthority().write(Files.createDirectory(directory.resolve("other")));
+    authority = directory.resolve("other").resolve("ca.crt");
+    assertThat(check(proof, SHORT).err()).contains("the signature cannot be trusted");
+  }
+
+  @Test
+  void aDomainThatLostEntriesHasNotGrown() throws IOException {
+    ChunkRoot earlier = rootOf(7);
+    Path before = write("before", GrowthProof.of(signed(earlier), earlier, List.of(), List.of()));
+    Path right = write("right", growthSince(earlier));
+    assertThat(checkGrowth(right, before).out()).contains("had only been appended to since");
+
+    entries.remove(3);
+    Path lost = write("lost", growthSince(rootOf(7)));
+    assertThat(checkGrowth(lost, before).err()).contains("does not extend the state");
+    assertThat(checkGrowth(write("forged", growthSince(earlier)), before).err())
+        .contains("has lost or changed earlier entries");
+  }
+
+  @Test
+  void anArgumentThatTheProofSaysNothingAboutIsRefused() throws IOException {
+    ChunkRoot root = rootOf(7);
+    Path whole = write("whole", GrowthProof.of(signed(root), root, List.of(), List.of()));
+    CommandRun withValue = check(Files.readAllBytes(whole), SHORT);
+    assertThat(check(proofOf(10), SHORT).code()).isZero();
+    String proof = directory.resolve("proof").toString();
+    String value = directory.resolve("value").toString();
+    CommandRun withSince = CommandRun.of("check-proof", proof, value, "--since", whole.toString());
+    assertThat(List.of(withValue.code(), withSince.code())).containsOnly(ExitCode.USAGE);
+  }
+
+  private GrowthProof growthSince(ChunkRoot earlier) {
+    List<byte[]> path = MerkleTree.consistency(hashes(), earlier.entries(), entries.size());
+    return GrowthProof.of(signed(rootOf(entries.size())), earlier, path, List.of());
+  }
+
+  private Path write(String name, GrowthProof proof) throws IOException {
+    return Files.write(directory.resolve(name), new ObjectMapper().writeValueAsBytes(proof));
+  }
+
+  private static CommandRun checkGrowth(Path proof, Path before) {
+    return CommandRun.of("check-proof", proof.toString(), "--since", before.toString());
+  }
+}

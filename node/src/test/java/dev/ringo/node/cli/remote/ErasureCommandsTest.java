@@ -1,0 +1,82 @@
+package dev.ringo.node.cli.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.node.CommandRun;
+import dev.ringo.node.FakeGateway;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An erasure of 1 June, and two groups of backups. The second one began on 2 June. */
+final class ErasureCommandsTest {
+
+  private static final String ERASURE =
+      "{\"id\":\"x\",\"domain\":\"d\",\"path\":\"d\",\"time\":\"2026-06-01T00:00:00Z\",\"done\":[\"n\"],"
+          + "\"working\":[],\"away\":[]%s}";
+
+  private static final String BACKUPS =
+      "[{\"target\":\"/b\",\"begin\":\"2026-05-01T00:00:00Z\",\"first\":\"2026-05-01T00:00:00Z\","
+          + "\"last\":\"2026-06-01T12:00:00Z\",\"number\":3},{\"target\":\"/b\",\"begin\":"
+          + "\"2026-06-02T00:00:00Z\",\"first\":\"2026-06-02T00:00:00Z\",\"last\":"
+          + "\"2026-06-02T00:00:00Z\",\"number\":1}]";
+
+  private static final String OLD = "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total";
+
+  @AutoClose private final FakeGateway gateway = new FakeGateway();
+
+  @BeforeEach
+  void answer() {
+    String value = Base64.getEncoder().encodeToString(BACKUPS.getBytes(StandardCharsets.UTF_8));
+    gateway
+        .on(
+            "GET /mon/table/ringo.backups",
+            200,
+            "{\"path\":\"p\",\"value\":\"" + value + "\"}\n{\"end\":true}\n")
+        .on("GET /mon/erasures", 200, ERASURE.formatted("") + "\n{\"end\":true,\"erasures\":1}\n")
+        .on("DELETE /mon/data/d/k", 200, ERASURE.formatted(",\"values\":2"));
+  }
+
+  private String run(String command) {
+    CommandRun run = CommandRun.of((command + " --url " + gateway.url()).split(" ", -1));
+    assertThat(run.code()).as(run.err()).isZero();
+    return run.out();
+  }
+
+  @Test
+  void backupsThatWereReadBeforeAnErasureMayHaveTheKey() {
+    assertThat(run("erase d k"))
+        .isEqualTo("erased: 2 values, on 1 nodes\nmay be in backups: " + OLD + "\n");
+    assertThat(run("erasures")).contains(OLD).doesNotContain("2026-06-02");
+    assertThat(run("erasures --json")).contains("\"backups\":[{\"target\":\"/b\",\"backups\":3,");
+  }
+
+  @Test
+  void backupsInARemovedPlaceAreNamedNoMore() {
+    gateway.on(
+        "DELETE /mon/table/ringo.backups/p",
+        exchange -> {
+          gateway.on("GET /mon/table/ringo.backups", 200, "{\"end\":true}\n");
+          FakeGateway.answer(exchange, 200, "{}".getBytes(StandardCharsets.UTF_8));
+        });
+    assertThat(run("erasures --forget /b")).contains("none").doesNotContain("/b");
+    String[] again = {"erasures", "--forget", "/b", "--url", gateway.url()};
+    assertThat(CommandRun.of(again).err()).contains("no backups are known in /b");
+  }
+
+  @Test
+  void anErasureIsReportedAlthoughTheBackupsAreUnknown() {
+    gateway.on("GET /mon/table/ringo.backups", 403, "{\"code\":\"forbidden\",\"message\":\"No.\"}");
+    assertThat(run("erase d k")).contains("erased: 2", "may be in backups, which are unknown: No.");
+  }
+
+  @Test
+  void aClusterWithoutBackupsHasNone() {
+    gateway.on(
+        "GET /mon/table/ringo.backups", 404, "{\"code\":\"no-such-table\",\"message\":\"\"}");
+    assertThat(run("erase d k")).isEqualTo("erased: 2 values, on 1 nodes\n");
+    assertThat(run("erasures")).contains("none");
+  }
+}

@@ -1,0 +1,30 @@
+package dev.ringo.node.cli.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.node.FakeGateway;
+import dev.ringo.node.cli.CommandFailure;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+final class GatewayClientTest {
+
+  @Test
+  void requestsThatFailTogetherLeaveTheirGatewayOnce() {
+    try (FakeGateway broken = new FakeGateway();
+        FakeGateway good = new FakeGateway().on("GET /a", 200, "well")) {
+      broken.on("GET /a", exchange -> {});
+      GatewayClient gateway =
+          CommandLine.populateCommand(
+              new GatewayClient(), "--url", broken.url() + "," + good.url());
+      List<Request> together = Stream.generate(() -> gateway.get("/a")).limit(2).toList();
+      for (Request request : together) {
+        assertThatThrownBy(request::text).isInstanceOf(CommandFailure.class);
+      }
+      assertThat(gateway.get("/a").text()).isEqualTo("well");
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package dev.ringo.node.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import dev.ringo.node.server.Endpoint;
+import dev.ringo.node.server.NodeAddress;
+import dev.ringo.node.server.NodeConfig;
+import dev.ringo.node.server.NodeOptions;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class NodeConfigTest {
+
+  private static Config config(List<Endpoint> join, String... settings) {
+    NodeOptions options =
+        new NodeOptions(
+            NodeId.random(),
+            Optional.empty(),
+            new NodeAddress("127.0.0.1", 25520, 15000),
+            join,
+            Optional.empty(),
+            List.of(settings));
+    return NodeConfig.of(options, List.of("some-role"));
+  }
+
+  @Test
+  void optionsSettingsAndDefaultsComeTogether() {
+    Config config =
+        config(List.of(), "ringo.node.join-timeout=7 s", "akka.cluster.gossip-interval=3s");
+    assertThat(config.getString("akka.remote.artery.canonical.hostname")).isEqualTo("127.0.0.1");
+    assertThat(config.getInt("akka.remote.artery.canonical.port")).isEqualTo(25520);
+    assertThat(config.getStringList("akka.cluster.roles")).containsExactly("some-role");
+    assertThat(config.getDuration("akka.cluster.gossip-interval")).isEqualTo(Duration.ofSeconds(3));
+    assertThat(config.getDuration("ringo.node.join-timeout")).isEqualTo(Duration.ofSeconds(7));
+    assertThat(config.getString("akka.cluster.downing-provider-class"))
+        .isEqualTo("dev.ringo.cluster.VotedDowning");
+    assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
+  }
+
+  @Test
+  void anAssignmentWinsOverTheFile(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("c"), "ringo.domain { replicas = 5, max-pending = ${n} }, n = 7");
+    NodeOptions options =
+        new NodeOptions(
+            NodeId.random(),
+            Optional.empty(),
+            new NodeAddress("127.0.0.1", 1, 2),
+            List.of(),
+            Optional.of(file),
+            List.of("ringo.domain.replicas=1"));
+    Config config = NodeConfig.of(options, List.of());
+    assertThat(config.getInt("ringo.domain.replicas")).isEqualTo(1);
+    assertThat(config.getInt("ringo.domain.max-pending")).isEqualTo(7);
+  }
+
+  @Test
+  void whoStartsAClusterLooksLongerForOneThatIsThere() {
+    Endpoint self = new Endpoint("localhost", 25520);
+    Endpoint other = new Endpoint("127.0.0.1", 25521);
+    Duration first = config(List.of(self, other)).getDuration("akka.cluster.seed-node-timeout");
+    Duration second = config(List.of(other, self)).getDuration("akka.cluster.seed-node-timeout");
+    assertThat(first).isGreaterThan(second);
+  }
+}

@@ -1,0 +1,90 @@
+package dev.ringo.client;
+
+import java.util.List;
+
+/**
+ * The reason why a request failed.
+ *
+ * @param message names the problem and the remedy
+ */
+public record Failure(Reason reason, String message) {
+
+  public static final Failure NO_COPY =
+      new Failure(Reason.UNAVAILABLE, "no reachable node has a replica of the domain");
+
+  public static final Failure NO_SUCH_DOMAIN =
+      new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
+
+  public static final Failure NAME_LOOKUP_TIMEOUT =
+      new Failure(
+          Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
+
+  private static final int MOST_NAMES = 5;
+
+  /**
+   * Returns the refusal of a request because too many others are under way.
+   *
+   * @param what the kind of thing that they are for, such as {@code domain}
+   */
+  public static Failure busy(String what) {
+    return new Failure(
+        Reason.BUSY, "too many requests are in flight for this " + what + ": try again later");
+  }
+
+  /**
+   * Whether the same request may succeed a little later. The refused one had no effect: there was
+   * no room for it, or no node, for instance before this member has joined.
+   */
+  public boolean isPassing() {
+    return reason == Reason.BUSY || reason == Reason.NO_NODES;
+  }
+
+  /** Whether the request was valid, so that its failure counts as an error of the cluster. */
+  public boolean isError() {
+    return reason != Reason.NO_SUCH_DOMAIN
+        && reason != Reason.OTHER_KIND
+        && reason != Reason.INVALID;
+  }
+
+  /** Adds the names of missing nodes to the failure of a read, if they may be its cause. */
+  public Failure withMissing(List<String> missing) {
+    boolean mayBeCause = reason == Reason.TIMEOUT || reason == Reason.UNAVAILABLE;
+    if (missing.isEmpty() || !mayBeCause) {
+      return this;
+    }
+    int more = missing.size() - MOST_NAMES;
+    String names = String.join(", ", missing.subList(0, Math.min(missing.size(), MOST_NAMES)));
+    return new Failure(
+        Reason.UNAVAILABLE,
+        message + "; missing nodes: " + names + (more > 0 ? " and " + more + " more" : ""));
+  }
+
+  public enum Reason {
+    /** The domain, or the table, does not exist: create it first. */
+    NO_SUCH_DOMAIN,
+    /** A table has the domain's name, or a domain the table's. */
+    OTHER_KIND,
+    /** Too many requests or bytes are under way: try again a little later. */
+    BUSY,
+    /** The stores have reached their limit of stored bytes: gets still work, puts do not. */
+    FULL,
+    /** No owner, or no majority of the copies, answered within the caller's deadline. */
+    TIMEOUT,
+    /**
+     * No node that answers has a copy, or nodes are missing and no majority of the copies answered
+     * a read. The message names the missing nodes.
+     */
+    UNAVAILABLE,
+    /** No copy that answers can read the next entry of a scan; later entries can be read. */
+    DAMAGED,
+    NO_NODES,
+    /** The idempotency key was used for another key or value: the entry is not stored. */
+    IDEMPOTENCY_KEY_REUSED,
+    /** A lock or a legal hold of the domain forbids the request. */
+    LOCKED,
+    /** The request itself is wrong, for instance a key that is too long. */
+    INVALID,
+    /** The caller's codec cannot decode a stored key or value; it can still be read as bytes. */
+    UNDECODABLE
+  }
+}

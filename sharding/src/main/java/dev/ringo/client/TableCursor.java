@@ -1,0 +1,109 @@
+package dev.ringo.client;
+
+import dev.ringo.storage.log.TablePlace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The progress of a watch: a place in each partition. As text it is {@code start}, or a number for
+ * each partition such as {@code 17.4.102.9}, with a second one while existing entries are reported,
+ * as in {@code 17.4~90.102.9}. {@code @2} at the end says that two tables of the name were deleted
+ * before the one that is watched.
+ */
+public final class TableCursor {
+
+  public static final TableCursor START = new TableCursor(List.of(), 0);
+
+  private static final String START_TEXT = "start";
+  private static final Pattern PLACE = Pattern.compile("(\\d{1,18})(?:~(\\d{1,18}))?");
+  private static final Pattern TEXT = Pattern.compile("(.*?)(?:@([1-9]\\d{0,8}))?");
+
+  private final List<TablePlace> places;
+  private final int deletions;
+
+  /**
+   * Creates a cursor.
+   *
+   * @param places one in each partition; none for the start
+   * @param deletions the number of tables of the name that were deleted before this one
+   */
+  public TableCursor(List<TablePlace> places, int deletions) {
+    this.places = List.copyOf(places);
+    this.deletions = deletions;
+  }
+
+  /** Moves one partition. */
+  public TableCursor with(int partition, TablePlace place) {
+    List<TablePlace> moved = new ArrayList<>(places);
+    moved.set(partition, place);
+    return new TableCursor(moved, deletions);
+  }
+
+  public List<TablePlace> places() {
+    return places;
+  }
+
+  /** Returns the number of partitions; 0 for the start of any table. */
+  public int partitions() {
+    return places.size();
+  }
+
+  /** Returns the number of tables of the name that were deleted before the watched one. */
+  public int deletions() {
+    return deletions;
+  }
+
+  /** Parses the result of {@link #toString}. */
+  public static Optional<TableCursor> parse(String text) {
+    if (text.equals(START_TEXT)) {
+      return Optional.of(START);
+    }
+    List<TablePlace> places = new ArrayList<>();
+    Matcher whole = TEXT.matcher(text);
+    if (!whole.matches()) {
+      return Optional.empty();
+    }
+    for (String part : whole.group(1).split("\\.", TableOptions.MAX_PARTITIONS + 1)) {
+      Matcher matcher = PLACE.matcher(part);
+      if (!matcher.matches()) {
+        return Optional.empty();
+      }
+      long next = Long.parseLong(matcher.group(1));
+      long known = matcher.group(2) == null ? next - 1 : Long.parseLong(matcher.group(2));
+      if (next < 1 || known < next - 1) {
+        return Optional.empty();
+      }
+      places.add(new TablePlace(next, known));
+    }
+    return places.size() > TableOptions.MAX_PARTITIONS
+        ? Optional.empty()
+        : Optional.of(
+            new TableCursor(places, whole.group(2) == null ? 0 : Integer.parseInt(whole.group(2))));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TableCursor cursor
+        && places.equals(cursor.places)
+        && deletions == cursor.deletions;
+  }
+
+  @Override
+  public int hashCode() {
+    return places.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    List<String> texts =
+        places.stream()
+            .map(at -> at.known() < at.next() ? "" + at.next() : at.next() + "~" + at.known())
+            .toList();
+    return texts.isEmpty()
+        ? START_TEXT
+        : String.join(".", texts) + (deletions == 0 ? "" : "@" + deletions);
+  }
+}

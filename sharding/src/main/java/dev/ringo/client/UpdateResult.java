@@ -1,0 +1,21 @@
+package dev.ringo.client;
+
+import dev.ringo.client.Failure.Reason;
+
+public sealed interface UpdateResult<V> {
+
+  /** The key has the function's result, and no other write came in between. */
+  record Updated<V>(long version, V value) implements UpdateResult<V> {}
+
+  /** Nothing was changed and never will be. */
+  record NotUpdated<V>(Failure failure) implements UpdateResult<V>, FailedResult {}
+
+  /** The deadline passed, or the answer was lost: the update may be done now, later or never. */
+  record UnknownUpdate<V>(String message) implements UpdateResult<V>, FailedResult {
+
+    @Override
+    public Failure failure() {
+      return new Failure(Reason.TIMEOUT, message);
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package dev.ringo.client;
+
+import dev.ringo.client.Failure.Reason;
+
+public sealed interface WriteResult {
+
+  /** The write was done, exactly once. The next version of the key is above this one. */
+  record Written(long version) implements WriteResult {}
+
+  /** The condition did not hold. The version is 0 if the key has no value. */
+  record Conflict(long version) implements WriteResult {}
+
+  /** Nothing was changed and never will be. */
+  record NotWritten(Failure failure) implements WriteResult, FailedResult {}
+
+  /** The deadline passed, or the answer was lost: the write may be done now, later or never. */
+  record UnknownWrite(String message) implements WriteResult, FailedResult {
+
+    @Override
+    public Failure failure() {
+      return new Failure(Reason.TIMEOUT, message);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.Domain;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Codec;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.client.GetOptions;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Builds typed domains on the byte-level operations, and declares what they need besides. */
+public abstract class AbstractRingoClient implements RingoClient {
+
+  @Override
+  public final <K, V> Domain<K, V> domain(DomainName name, Codec<K> keys, Codec<V> values) {
+    GetOptions gets = GetOptions.within(Duration.ofSeconds(30));
+    return new ClusterDomain<>(
+        new DomainReader<>(this, name, keys, values, gets, Optional.empty()),
+        PutOptions.within(Duration.ofSeconds(10)));
+  }
+
+  @Override
+  public final CompletionStage<DeleteResult> delete(DomainName domain, Duration timeout) {
+    return delete(domain, false, timeout);
+  }
+
+  @Override
+  public final CompletionStage<DeleteResult> deleteTable(DomainName table, Duration timeout) {
+    return delete(table, true, timeout);
+  }
+
+  protected abstract CompletionStage<DeleteResult> delete(
+      DomainName name, boolean isTable, Duration timeout);
+
+  /**
+   * Returns the parameters of a domain's newest chunk, with its internal name. Fails with a {@link
+   * dev.ringo.client.ReadException}.
+   */
+  protected abstract CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout);
+
+  /**
+   * Returns the place behind the first entry of a scan if no retry can read this entry; empty if a
+   * copy may have it.
+   */
+  protected abstract CompletionStage<Optional<ScanCursor>> behindLost(
+      DomainName domain, ScanCursor from, Duration timeout);
+
+}

@@ -1,0 +1,407 @@
+package dev.ringo.client.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import com.typesafe.config.Config;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.AlreadyExists;
+import dev.ringo.client.CreateResult.CreateFailed;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.ErasureReport;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult.ScanFailed;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.cluster.Contact;
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.Frame;
+import dev.ringo.entity.OwnerSettings;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.ValueNodes;
+import dev.ringo.replica.ValueReader;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.IncomingValue;
+import dev.ringo.storage.blob.SpooledValue;
+import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.log.Selection;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * The client of an actor system: checks requests, limits how many are under way, and sends them.
+ */
+final class ClusterClient extends StatusClient implements Extension {
+
+  private static final ExtensionId<ClusterClient> ID = new OnePerSystem<>(ClusterClient::new);
+
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+
+  private static final Failure WAS_DELETED =
+      new Failure(Reason.NO_SUCH_DOMAIN, "the domain was deleted while it was read");
+
+  private final LocalCopies local;
+  private final int replicas;
+  private final long maxReplyBytes;
+
+  /** Most bytes that one get needs: the largest value in a message, its key and its frame. */
+  private final int mostOfOneGet;
+
+  private final KnownChunks chunks;
+  private final RequestsByName byName;
+  private final RequestSender requests;
+  private final Puts puts;
+  private final Gets gets;
+  private final Scans scans;
+  private final ValueReader valueReader;
+  private final TableClient tables;
+  private final Erasures erasures;
+  private final AtomicLong replyBytes = new AtomicLong();
+
+  private ClusterClient(ActorSystem<?> system) {
+    super(system);
+    Config ringo = system.settings().config().getConfig("ringo");
+    local = LocalCopies.get(system);
+    replicas = OwnerSettings.defaultReplicas(ringo);
+    maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
+    ValueLimits limits = ValueLimits.from(ringo);
+    mostOfOneGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
+    chunks = new KnownChunks(catalog::find, catalog::rulesOrAsk);
+    byName = new RequestsByName(catalog, chunks);
+    requests = RequestSender.get(system);
+    puts = new Puts(system, chunks, limits);
+    ChunkReads reads = new ChunkReads(system, chunks);
+    KeyCache keys = new KeyCache(ringo.getInt("client.keycache-keys"));
+    gets = new Gets(chunks, keys, reads, new NodesWithMore(view), this);
+    scans = new Scans(chunks, reads);
+    valueReader = new ValueReader(system, ValueNodes.of(view));
+    tables = TableClient.get(system);
+    erasures = new Erasures(this);
+  }
+
+  public static ClusterClient get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitNodes(Duration timeout) {
+    return awaitNodes(System.nanoTime() + timeout.toNanos());
+  }
+
+  private CompletionStage<Boolean> awaitNodes(long deadlineNanos) {
+    boolean areThere = !view.membership().ring().isEmpty();
+    return areThere || deadlineNanos - System.nanoTime() <= 0
+        ? completedFuture(areThere)
+        : view.after(LOOK_AGAIN, () -> awaitNodes(deadlineNanos));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isReady(Duration timeout) {
+    return Contact.get(system).reachMajority(timeout);
+  }
+
+  @Override
+  public CompletionStage<CreateResult> create(DomainName given, CreateOptions options) {
+    long deadline = System.nanoTime() + options.timeout().toNanos();
+    return requests.admit(
+        requests.checkNew(given),
+        CreateFailed::new,
+        () ->
+            catalog
+                .askForName(given, options.timeout())
+                .thenCompose(kept -> createAs(catalog.current(given), options, deadline)));
+  }
+
+  private CompletionStage<CreateResult> createAs(
+      DomainName domain, CreateOptions options, long deadline) {
+    ChunkInfo info =
+        new ChunkInfo(
+            domain,
+            0,
+            ChunkInfo.nreplOf(options.replicas().orElse(replicas)),
+            options.keycache(),
+            options.noindex(),
+            ThreadLocalRandom.current().nextLong());
+    return requests.create(info, deadline).thenApply(reply -> resultOf(info, reply));
+  }
+
+  private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> answer) {
+    if (answer.isEmpty()) {
+      return new CreateFailed(requests.notCreatedInTime());
+    }
+    CreateReply reply = answer.get();
+    if (reply.status() == CreateStatus.CREATED) {
+      return new Created(reply.owner(), info.id(), reply.copies(), info.replicationFactor());
+    }
+    return reply.existing().filter(ChunkInfo::isTable).isPresent()
+        ? new CreateFailed(new Failure(Reason.OTHER_KIND, "a table has this name"))
+        : new AlreadyExists();
+  }
+
+  @Override
+  protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
+    return catalog
+        .askForName(domain, timeout)
+        .thenApply(ReadException::nameOrThrow)
+        .thenCompose(kept -> tables.infoOf(ChunkId.of(chunks.of(kept) - 1, kept), timeout));
+  }
+
+  @Override
+  protected CompletionStage<Optional<ScanCursor>> behindLost(
+      DomainName domain, ScanCursor from, Duration timeout) {
+    return new LostEntries(this, chunks).behind(catalog.current(domain), from, timeout);
+  }
+
+  @Override
+  public <K, V> Table<K, V> table(DomainName name, Codec<K> keys, Codec<V> values) {
+    return tables.table(name, keys, values);
+  }
+
+  @Override
+  public CompletionStage<PutResult> put(
+      DomainName domain, byte[] key, byte[] value, PutOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        PutResult.NotStored::new,
+        kept -> puts.put(kept, key, value, options));
+  }
+
+  @Override
+  public CompletionStage<PutResult> put(
+      DomainName domain, byte[] key, SpooledValue value, PutOptions options) {
+    return puts.deleteAfter(
+        byName.send(
+            domain,
+            options.timeout(),
+            PutResult.NotStored::new,
+            kept -> puts.put(kept, key, value, options)),
+        value);
+  }
+
+  @Override
+  public IncomingValue receive() throws IOException {
+    return puts.receive();
+  }
+
+  @Override
+  public ValueLimits limits() {
+    return puts.limits();
+  }
+
+  @Override
+  public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
+    return value
+        .elsewhere()
+        .map(
+            where ->
+                valueReader.stream(where.chunk(), where.value(), here(where.chunk()), from, to))
+        .orElseGet(
+            () ->
+                Source.single(
+                    ByteString.fromArrayUnsafe(value.bytes(), (int) from, (int) (to - from))));
+  }
+
+  /** Returns this node if it has a copy. */
+  private List<NodeId> here(ChunkId chunk) {
+    return local.copyOf(chunk).map(copy -> List.of(copy.replica().node())).orElse(List.of());
+  }
+
+  @Override
+  public CompletionStage<ValueResult<byte[]>> bytes(Value value, GetOptions options) {
+    if (value.isHere()) {
+      return completedFuture(new ValueResult.Found<>(value.bytes()));
+    }
+    if (value.length() > maxReplyBytes) {
+      return completedFuture(
+          failed(
+              Reason.INVALID,
+              "a value of "
+                  + value.length()
+                  + " bytes is longer than ringo.client.max-reply-bytes: use RingoClient.stream"));
+    }
+    int length = (int) value.length();
+    ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, length, options.timeout());
+    if (!budget.growTo(length)) {
+      return completedFuture(new ValueResult.Failed<>(ReplyBudget.EXHAUSTED));
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    return stream(value, 0, length)
+        .completionTimeout(options.timeout())
+        .runForeach(part -> bytes.put(part.asByteBuffer()), system)
+        // A step of its own: the last one does not run if the caller cancels it.
+        .whenComplete((read, failure) -> budget.release())
+        .handle(
+            (read, wrapped) -> {
+              Throwable failure =
+                  wrapped instanceof CompletionException ? wrapped.getCause() : wrapped;
+              if (failure == null) {
+                return new ValueResult.Found<>(bytes.array());
+              }
+              return failure instanceof TimeoutException
+                  ? failed(Reason.TIMEOUT, "timed out reading the value")
+                  : failed(Reason.UNAVAILABLE, "no reachable node has the value: " + failure);
+            });
+  }
+
+  private static ValueResult<byte[]> failed(Reason reason, String message) {
+    return new ValueResult.Failed<>(new Failure(reason, message));
+  }
+
+  @Override
+  public CompletionStage<ValuesResult<Value>> get(
+      DomainName domain, byte[] key, GetOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        kept -> get(kept, key, Integer.MAX_VALUE, options));
+  }
+
+  @Override
+  public CompletionStage<ValuesResult<Value>> getOne(
+      DomainName domain, byte[] key, GetOptions options) {
+    return byName.send(
+        domain, options.timeout(), ValuesResult.Failed::new, kept -> get(kept, key, 1, options));
+  }
+
+  private CompletionStage<ValuesResult<Value>> get(
+      DomainName domain, byte[] key, int most, GetOptions options) {
+    return read(
+        requests.check(key).or(() -> chunks.checkIsDomain(domain)),
+        gets.firstBytes(domain, Selection.Kind.KEY),
+        options,
+        ValuesResult.Failed::new,
+        budget -> gets.get(domain, key, most, options, budget),
+        requests.gets(true, ClusterClient::bytesOf));
+  }
+
+  /** Gets the next values of an earlier get. */
+  CompletionStage<ValuesResult<Value>> next(List<ReadRequest> rest) {
+    ReadRequest next = rest.get(0);
+    return read(
+        Optional.empty(),
+        next.maxBytes(),
+        next.options(),
+        ValuesResult.Failed::new,
+        budget -> gets.next(rest, budget),
+        requests.gets(false, ClusterClient::bytesOf));
+  }
+
+  private static long bytesOf(ValuesResult<Value> result) {
+    long bytes = 0;
+    for (Value value : ((ValuesResult.Found<Value>) result).values()) {
+      bytes += value.length();
+    }
+    return bytes;
+  }
+
+  @Override
+  public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
+    return erasures.erase(domain, key, timeout);
+  }
+
+  @Override
+  public CompletionStage<List<ErasureReport>> erasures(Duration timeout) {
+    return erasures.list(timeout);
+  }
+
+  @Override
+  public CompletionStage<KeysResult> keys(
+      DomainName domain, byte[] prefix, byte[] after, int most, GetOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        KeysResult.SearchFailed::new,
+        kept -> keys(kept, Selection.keys(prefix, after), most, options));
+  }
+
+  private CompletionStage<KeysResult> keys(
+      DomainName domain, Selection wanted, int most, GetOptions options) {
+    return read(
+        requests.checkNodes().or(() -> chunks.checkIsDomain(domain)),
+        gets.firstBytes(domain, Selection.Kind.KEYS),
+        options,
+        KeysResult.SearchFailed::new,
+        budget -> gets.keys(domain, wanted, most, options, budget),
+        (outcome, nanos) -> {});
+  }
+
+  @Override
+  public CompletionStage<ScanResult> entries(
+      DomainName domain, Scan scan, int most, GetOptions options) {
+    return byName.send(
+        domain, options.timeout(), ScanFailed::new, kept -> page(kept, scan, most, options));
+  }
+
+  private CompletionStage<ScanResult> page(
+      DomainName domain, Scan scan, int most, GetOptions options) {
+    return read(
+        requests
+            .checkNodes()
+            .or(() -> chunks.checkIsDomain(domain))
+            .or(() -> scan.domain().filter(read -> !read.equals(domain)).map(read -> WAS_DELETED)),
+        CopyLog.MAX_READ_BYTES,
+        options,
+        ScanFailed::new,
+        budget -> scans.page(domain, scan, most, options, budget),
+        (outcome, nanos) -> {});
+  }
+
+  private <T> CompletionStage<T> read(
+      Optional<Failure> wrong,
+      int firstBytes,
+      GetOptions options,
+      Function<Failure, T> refused,
+      Function<ReplyBudget, CompletionStage<T>> start,
+      ObjLongConsumer<T> load) {
+    ReplyBudget budget =
+        new ReplyBudget(replyBytes, maxReplyBytes, mostOfOneGet, options.timeout());
+    Optional<Failure> failure =
+        wrong.isPresent() || budget.growTo(firstBytes) ? wrong : Optional.of(RequestSender.BUSY);
+    return requests
+        .admit(0, failure, refused, () -> start.apply(budget), load)
+        .whenComplete((outcome, bug) -> budget.release());
+  }
+
+  @Override
+  public void leave() {
+    CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+  }
+}

@@ -1,0 +1,14 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.RingoClientProvider;
+import akka.actor.typed.ActorSystem;
+
+/** Provides {@link ClusterClient} to {@link RingoClient#get}. */
+public final class ClusterClientProvider implements RingoClientProvider {
+
+  @Override
+  public RingoClient get(ActorSystem<?> system) {
+    return ClusterClient.get(system);
+  }
+}

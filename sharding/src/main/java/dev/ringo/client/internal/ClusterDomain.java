@@ -1,0 +1,212 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Subscription;
+import dev.ringo.client.ValuesResult;
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.FlowWithContext;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.ValueResult;
+import dev.ringo.ring.DomainName;
+import dev.ringo.client.Table;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The implementation of {@link Domain} for members of the cluster. */
+final class ClusterDomain<K, V> implements Domain<K, V> {
+
+
+
+  private final DomainReader<K, V> reader;
+  private final PutOptions puts;
+
+  ClusterDomain(DomainReader<K, V> reader, PutOptions puts) {
+    this.reader = reader;
+    this.puts = puts;
+  }
+
+  @Override
+  public DomainName name() {
+    return reader.name();
+  }
+
+  @Override
+  public Domain<K, V> withPuts(PutOptions options) {
+    return new ClusterDomain<>(reader, options);
+  }
+
+  @Override
+  public Domain<K, V> withGets(GetOptions options) {
+    return new ClusterDomain<>(reader.with(options), puts);
+  }
+
+  @Override
+  public Domain<K, V> skipping(Consumer<ReadException> report) {
+    return new ClusterDomain<>(reader.skipping(report), puts);
+  }
+
+  @Override
+  public CompletionStage<CreateResult> create() {
+    return create(CreateOptions.within(puts.timeout()));
+  }
+
+  @Override
+  public CompletionStage<CreateResult> create(CreateOptions options) {
+    return reader.client().create(name(), options);
+  }
+
+  @Override
+  public CompletionStage<DeleteResult> delete() {
+    return reader.client().delete(name(), puts.timeout());
+  }
+
+  @Override
+  public CompletionStage<PutResult> put(K key, V value) {
+    return put(key, value, puts);
+  }
+
+  @Override
+  public CompletionStage<PutResult> put(K key, V value, PutOptions options) {
+    return request(Pair.create(key, value), options, NotUsed.getInstance())
+        .send()
+        .apply(options.timeout());
+  }
+
+  @Override
+  public CompletionStage<ValuesResult<V>> get(K key) {
+    return reader.get(key, reader.options().timeout());
+  }
+
+  @Override
+  public CompletionStage<ValuesResult<V>> next(ValuesResult.Cursor cursor) {
+    return reader.next(cursor);
+  }
+
+  @Override
+  public CompletionStage<ValueResult<V>> getOne(K key) {
+    return reader.getOne(key, reader.options().timeout());
+  }
+
+  @Override
+  public Source<V, NotUsed> values(K key) {
+    return reader.allValues(key);
+  }
+
+  @Override
+  public Source<DomainEntry<K, V>, NotUsed> entries() {
+    return entries(ScanCursor.START);
+  }
+
+  @Override
+  public Source<DomainEntry<K, V>, NotUsed> entries(ScanCursor from) {
+    return reader.entries(Scan.of(from), false);
+  }
+
+  @Override
+  public Source<DomainEntry<K, V>, NotUsed> follow(ScanCursor from) {
+    return reader.entries(Scan.of(from), true);
+  }
+
+  @Override
+  public Subscription<K, V> subscription(String name, Table<String, byte[]> places) {
+    return new ClusterSubscription<>(reader, name, places);
+  }
+
+  @Override
+  public Source<K, NotUsed> keys() {
+    return reader.allKeys(Optional.empty(), Optional.empty(), Long.MAX_VALUE);
+  }
+
+  @Override
+  public Source<K, NotUsed> keys(K prefix) {
+    return keys(prefix, Optional.empty(), Long.MAX_VALUE);
+  }
+
+  @Override
+  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long most) {
+    return reader.allKeys(Optional.of(prefix), after, most);
+  }
+
+  @Override
+  public Flow<Pair<K, V>, PutResult, NotUsed> puts() {
+    return puts(PUTS_UNDER_WAY);
+  }
+
+  @Override
+  public Flow<Pair<K, V>, PutResult, NotUsed> puts(int parallelism) {
+    return puts(parallelism, pair -> puts);
+  }
+
+  @Override
+  public Flow<Pair<K, V>, PutResult, NotUsed> puts(
+      int parallelism, Function<Pair<K, V>, PutOptions> options) {
+    return Flow.<Pair<K, V>>create()
+        .map(pair -> request(pair, options.apply(pair), NotUsed.getInstance()))
+        .via(RequestFlow.puts(parallelism))
+        .map(Pair::first);
+  }
+
+  @Override
+  public <C> FlowWithContext<Pair<K, V>, C, PutResult, C, NotUsed> putsWithContext(
+      int parallelism) {
+    return putsWithContext(parallelism, pair -> puts);
+  }
+
+  @Override
+  public <C> FlowWithContext<Pair<K, V>, C, PutResult, C, NotUsed> putsWithContext(
+      int parallelism, Function<Pair<K, V>, PutOptions> options) {
+    return FlowWithContext.fromPairs(
+        Flow.<Pair<Pair<K, V>, C>>create()
+            .map(
+                element ->
+                    request(element.first(), options.apply(element.first()), element.second()))
+            .via(RequestFlow.puts(parallelism)));
+  }
+
+  private <C> RequestFlow.Request<PutResult, C> request(
+      Pair<K, V> pair, PutOptions options, C context) {
+    return RequestSender.encode(
+        () ->
+            Pair.create(reader.keys().encode(pair.first()), reader.values().encode(pair.second())),
+        failure -> RequestFlow.Request.done(new PutResult.NotStored(failure), context),
+        bytes ->
+            new RequestFlow.Request<>(
+                (long) bytes.first().length + bytes.second().length,
+                options.timeout(),
+                Optional.empty(),
+                left ->
+                    reader
+                        .client()
+                        .put(name(), bytes.first(), bytes.second(), options.withTimeout(left)),
+                context));
+  }
+
+  @Override
+  public Flow<K, ValuesResult<V>, NotUsed> gets() {
+    return gets(GETS_UNDER_WAY);
+  }
+
+  @Override
+  public Flow<K, ValuesResult<V>, NotUsed> gets(int parallelism) {
+    return RequestFlow.gets(parallelism, reader.options().timeout(), reader::get);
+  }
+
+  @Override
+  public Flow<K, ValueResult<V>, NotUsed> getOnes(int parallelism) {
+    return RequestFlow.gets(parallelism, reader.options().timeout(), reader::getOne);
+  }
+}

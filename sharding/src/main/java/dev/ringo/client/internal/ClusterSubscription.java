@@ -1,0 +1,214 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.Subscription;
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.Materializer;
+import akka.stream.javadsl.FlowWithContext;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.WriteResult;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** The implementation of {@link Subscription} for members of the cluster. */
+final class ClusterSubscription<K, V> implements Subscription<K, V> {
+
+  /** Most entries that may be processed before the place is saved. */
+  private static final int MOST_UNSAVED = 1000;
+
+  private final DomainReader<K, V> reader;
+  private final String name;
+  private final Table<String, byte[]> places;
+
+  ClusterSubscription(DomainReader<K, V> reader, String name, Table<String, byte[]> places) {
+    this.reader = reader;
+    this.name = name;
+    this.places = places;
+  }
+
+  /**
+   * The stored place.
+   *
+   * @param version of the table's entry, 0 if there is none
+   * @param domain parameters of the domain to which the place belongs
+   * @param state bytes of the state; empty without one
+   */
+  private record Saved(long version, ChunkInfo domain, ScanCursor next, Optional<byte[]> state) {
+
+    private static Saved start(long version, ChunkInfo domain) {
+      return new Saved(version, domain, ScanCursor.START, Optional.empty());
+    }
+
+    /** Parses a stored place. The place in an earlier domain of the name is the start. */
+    private static Optional<Saved> parse(
+        long version, byte[] stored, ChunkInfo domain, boolean hasState) {
+      int end = 0;
+      while (end < stored.length && stored[end] != '\n') {
+        end++;
+      }
+      Optional<byte[]> state =
+          end < stored.length
+              ? Optional.of(Arrays.copyOfRange(stored, end + 1, stored.length))
+              : Optional.empty();
+      String[] place = new String(stored, 0, end, StandardCharsets.US_ASCII).split(" ", 2);
+      boolean isHere = place[place.length - 1].equals(Long.toHexString(domain.creation()));
+      return ScanCursor.parse(place[0])
+          .filter(next -> state.isPresent() == hasState)
+          .map(next -> isHere ? new Saved(version, domain, next, state) : start(version, domain));
+    }
+
+    private Scan rest() {
+      return new Scan(next, Optional.empty(), Optional.of(domain.domain()));
+    }
+
+    private byte[] toBytes() {
+      byte[] place =
+          (next + " " + Long.toHexString(domain.creation())).getBytes(StandardCharsets.US_ASCII);
+      if (state.isEmpty()) {
+        return place;
+      }
+      byte[] bytes = Arrays.copyOf(place, place.length + 1 + state.get().length);
+      bytes[place.length] = '\n';
+      System.arraycopy(state.get(), 0, bytes, place.length + 1, state.get().length);
+      return bytes;
+    }
+  }
+
+  @Override
+  public <T, M> Source<ScanCursor, NotUsed> atLeastOnce(
+      FlowWithContext<DomainEntry<K, V>, ScanCursor, T, ScanCursor, M> work) {
+    return saved(false)
+        .flatMapConcat(
+            start ->
+                reader
+                    .entries(start.rest(), true)
+                    .asSourceWithContext(DomainEntry::next)
+                    .via(work)
+                    .asSource()
+                    .map(ClusterSubscription::placeAfter)
+                    .batch(MOST_UNSAVED, place -> place, (before, place) -> place)
+                    .scanAsync(start, (before, place) -> save(before, place, Optional.empty()))
+                    .mapError(CompletionException.class, Throwable::getCause)
+                    .drop(1)
+                    .map(Saved::next));
+  }
+
+  private static ScanCursor placeAfter(Pair<?, ScanCursor> done) {
+    FailedResult.succeeded(done.first());
+    return done.second();
+  }
+
+  @Override
+  public <S> Source<S, NotUsed> exactlyOnce(
+      Codec<S> codec, S initial, BiFunction<S, DomainEntry<K, V>, S> add) {
+    return Source.fromMaterializer(
+            (materializer, attributes) ->
+                saved(true)
+                    .flatMapConcat(
+                        start ->
+                            reader
+                                .pages(start.rest())
+                                .scanAsync(
+                                    Pair.create(start, initial),
+                                    (before, page) ->
+                                        addPage(
+                                            codec,
+                                            initial,
+                                            add,
+                                            before.first(),
+                                            page,
+                                            materializer))
+                                .mapError(CompletionException.class, Throwable::getCause)
+                                .drop(1)
+                                .map(Pair::second)))
+        .mapMaterializedValue(stage -> NotUsed.getInstance());
+  }
+
+  private <S> CompletionStage<Pair<Saved, S>> addPage(
+      Codec<S> codec,
+      S initial,
+      BiFunction<S, DomainEntry<K, V>, S> add,
+      Saved before,
+      ScanResult.Page page,
+      Materializer materializer) {
+    // Always decodes a new state, because the function may change its argument.
+    S state = decode(codec, before.state().orElseGet(() -> codec.encode(initial)));
+    return reader
+        .decoded(Source.from(page.entries()))
+        .runFold(state, add::apply, materializer)
+        .thenCompose(
+            sum ->
+                save(before, page.next(), Optional.of(codec.encode(sum)))
+                    .thenApply(saved -> Pair.create(saved, sum)));
+  }
+
+  private <S> S decode(Codec<S> codec, byte[] state) {
+    try {
+      return codec.decode(state);
+    } catch (CodecException e) {
+      throw failure(Reason.UNDECODABLE, "has a state of another type: " + e.getMessage());
+    }
+  }
+
+  private Source<Saved, NotUsed> saved(boolean hasState) {
+    Duration timeout = reader.options().timeout();
+    return Source.single(name)
+        .mapAsync(
+            1,
+            key ->
+                reader
+                    .client()
+                    .newestChunk(reader.name(), timeout)
+                    .thenCombine(
+                        places.fetch(key), (domain, found) -> saved(domain, found, hasState)))
+        .mapError(CompletionException.class, Throwable::getCause);
+  }
+
+  private Saved saved(ChunkInfo domain, FetchResult<byte[]> found, boolean hasState) {
+    if (!(FailedResult.succeeded(found) instanceof FetchResult.Present<byte[]> present)) {
+      return Saved.start(0, domain);
+    }
+    return Saved.parse(present.version(), present.value(), domain, hasState)
+        .orElseThrow(
+            () ->
+                failure(
+                    Reason.INVALID,
+                    "has no offset %s a state in the table %s: use another name"
+                        .formatted(hasState ? "with" : "without", places.name())));
+  }
+
+  private CompletionStage<Saved> save(Saved before, ScanCursor next, Optional<byte[]> state) {
+    Saved now = new Saved(before.version(), before.domain(), next, state);
+    return places
+        .compareAndSet(name, before.version(), now.toBytes())
+        .thenApply(
+            result -> {
+              if (FailedResult.succeeded(result) instanceof WriteResult.Written written) {
+                return new Saved(written.version(), before.domain(), next, state);
+              }
+              throw failure(Reason.BUSY, "was advanced by another stream: restart this one");
+            });
+  }
+
+  private ReadException failure(Reason reason, String what) {
+    return new ReadException(new Failure(reason, "the subscription " + name + " " + what));
+  }
+}

@@ -1,0 +1,339 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableChange;
+import dev.ringo.client.TableCursor;
+import dev.ringo.client.TableItem;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.UpdateResult;
+import dev.ringo.client.WriteResult;
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.FlowWithContext;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.format.Frame;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.TableKey;
+import dev.ringo.storage.log.TablePlace;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ValueResult;
+import dev.ringo.ring.DomainName;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.UpdateResult.NotUpdated;
+import dev.ringo.client.WriteResult.NotWritten;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The implementation of {@link Table} for members of the cluster. */
+final class ClusterTable<K, V> implements Table<K, V> {
+
+  private static final int PUT_AT_ONCE = 1000;
+  private static final int KEYS_OF_A_PAGE = 10_000;
+
+  private final DomainName name;
+  private final TableClient client;
+  private final Codec<K> keys;
+  private final Codec<V> values;
+  private final Duration writeTimeout;
+  private final GetOptions gets;
+
+  ClusterTable(
+      DomainName name,
+      TableClient client,
+      Codec<K> keys,
+      Codec<V> values,
+      Duration writeTimeout,
+      GetOptions gets) {
+    this.name = name;
+    this.client = client;
+    this.keys = keys;
+    this.values = values;
+    this.writeTimeout = writeTimeout;
+    this.gets = gets;
+  }
+
+  @Override
+  public DomainName name() {
+    return name;
+  }
+
+  @Override
+  public Table<K, V> withWriteTimeout(Duration timeout) {
+    return new ClusterTable<>(name, client, keys, values, timeout, gets);
+  }
+
+  @Override
+  public Table<K, V> withGets(GetOptions options) {
+    return new ClusterTable<>(name, client, keys, values, writeTimeout, options);
+  }
+
+  @Override
+  public CompletionStage<CreateTableResult> create() {
+    return create(TableOptions.within(writeTimeout));
+  }
+
+  @Override
+  public CompletionStage<CreateTableResult> create(TableOptions options) {
+    return client.create(name, options);
+  }
+
+  @Override
+  public CompletionStage<ValueResult<V>> get(K key) {
+    return fetch(key).thenApply(found -> valueOf(found, new ValueResult.Missing<>()));
+  }
+
+  @Override
+  public CompletionStage<ValueResult<V>> getOrDefault(K key, V other) {
+    return fetch(key).thenApply(found -> valueOf(found, new ValueResult.Found<>(other)));
+  }
+
+  private static <V> ValueResult<V> valueOf(FetchResult<V> fetched, ValueResult<V> ifAbsent) {
+    if (fetched instanceof NotFetched<V> failed) {
+      return new ValueResult.Failed<>(failed.failure());
+    }
+    return fetched instanceof Present<V> present
+        ? new ValueResult.Found<>(present.value())
+        : ifAbsent;
+  }
+
+  @Override
+  public CompletionStage<FetchResult<V>> fetch(K key) {
+    return fetch(key, gets);
+  }
+
+  private CompletionStage<FetchResult<V>> fetch(K key, GetOptions options) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        NotFetched<V>::new,
+        bytes -> client.fetch(name, bytes, options).thenApply(this::decode));
+  }
+
+  private FetchResult<V> decode(FetchResult<byte[]> fetched) {
+    if (fetched instanceof Present<byte[]> present) {
+      try {
+        return new Present<>(present.version(), values.decode(present.value()));
+      } catch (CodecException e) {
+        return new NotFetched<>(new Failure(Reason.UNDECODABLE, e.getMessage()));
+      }
+    }
+    return fetched instanceof NotFetched<byte[]> failed
+        ? new NotFetched<>(failed.failure())
+        : new FetchResult.Absent<>();
+  }
+
+  @Override
+  public CompletionStage<WriteResult> put(K key, V value) {
+    return write(key, Optional.of(value), TableWrite.ALWAYS);
+  }
+
+  @Override
+  public CompletionStage<WriteResult> delete(K key) {
+    return write(key, Optional.empty(), TableWrite.ALWAYS);
+  }
+
+  @Override
+  public CompletionStage<WriteResult> putIfAbsent(K key, V value) {
+    return write(key, Optional.of(value), TableWrite.ABSENT);
+  }
+
+  @Override
+  public CompletionStage<WriteResult> compareAndSet(K key, long version, V value) {
+    return write(key, Optional.of(value), checked(version));
+  }
+
+  @Override
+  public CompletionStage<WriteResult> compareAndDelete(K key, long version) {
+    return write(key, Optional.empty(), checked(version));
+  }
+
+  private static long checked(long version) {
+    if (version < 0) {
+      throw new IllegalArgumentException("a version must not be negative: " + version);
+    }
+    return version;
+  }
+
+  private CompletionStage<WriteResult> write(K key, Optional<V> value, long condition) {
+    return RequestSender.ask(
+        () -> Map.entry(keys.encode(key), value.map(values::encode)),
+        NotWritten::new,
+        bytes -> client.write(name, bytes.getKey(), bytes.getValue(), condition, writeTimeout));
+  }
+
+  @Override
+  public CompletionStage<UpdateResult<V>> update(K key, V initial, UnaryOperator<V> function) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        NotUpdated<V>::new,
+        bytes -> client.updates().add(name, bytes, values, initial, function, writeTimeout));
+  }
+
+  @Override
+  public CompletionStage<List<WriteResult>> putAll(List<Map.Entry<K, V>> entries) {
+    long deadline = System.nanoTime() + writeTimeout.toNanos();
+    return Source.from(List.copyOf(entries))
+        .map(entry -> Pair.create(entry.getKey(), entry.getValue()))
+        .via(puts(PUT_AT_ONCE, () -> Duration.ofNanos(deadline - System.nanoTime())))
+        .runWith(Sink.seq(), client.system())
+        .thenApplyAsync(List::copyOf, client.executor());
+  }
+
+  @Override
+  public Flow<Pair<K, V>, WriteResult, NotUsed> puts() {
+    return puts(PUTS_UNDER_WAY);
+  }
+
+  @Override
+  public Flow<Pair<K, V>, WriteResult, NotUsed> puts(int parallelism) {
+    return puts(parallelism, () -> writeTimeout);
+  }
+
+  /** Gives each put a time limit that starts when the stream takes its pair. */
+  private Flow<Pair<K, V>, WriteResult, NotUsed> puts(int parallelism, Supplier<Duration> timeout) {
+    return Flow.<Pair<K, V>>create()
+        .map(pair -> request(pair, timeout.get(), NotUsed.getInstance()))
+        .via(RequestFlow.puts(parallelism))
+        .map(Pair::first);
+  }
+
+  @Override
+  public <C> FlowWithContext<Pair<K, V>, C, WriteResult, C, NotUsed> putsWithContext(
+      int parallelism) {
+    return FlowWithContext.fromPairs(
+        Flow.<Pair<Pair<K, V>, C>>create()
+            .map(element -> request(element.first(), writeTimeout, element.second()))
+            .via(RequestFlow.puts(parallelism)));
+  }
+
+  private <C> RequestFlow.Request<WriteResult, C> request(
+      Pair<K, V> pair, Duration timeout, C context) {
+    return RequestSender.encode(
+        () -> Pair.create(new TableKey(keys.encode(pair.first())), values.encode(pair.second())),
+        failure -> RequestFlow.Request.done(new NotWritten(failure), context),
+        bytes ->
+            new RequestFlow.Request<>(
+                (long) bytes.first().bytes().length + bytes.second().length,
+                timeout,
+                Optional.of(bytes.first()),
+                left -> put(bytes.first().bytes(), bytes.second(), left),
+                context));
+  }
+
+  private CompletionStage<WriteResult> put(byte[] key, byte[] value, Duration timeout) {
+    return timeout.isNegative()
+        ? CompletableFuture.completedFuture(
+            new NotWritten(new Failure(Reason.TIMEOUT, "timed out before it was sent")))
+        : client.write(name, key, Optional.of(value), TableWrite.ALWAYS, timeout);
+  }
+
+  @Override
+  public Flow<K, ValueResult<V>, NotUsed> gets() {
+    return gets(GETS_UNDER_WAY);
+  }
+
+  @Override
+  public Flow<K, ValueResult<V>, NotUsed> gets(int parallelism) {
+    return fetches(parallelism).map(found -> valueOf(found, new ValueResult.Missing<>()));
+  }
+
+  @Override
+  public Flow<K, FetchResult<V>, NotUsed> fetches(int parallelism) {
+    return RequestFlow.gets(
+        parallelism, gets.timeout(), (key, left) -> fetch(key, gets.withTimeout(left)));
+  }
+
+  @Override
+  public Source<TableItem<K, V>, NotUsed> entries() {
+    return new TableScanStream(name, client, false, gets.timeout())
+        .items()
+        .map(
+            item ->
+                new TableItem<>(
+                    TableScanStream.decode(keys, item.key(), "key", item.version()),
+                    item.version(),
+                    TableScanStream.decode(values, item.value(), "value", item.version())));
+  }
+
+  @Override
+  public Source<K, NotUsed> keys() {
+    return new TableScanStream(name, client, true, gets.timeout())
+        .items()
+        .map(item -> TableScanStream.decode(keys, item.key(), "key", item.version()));
+  }
+
+  @Override
+  public Source<TableChange<K, V>, NotUsed> watch() {
+    return watching(TableWatchStream::fromNow)
+        .map(change -> TableWatchStream.decode(change, keys, values));
+  }
+
+  @Override
+  public Source<TableChange<K, V>, NotUsed> watch(TableCursor from) {
+    return watching(watch -> watch.from(from))
+        .map(change -> TableWatchStream.decode(change, keys, values));
+  }
+
+  @Override
+  public Source<TableItem<K, Optional<V>>, NotUsed> watch(K key, long version) {
+    checked(version);
+    return watch(key, watch -> watch.behind(version));
+  }
+
+  @Override
+  public Source<TableItem<K, Optional<V>>, NotUsed> watch(K key) {
+    return watch(key, watch -> TablePlace.NOW);
+  }
+
+  private Source<TableItem<K, Optional<V>>, NotUsed> watch(
+      K key, Function<TableWatchStream, TablePlace> from) {
+    return watching(watch -> watch.ofKey(keys.encode(key), from.apply(watch)))
+        .map(
+            change ->
+                new TableItem<>(
+                    key,
+                    change.version(),
+                    change.frame().has(Frame.TOMBSTONE)
+                        ? Optional.empty()
+                        : Optional.of(
+                            TableScanStream.decode(
+                                values, change.frame().value(), "value", change.version()))));
+  }
+
+  @Override
+  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long most) {
+    byte[] begin = keys.encode(prefix);
+    return PageAndRest.keys(
+            after.map(keys::encode).orElse(new byte[0]),
+            (int) Math.min(KEYS_OF_A_PAGE, most),
+            (last, some) -> client.keys(name, Selection.keys(begin, last), some, gets.timeout()))
+        .take(most)
+        .map(key -> TableScanStream.decode(keys, key, "key", 0));
+  }
+
+  private <T> Source<T, NotUsed> watching(Function<TableWatchStream, Source<T, NotUsed>> watch) {
+    return TableWatchStream.of(name, client, gets.timeout(), watch);
+  }
+
+  @Override
+  public CompletionStage<SizeResult> size() {
+    return new TableScanStream(name, client, true, gets.timeout()).size();
+  }
+}

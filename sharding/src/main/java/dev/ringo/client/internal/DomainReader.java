@@ -1,0 +1,350 @@
+package dev.ringo.client.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanResult.Page;
+import dev.ringo.client.ScanResult.ScanFailed;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult.Cursor;
+import dev.ringo.client.ValuesResult.Failed;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.internal.PageAndRest.Ask;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The reads of a domain in an application's types: decodes them, and fetches large values.
+ *
+ * @param skipped see {@link Domain#skipping}
+ */
+record DomainReader<K, V>(
+    AbstractRingoClient client,
+    DomainName name,
+    Codec<K> keys,
+    Codec<V> values,
+    GetOptions options,
+    Optional<Consumer<ReadException>> skipped) {
+
+  private static final int ENTRIES_OF_A_PAGE = 1000;
+
+  private static final byte[] NOTHING = {};
+
+  private static final Duration WHEN_REFUSED = Duration.ofMillis(50);
+
+  /** Pause after no node had a large value, and the least time for the next attempt. */
+  private static final Duration WHEN_AWAY = Duration.ofMillis(500);
+
+  /** Pause between looks for new entries at the end of a domain. */
+  private static final Duration AT_THE_END = Duration.ofMillis(200);
+
+  DomainReader<K, V> with(GetOptions newOptions) {
+    return new DomainReader<>(client, name, keys, values, newOptions, skipped);
+  }
+
+  DomainReader<K, V> skipping(Consumer<ReadException> report) {
+    return new DomainReader<>(client, name, keys, values, options, Optional.of(report));
+  }
+
+  CompletionStage<ValuesResult<V>> get(K key, Duration timeout) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        Failed::new,
+        bytes -> client.get(name, bytes, options.withTimeout(timeout)).thenCompose(this::values));
+  }
+
+  CompletionStage<ValueResult<V>> getOne(K key, Duration timeout) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        ValueResult.Failed::new,
+        bytes -> client.getOne(name, bytes, options.withTimeout(timeout)).thenCompose(this::first));
+  }
+
+  CompletionStage<ValuesResult<V>> next(Cursor cursor) {
+    return client.next(cursor).thenCompose(this::values);
+  }
+
+  /** Decodes the values before the second large one, to have only one large value in memory. */
+  private CompletionStage<ValuesResult<V>> values(ValuesResult<Value> result) {
+    if (result instanceof Failed<Value> failed) {
+      return completedFuture(new Failed<>(failed.failure()));
+    }
+    List<Value> found = ((Found<Value>) result).values();
+    Optional<Cursor> more = ((Found<Value>) result).more();
+    int first = longValue(found, 0);
+    int end = first == found.size() ? first : longValue(found, first + 1);
+    List<Value> left = found.subList(end, found.size());
+    Optional<Cursor> rest =
+        left.isEmpty()
+            ? more
+            : Optional.of(() -> completedFuture(new Found<>(left, more)));
+    CompletionStage<ValueResult<byte[]>> bytesOfLong =
+        first < found.size()
+            ? bytes(found.get(first), options.timeout())
+            : completedFuture(new ValueResult.Missing<>());
+    return bytesOfLong.thenApply(bytes -> values(found.subList(0, end), bytes, rest));
+  }
+
+  /** Returns the position of the next large value, or the end of the list. */
+  private static int longValue(List<Value> values, int from) {
+    int place = from;
+    while (place < values.size() && values.get(place).isHere()) {
+      place++;
+    }
+    return place;
+  }
+
+  private ValuesResult<V> values(
+      List<Value> some, ValueResult<byte[]> bytesOfLong, Optional<Cursor> more) {
+    List<V> decoded = new ArrayList<>(some.size());
+    for (Value value : some) {
+      ValueResult<V> one =
+          decode(value.isHere() ? new ValueResult.Found<>(value.bytes()) : bytesOfLong);
+      if (one instanceof ValueResult.Failed<V> failed) {
+        return new Failed<>(failed.failure());
+      }
+      decoded.add(((ValueResult.Found<V>) one).value());
+    }
+    return new Found<>(decoded, more);
+  }
+
+  private CompletionStage<ValueResult<V>> first(ValuesResult<Value> result) {
+    if (result instanceof Failed<Value> failed) {
+      return completedFuture(new ValueResult.Failed<>(failed.failure()));
+    }
+    List<Value> found = ((Found<Value>) result).values();
+    return found.isEmpty()
+        ? completedFuture(new ValueResult.Missing<>())
+        : bytes(found.get(0), options.timeout()).thenApply(this::decode);
+  }
+
+  /** Retries a large value that no node has. Holds no reply budget during the pauses. */
+  private CompletionStage<ValueResult<byte[]>> bytes(Value value, Duration timeout) {
+    if (value.isHere()) {
+      return client.bytes(value, options);
+    }
+    long began = System.nanoTime();
+    return client
+        .bytes(value, options.withTimeout(timeout))
+        .thenCompose(
+            result -> {
+              Duration left = timeout.minusNanos(System.nanoTime() - began).minus(WHEN_AWAY);
+              return failedWith(Reason.UNAVAILABLE, result) && left.compareTo(WHEN_AWAY) > 0
+                  ? after(WHEN_AWAY, () -> bytes(value, left))
+                      .thenApply(later -> failedWith(Reason.TIMEOUT, later) ? result : later)
+                  : completedFuture(result);
+            });
+  }
+
+  private static boolean failedWith(Reason reason, ValueResult<byte[]> result) {
+    return result instanceof FailedResult failed && failed.failure().reason() == reason;
+  }
+
+  private ValueResult<V> decode(ValueResult<byte[]> bytes) {
+    if (bytes instanceof ValueResult.Failed<byte[]> failed) {
+      return new ValueResult.Failed<>(failed.failure());
+    }
+    try {
+      return new ValueResult.Found<>(values.decode(((ValueResult.Found<byte[]>) bytes).value()));
+    } catch (CodecException e) {
+      return new ValueResult.Failed<>(new Failure(Reason.UNDECODABLE, e.getMessage()));
+    }
+  }
+
+  Source<V, NotUsed> allValues(K key) {
+    return PageAndRest.all(() -> someValues(left -> get(key, left))).mapConcat(page -> page);
+  }
+
+  private CompletionStage<PageAndRest<List<V>>> someValues(
+      Function<Duration, CompletionStage<ValuesResult<V>>> request) {
+    return repeat(request)
+        .thenApply(
+            result -> {
+              Found<V> found = (Found<V>) FailedResult.succeeded(result);
+              Optional<Ask<List<V>>> rest =
+                  found.more().map(more -> () -> someValues(left -> next(more)));
+              return new PageAndRest<>(found.values(), rest);
+            });
+  }
+
+  /**
+   * Streams the keys that begin with the bytes of {@code prefix} and come after {@code after}.
+   *
+   * @param most number of keys after which the stream ends
+   */
+  Source<K, NotUsed> allKeys(Optional<K> prefix, Optional<K> after, long most) {
+    byte[] begin = prefix.map(keys::encode).orElse(NOTHING);
+    return PageAndRest.keys(
+            after.map(keys::encode).orElse(NOTHING),
+            (int) Math.min(ENTRIES_OF_A_PAGE, most),
+            (last, some) ->
+                repeat(left -> client.keys(name, begin, last, some, options.withTimeout(left)))
+                    .thenApply(result -> ((KeysResult.Keys) FailedResult.succeeded(result)).page()))
+        .take(most)
+        .map(this::key);
+  }
+
+  /**
+   * Streams the entries of a scan.
+   *
+   * @param follow whether the stream continues with entries that are put later
+   */
+  Source<DomainEntry<K, V>, NotUsed> entries(Scan from, boolean follow) {
+    return decoded(scan(from, follow).mapConcat(Page::entries));
+  }
+
+  /** Streams the pages of a scan, without empty ones and without an end. */
+  Source<Page, NotUsed> pages(Scan from) {
+    return scan(from, true).filter(page -> !page.entries().isEmpty());
+  }
+
+  /** Fetches large values, and decodes keys and values. */
+  Source<DomainEntry<K, V>, NotUsed> decoded(Source<ScanResult.Entry, NotUsed> entries) {
+    return entries
+        .mapAsync(
+            1,
+            entry ->
+                repeat(left -> bytes(entry.value(), left))
+                    .thenApply(bytes -> Pair.create(entry, bytes)))
+        .mapConcat(
+            pair -> {
+              try {
+                return List.of(entry(pair.first(), decode(pair.second())));
+              } catch (ReadException e) {
+                skip(e);
+                return List.of();
+              }
+            });
+  }
+
+  /** Reports an entry that is skipped. Throws the failure if it may pass, or ends the stream. */
+  private void skip(ReadException failure) {
+    boolean isForGood =
+        switch (failure.failure().reason()) {
+          case UNDECODABLE, DAMAGED, INVALID -> true;
+          default -> false;
+        };
+    skipped.filter(report -> isForGood).orElseThrow(() -> failure).accept(failure);
+  }
+
+  /** Reads one page ahead of the consumer. */
+  private Source<Page, NotUsed> scan(Scan scan, boolean follow) {
+    return PageAndRest.all(() -> page(scan).thenApply(result -> withRest(result, follow)));
+  }
+
+  private PageAndRest<Page> withRest(ScanResult result, boolean follow) {
+    Page page = (Page) FailedResult.succeeded(result);
+    if (page.more().isEmpty() && !follow) {
+      return new PageAndRest<>(page, Optional.empty());
+    }
+    CompletionStage<ScanResult> next =
+        page.more().map(this::page).orElseGet(() -> after(AT_THE_END, () -> page(page.later())));
+    return new PageAndRest<>(
+        page, Optional.of(() -> next.thenApply(later -> withRest(later, follow))));
+  }
+
+  private CompletionStage<ScanResult> page(Scan scan) {
+    return repeat(left -> client.entries(name, scan, ENTRIES_OF_A_PAGE, options.withTimeout(left)))
+        .thenCompose(
+            result -> {
+              if (skipped.isEmpty()
+                  || !(result instanceof ScanFailed failed)
+                  || failed.failure().reason() != Reason.DAMAGED) {
+                return completedFuture(result);
+              }
+              return client
+                  .behindLost(name, scan.from(), options.timeout())
+                  .thenCompose(
+                      behind -> {
+                        if (behind.isEmpty()) {
+                          return completedFuture(result);
+                        }
+                        skip(new ReadException(failed.failure()));
+                        return page(new Scan(behind.get(), scan.end(), scan.domain()));
+                      });
+            });
+  }
+
+  /**
+   * Makes a request, and retries it until the timeout while it is refused for a passing reason.
+   *
+   * @param request takes the time that is left
+   */
+  private <R> CompletionStage<R> repeat(Function<Duration, CompletionStage<R>> request) {
+    return repeat(request, System.nanoTime() + options.timeout().toNanos());
+  }
+
+  private static <R> CompletionStage<R> repeat(
+      Function<Duration, CompletionStage<R>> request, long deadlineNanos) {
+    return request
+        .apply(Duration.ofNanos(deadlineNanos - System.nanoTime()))
+        .thenCompose(
+            result ->
+                FailedResult.isPassing(result) && deadlineNanos - System.nanoTime() > 0
+                    ? after(WHEN_REFUSED, () -> repeat(request, deadlineNanos))
+                    : completedFuture(result));
+  }
+
+  private static <R> CompletionStage<R> after(
+      Duration pause, Supplier<CompletionStage<R>> request) {
+    Executor later = CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS);
+    return CompletableFuture.supplyAsync(request, later).thenCompose(made -> made);
+  }
+
+  private K key(byte[] key) {
+    try {
+      return keys.decode(key);
+    } catch (CodecException e) {
+      throw new ReadException(new Failure(Reason.UNDECODABLE, "a key: " + e.getMessage()));
+    }
+  }
+
+  private K key(ScanResult.Entry entry) {
+    try {
+      return keys.decode(entry.key());
+    } catch (CodecException e) {
+      throw unreadable("key", entry, new Failure(Reason.UNDECODABLE, e.getMessage()));
+    }
+  }
+
+  private DomainEntry<K, V> entry(ScanResult.Entry entry, ValueResult<V> value) {
+    if (value instanceof ValueResult.Failed<V> failed) {
+      throw unreadable("value", entry, failed.failure());
+    }
+    return new DomainEntry<>(
+        key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next());
+  }
+
+  private static ReadException unreadable(String what, ScanResult.Entry entry, Failure why) {
+    return new ReadException(
+        new Failure(
+            why.reason(),
+            "the %s of entry %s: %s; resume from %s to skip it"
+                .formatted(what, entry.value().entry(), why.message(), entry.next())));
+  }
+}

@@ -1,0 +1,120 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The partitions of the tables that a client used. Thread-safe. */
+final class KnownTables {
+
+  private static final int MOST_TABLES = 10_000;
+
+  private final RequestSender requests;
+  private final Catalog catalog;
+  private final ClusterView view;
+
+  /** The partitions by the internal names of the tables. */
+  private final Map<DomainName, Partitions> known = new ConcurrentHashMap<>();
+
+  KnownTables(RequestSender requests, Catalog catalog, ClusterView view) {
+    this.requests = requests;
+    this.catalog = catalog;
+    this.view = view;
+  }
+
+  Optional<Partitions> known(DomainName given) {
+    return Optional.ofNullable(known.get(catalog.current(given)));
+  }
+
+  /** Does the same as {@link #partitionsOf}, but first checks whether the table was deleted. */
+  CompletionStage<Partitions> newest(DomainName given, Duration timeout) {
+    return (catalog.isKept() ? CompletableFuture.completedFuture(given) : catalog.askForName(given))
+        .thenCompose(kept -> partitionsOf(given, timeout));
+  }
+
+  /** Returns the partitions of a table, or fails with a {@link ReadException}. */
+  CompletionStage<Partitions> partitionsOf(DomainName given, Duration timeout) {
+    DomainName table = catalog.current(given);
+    Partitions before = known.get(table);
+    if (before != null) {
+      return CompletableFuture.completedFuture(before);
+    }
+    Optional<CatalogEntry> listed = catalog.find(table);
+    long deadline = System.nanoTime() + timeout.toNanos();
+    CompletionStage<TableCreation.Found> found =
+        listed.isPresent()
+            ? CompletableFuture.completedFuture(
+                new TableCreation.Found(Optional.of(listed.get().firstChunk()), true))
+            : TableCreation.find(requests, table, deadline);
+    return found.thenCompose(
+        first ->
+            first.inTime() && first.info().isEmpty()
+                // The table may have been deleted, and have another internal name now.
+                ? catalog
+                    .askForName(given, timeout)
+                    .thenApply(ReadException::nameOrThrow)
+                    .thenCompose(
+                        now ->
+                            now.equals(table)
+                                ? remember(table, first)
+                                : partitionsOf(given, timeout))
+                : remember(table, first));
+  }
+
+  private CompletionStage<Partitions> remember(DomainName table, TableCreation.Found first) {
+    Partitions found = partitionsIn(first);
+    if (known.size() >= MOST_TABLES) {
+      known.clear();
+    }
+    known.put(table, found);
+    return CompletableFuture.completedFuture(found);
+  }
+
+  private Partitions partitionsIn(TableCreation.Found first) {
+    if (!first.inTime()) {
+      throw failed(Reason.TIMEOUT, "timed out looking up the table");
+    }
+    if (first.info().isEmpty()) {
+      throw failed(Reason.NO_SUCH_DOMAIN, "the table does not exist: create it first");
+    }
+    if (!first.info().get().isTable()) {
+      throw failed(Reason.OTHER_KIND, "this is the name of a domain, not of a table");
+    }
+    return Partitions.of(first.info().get());
+  }
+
+  /** Returns the parameters of a chunk, or fails with a {@link ReadException}. */
+  CompletionStage<ChunkInfo> infoOf(ChunkId chunk, long deadlineNanos) {
+    return TableCreation.find(requests, chunk, deadlineNanos)
+        .thenApply(
+            found -> {
+              if (!found.inTime()) {
+                throw failed(Reason.TIMEOUT, "timed out looking up the domain");
+              }
+              return found.info().orElseThrow(() -> new ReadException(Failure.NO_SUCH_DOMAIN));
+            });
+  }
+
+  /** Whether a partition's answer means that its table was deleted. */
+  boolean isDeleted(ReadStatus status, DomainName kept) {
+    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeletedOrAsk(kept);
+  }
+
+  /** Returns the failure of a read, with the missing nodes. */
+  ReadException failed(Reason reason, String message) {
+    return new ReadException(new Failure(reason, message).withMissing(view.missing()));
+  }
+}

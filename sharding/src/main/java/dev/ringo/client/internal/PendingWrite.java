@@ -1,0 +1,117 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.entity.TableWrite;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import java.util.Arrays;
+import java.util.function.Function;
+
+/** An entry that a client writes, and whether a chunk may have stored it already. */
+public final class PendingWrite<T> extends PendingRequest<T> {
+
+  private final Function<String, T> unknown;
+  private final int flags;
+  private final byte[] notes;
+  private final long condition;
+  private long second;
+
+  /** The entry's frames, which contain its id. */
+  private byte[] entry;
+
+  /**
+   * The number of the chunk that may have stored the entry, or may still do so, because no answer
+   * came; -1 if the entry is certainly not stored.
+   */
+  private long uncertainIn = -1;
+
+  /**
+   * Creates a write that was not sent yet.
+   *
+   * @param unknown creates the outcome of a write that may be stored, now or later
+   * @param flags of the entry's frame
+   * @param notes frames before the entry's own frame
+   * @param outside bytes of the value that are stored outside the entry
+   * @param condition see {@link TableWrite}; domains ignore it
+   */
+  public PendingWrite(
+      Function<String, T> unknown,
+      EntryId id,
+      int flags,
+      byte[] notes,
+      byte[] key,
+      byte[] value,
+      long outside,
+      long condition,
+      long deadlineNanos) {
+    super(deadlineNanos, notes.length + Frame.OVERHEAD + key.length + value.length + outside);
+    this.unknown = unknown;
+    this.flags = flags;
+    this.notes = notes;
+    this.condition = condition;
+    encode(id, key, value);
+  }
+
+  private void encode(EntryId id, byte[] key, byte[] value) {
+    byte[] frame = Frame.encode(id, flags, key, value);
+    second = id.seconds();
+    entry = notes.length == 0 ? frame : Arrays.copyOf(notes, notes.length + frame.length);
+    if (notes.length > 0) {
+      System.arraycopy(frame, 0, entry, notes.length, frame.length);
+    }
+  }
+
+  T unknown(String message) {
+    return unknown.apply(message);
+  }
+
+  /** Leaves the outcome unknown: only the chunk's owner could tell it. */
+  @Override
+  void end(String message) {
+    result().complete(unknown(message + ". The outcome of this write is unknown"));
+  }
+
+  /** Gives the entry another id. Only for entries that are certainly not stored. */
+  void renew(EntryId id) {
+    Frame frame = Frame.at(entry, notes.length);
+    encode(id, frame.key(), frame.value());
+  }
+
+  /** Gives the entry a later id than this second, unless its old id may be stored. */
+  void renewUnlessAbove(long least) {
+    if (second <= least && !isUncertain() && !isDone()) {
+      renew(EntryId.at(least + 1));
+    }
+  }
+
+  /** Returns the second in the entry's id. */
+  long second() {
+    return second;
+  }
+
+  byte[] entry() {
+    return entry;
+  }
+
+  public long condition() {
+    return condition;
+  }
+
+  /** Whether the entry may be stored, now or later. */
+  public boolean isUncertain() {
+    return uncertainIn >= 0;
+  }
+
+  /** Returns the number of the only chunk that may have stored the entry; -1 for none. */
+  public long uncertainIn() {
+    return uncertainIn;
+  }
+
+  void becomeUncertain(long chunk) {
+    uncertainIn = chunk;
+  }
+
+  /** Notes that no message that is still on its way can store the entry. */
+  public void becomeCertain() {
+    uncertainIn = -1;
+  }
+}

@@ -1,0 +1,271 @@
+package dev.ringo.client.internal;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.Owners;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.entity.ValueTransfer;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.ExternalValue;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.ValueNodes;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.blob.IncomingValue;
+import dev.ringo.storage.blob.SpooledValue;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The puts to domains. Small values are sent to the owner in batches; large ones, which need a
+ * disk, are first sent to the copies as files. Thread-safe.
+ */
+final class Puts {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Puts.class);
+  private static final byte[] NOTHING = {};
+
+  private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final LocalCopies local;
+  private final RequestSender requests;
+  private final KnownChunks chunks;
+  private final ValueLimits limits;
+  private final Executor disk;
+  private final AtomicLong largePuts = new AtomicLong();
+
+  Puts(ActorSystem<?> system, KnownChunks chunks, ValueLimits limits) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.local = LocalCopies.get(system);
+    this.requests = RequestSender.get(system);
+    this.chunks = chunks;
+    // Without a disk, each value has to fit into a message.
+    this.limits =
+        local.values().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
+    disk = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
+  }
+
+  ValueLimits limits() {
+    return limits;
+  }
+
+  IncomingValue receive() throws IOException {
+    return local
+        .values()
+        .orElseThrow(() -> new IOException("this node has no disk"))
+        .files()
+        .receive(requests.newId());
+  }
+
+  private EntryId idOf(PutOptions options) {
+    return options.id().orElseGet(requests::newId);
+  }
+
+  CompletionStage<PutResult> put(DomainName domain, byte[] key, byte[] value, PutOptions options) {
+    Optional<Failure> wrong = check(domain, key, options).or(() -> check(value));
+    if (wrong.isEmpty() && value.length > limits.inline()) {
+      long deadline = System.nanoTime() + options.timeout().toNanos();
+      // With its whole length, one large value would leave no room for any other put.
+      return requests.admit(
+          limits.inline(),
+          wrong,
+          NotStored::new,
+          () ->
+              CompletableFuture.supplyAsync(
+                      () -> spool(domain, key, value, options, deadline), disk)
+                  .thenCompose(put -> put),
+          requests.puts(Stored.class, (long) key.length + value.length));
+    }
+    int bytes = key.length + value.length;
+    return requests.admit(
+        bytes,
+        wrong,
+        NotStored::new,
+        () ->
+            send(domain, options, write(idOf(options), 0, notes(options), key, value, 0, options)),
+        requests.puts(Stored.class, bytes));
+  }
+
+  private CompletionStage<PutResult> spool(
+      DomainName domain, byte[] key, byte[] value, PutOptions options, long deadlineNanos) {
+    if (deadlineNanos - System.nanoTime() <= 0) {
+      return CompletableFuture.completedFuture(
+          new NotStored(
+              new Failure(Reason.TIMEOUT, "timed out writing the value to this node's disk")));
+    }
+    try {
+      IncomingValue incoming = receive();
+      try {
+        incoming.add(ByteBuffer.wrap(value));
+        SpooledValue spooled = incoming.finish();
+        PutOptions rest = options.withTimeout(Erasures.left(deadlineNanos));
+        return deleteAfter(bring(domain, key, spooled, rest), spooled);
+      } catch (IOException e) {
+        incoming.drop();
+        throw e;
+      }
+    } catch (IOException e) {
+      LOG.warn("a value cannot be received: {}", e.toString());
+      return CompletableFuture.completedFuture(
+          new NotStored(new Failure(Reason.FULL, "this node cannot write the value to its disk")));
+    }
+  }
+
+  /** Deletes a value after its put, unless it is not known whether it is stored. */
+  CompletionStage<PutResult> deleteAfter(CompletionStage<PutResult> put, SpooledValue spooled) {
+    return put.whenComplete(
+        (outcome, bug) -> {
+          // If the entry may still be stored, copies may still fetch its value.
+          if (!(outcome instanceof PutResult.Unknown)) {
+            disk.execute(spooled::delete);
+          }
+        });
+  }
+
+  CompletionStage<PutResult> put(
+      DomainName domain, byte[] key, SpooledValue value, PutOptions options) {
+    return requests.admit(
+        0,
+        check(domain, key, options),
+        NotStored::new,
+        () -> bring(domain, key, value, options),
+        requests.puts(Stored.class, key.length + value.value().length()));
+  }
+
+  /** Transfers a value to the nodes of its copies, and then puts its entry. */
+  private CompletionStage<PutResult> bring(
+      DomainName domain, byte[] key, SpooledValue spooled, PutOptions options) {
+    ExternalValue value = spooled.value();
+    ByteArrayOutputStream notes = new ByteArrayOutputStream();
+    notes.writeBytes(notes(options));
+    notes.writeBytes(value.note());
+    PendingWrite<PutResult> put =
+        write(
+            options.id().orElse(spooled.id()),
+            Frame.EXTERNAL,
+            notes.toByteArray(),
+            key,
+            value.link(),
+            value.length(),
+            options);
+    system.systemActorOf(
+        ValueTransfer.create(
+            Owners.get(system)::tell,
+            ValueNodes.of(view),
+            new ValueTransfer.Task(
+                domain,
+                chunks.of(domain) - 1,
+                value,
+                view.self().orElseThrow().id(),
+                Optional.empty(),
+                true,
+                put.deadlineNanos()),
+            outcome -> {
+              if (outcome.equals(Optional.of(PutStatus.STORED))) {
+                send(domain, options, put);
+              } else {
+                put.result().complete(new NotStored(failureOf(outcome)));
+              }
+            }),
+        "ringo-large-put-" + largePuts.incrementAndGet(),
+        Props.empty());
+    return put.result();
+  }
+
+  private static Failure failureOf(Optional<PutStatus> transfer) {
+    if (transfer.isEmpty()) {
+      return new Failure(
+          Reason.UNAVAILABLE, "this node failed or is shutting down, and did not put the entry");
+    }
+    return switch (transfer.get()) {
+      case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
+      case NO_COPY -> Failure.NO_COPY;
+      case BUSY -> Failure.busy("domain");
+      case FULL ->
+          new Failure(
+              Reason.FULL, "the value cannot be written to disk on a majority of the replicas");
+      default -> new Failure(Reason.TIMEOUT, "timed out transferring the value to a majority of the replicas");
+    };
+  }
+
+  private static PendingWrite<PutResult> write(
+      EntryId id,
+      int flags,
+      byte[] notes,
+      byte[] key,
+      byte[] value,
+      long outside,
+      PutOptions options) {
+    long deadline = System.nanoTime() + options.timeout().toNanos();
+    return new PendingWrite<>(
+        PutResult.Unknown::new, id, flags, notes, key, value, outside, TableWrite.ALWAYS, deadline);
+  }
+
+  private static byte[] notes(PutOptions options) {
+    return options
+        .idempotencyKey()
+        .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).note())
+        .orElse(NOTHING);
+  }
+
+  private CompletionStage<PutResult> send(
+      DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+    PutLane.Key key =
+        new PutLane.Key(
+            domain,
+            options.ack() == PutOptions.Ack.ALL,
+            options.id().isPresent(),
+            options.sequence());
+    return requests.add(key, messenger -> new PutLane(key, chunks, messenger), put);
+  }
+
+  private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {
+    return requests
+        .check(key)
+        .or(
+            () ->
+                options
+                    .idempotencyKey()
+                    .filter(text -> !PutOptions.isIdempotencyKey(text))
+                    .map(
+                        text ->
+                            new Failure(
+                                Reason.INVALID,
+                                "an idempotency key must have 1 to %s bytes, not %s"
+                                    .formatted(
+                                        PutOptions.MAX_IDEMPOTENCY_KEY_BYTES,
+                                        text.getBytes(StandardCharsets.UTF_8).length))))
+        .or(() -> chunks.checkIsDomain(domain));
+  }
+
+  private Optional<Failure> check(byte[] value) {
+    return value.length <= limits.max()
+        ? Optional.empty()
+        : Optional.of(
+            new Failure(
+                Reason.INVALID,
+                "a value may have at most %s bytes (ringo.value.max), not %s"
+                    .formatted(limits.max(), value.length)));
+  }
+}

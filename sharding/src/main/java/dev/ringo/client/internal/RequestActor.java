@@ -1,0 +1,352 @@
+package dev.ringo.client.internal;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Subscribe;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
+import dev.ringo.entity.Owners;
+import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.OwnedReadRequest;
+import dev.ringo.replica.OwnedReader;
+import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import dev.ringo.rpc.DataTransport;
+import dev.ringo.rpc.Reply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * The actor that sends requests: batches those of a lane, resends them if no answer comes, and
+ * fails them at their deadlines.
+ */
+final class RequestActor extends AbstractBehavior<RequestActor.Command> implements Messenger {
+
+  sealed interface Command {}
+
+  /** A request for a lane, which {@code opener} creates if it does not exist. */
+  record Add(
+      Object lane, Function<Messenger, ? extends Lane<?, ?>> opener, PendingRequest<?> pending) {}
+
+  /**
+   * The requests for an actor's lanes. One message wakes the actor for all that have gathered.
+   * {@link RequestSender#admit} limits their number. Thread-safe.
+   */
+  static final class Inbox {
+    private final Queue<Add> requests = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isSendDue = new AtomicBoolean();
+
+    void add(Add request, ActorRef<Command> actor) {
+      requests.add(request);
+      wake(actor);
+    }
+
+    private void wake(ActorRef<Command> actor) {
+      if (!isSendDue.get() && isSendDue.compareAndSet(false, true)) {
+        actor.tell(Send.INSTANCE);
+      }
+    }
+  }
+
+  record Ask(SingleRequest<?> request) implements Command {}
+
+  private record Answered(Reply reply) implements Command {}
+
+  /** A member was removed from the cluster; requests that were sent to it are lost. */
+  private record Lost(MemberRemoved event) implements Command {}
+
+  private enum Tick implements Command {
+    INSTANCE
+  }
+
+  /** The signal that the inbox has requests, or that a lane has more to send. */
+  private enum Send implements Command {
+    INSTANCE
+  }
+
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  /** Time after which the chunks of a removed member have other owners. */
+  private static final Duration LOSS = Duration.ofSeconds(2);
+
+  private final TimerScheduler<Command> timers;
+  private final RequestSettings settings;
+  private final Inbox inbox;
+  private final Owners owners;
+  private final ClusterView view;
+  private final Catalog catalog;
+  private final DataTransport transport;
+  private final ActorRef<Reply> replies;
+  private final Executor callbacks;
+  private final Map<Object, Lane<?, ?>> lanes = new HashMap<>();
+  private final Map<Long, Lane<?, ?>> lanesByRequest = new HashMap<>();
+
+  /** Lanes that may have something to send. */
+  private final Set<Lane<?, ?>> touched = new LinkedHashSet<>();
+
+  private final Map<Long, SingleRequest<?>> singles = new HashMap<>();
+  private List<Runnable> completions = new ArrayList<>();
+  private long lastRequest;
+
+  /** Until this time, a request may still wait for a member that was removed. */
+  private long lossUntilNanos = System.nanoTime();
+
+  private RequestActor(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Inbox inbox,
+      Owners owners,
+      RequestSettings settings) {
+    super(context);
+    this.inbox = inbox;
+    this.timers = timers;
+    this.settings = settings;
+    this.owners = owners;
+    this.view = ClusterView.get(context.getSystem());
+    this.catalog = Catalog.get(context.getSystem());
+    this.transport = DataTransport.get(context.getSystem());
+    this.callbacks = context.getExecutionContext();
+    this.replies = context.messageAdapter(Reply.class, Answered::new);
+    Cluster.get(context.getSystem())
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(MemberRemoved.class, Lost::new), MemberRemoved.class));
+  }
+
+  static Behavior<Command> create(Inbox inbox, Owners owners, RequestSettings settings) {
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> new RequestActor(context, timers, inbox, owners, settings)));
+    // A request that throws must not end the others.
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Send.INSTANCE, this::onSend)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Ask.class, this::onAsk)
+        .onMessage(Lost.class, this::onLost)
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .build();
+  }
+
+  @Override
+  public void toOwner(Request request) {
+    owners.tell(request);
+  }
+
+  @Override
+  public void toCopies(NodeId node, CopyReader.Command command) {
+    view.<CopyReader.Command>actorOn(node, CopyReader.NAME)
+        .ifPresent(reader -> transport.tell(reader, command));
+  }
+
+  @Override
+  public void toOwnersNode(OwnedReadRequest read) {
+    Ring ring = membership().ring();
+    if (!ring.isEmpty()) {
+      view.<OwnedReadRequest>actorOn(
+              ring.ownerOf(read.chunk().shard()), OwnedReader.nameFor(read.chunk()))
+          .ifPresent(reader -> transport.tell(reader, read));
+    }
+  }
+
+  @Override
+  public <T extends Reply> ActorRef<T> replyTo() {
+    return replies.narrow();
+  }
+
+  @Override
+  public Membership membership() {
+    return view.membership();
+  }
+
+  @Override
+  public List<String> missing() {
+    return view.missing();
+  }
+
+  @Override
+  public boolean isDeleted(DomainName kept) {
+    return catalog.isDeletedOrAsk(kept);
+  }
+
+  @Override
+  public RequestSettings settings() {
+    return settings;
+  }
+
+  @Override
+  public void complete(Runnable completion) {
+    completions.add(completion);
+  }
+
+  /** Sends the lane's next batch after the messages in the mailbox. */
+  private void sendSoon(Lane<?, ?> lane) {
+    touched.add(lane);
+    inbox.wake(getContext().getSelf());
+  }
+
+  /** Starts the timer, which runs while there are requests. */
+  private void tick() {
+    if (!timers.isTimerActive(Tick.INSTANCE)) {
+      timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
+    }
+  }
+
+  private Behavior<Command> onSend() {
+    inbox.isSendDue.set(false);
+    send();
+    return this;
+  }
+
+  /** Takes the requests from the inbox, and sends the batches that are ready. */
+  private void send() {
+    tick();
+    for (Add add = inbox.requests.poll(); add != null; add = inbox.requests.poll()) {
+      Lane<?, ?> lane = lanes.get(add.lane());
+      if (lane == null) {
+        lane = add.opener().apply(this);
+        lanes.put(add.lane(), lane);
+      }
+      lane.take(add.pending());
+      touched.add(lane);
+    }
+    List<Lane<?, ?>> ready = List.copyOf(touched);
+    touched.clear();
+    ready.forEach(this::pump);
+    runCompletions();
+  }
+
+  private void pump(Lane<?, ?> lane) {
+    if (lane.pump(lastRequest + 1, System.nanoTime())) {
+      lastRequest++;
+      if (lane.isWaiting()) {
+        lanesByRequest.put(lastRequest, lane);
+      } else {
+        sendSoon(lane);
+      }
+    }
+  }
+
+  private Behavior<Command> onAnswered(Answered message) {
+    Reply reply = message.reply();
+    Lane<?, ?> lane = lanesByRequest.get(reply.request());
+    if (lane == null) {
+      return answer(reply);
+    }
+    if (lane.request() == reply.request()) {
+      lane.received(reply);
+      if (!lane.isWaiting()) {
+        lanesByRequest.remove(reply.request());
+        touched.add(lane);
+        send();
+      }
+    }
+    return this;
+  }
+
+  private Behavior<Command> onAsk(Ask message) {
+    lastRequest++;
+    singles.put(lastRequest, message.request());
+    message.request().send(lastRequest, this, System.nanoTime());
+    tick();
+    return this;
+  }
+
+  private Behavior<Command> answer(Reply reply) {
+    SingleRequest<?> request = singles.get(reply.request());
+    if (request != null && settles(request, reply)) {
+      singles.remove(reply.request());
+      runCompletions();
+    }
+    return this;
+  }
+
+  private <T> boolean settles(SingleRequest<T> request, Reply reply) {
+    Optional<T> outcome = request.outcomeOf(reply);
+    if (outcome.isPresent()) {
+      complete(request.completion(outcome.get()));
+    } else if (request.isResentAtOnce()) {
+      request.send(reply.request(), this, System.nanoTime());
+    } else {
+      request.pause(System.nanoTime(), settings.retryAfter());
+    }
+    return outcome.isPresent();
+  }
+
+  private Behavior<Command> onLost(Lost lost) {
+    lossUntilNanos = System.nanoTime() + LOSS.toNanos();
+    return this;
+  }
+
+  private Behavior<Command> onTick() {
+    // An exception may have left requests in the inbox.
+    send();
+    long now = System.nanoTime();
+    Duration attempt =
+        lossUntilNanos - now > 0 ? settings.attemptTimeoutAfterLoss() : settings.attemptTimeout();
+    for (Lane<?, ?> lane : lanes.values()) {
+      lane.tick(now, attempt);
+      pump(lane);
+    }
+    lanes.values().removeIf(lane -> lane.isForgotten(now));
+    lanesByRequest
+        .entrySet()
+        .removeIf(
+            entry -> entry.getValue().isIdle() || entry.getValue().request() != entry.getKey());
+    singles.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue(), now, attempt));
+    runCompletions();
+    if (lanes.isEmpty() && singles.isEmpty()) {
+      timers.cancel(Tick.INSTANCE);
+    }
+    return this;
+  }
+
+  private <T> boolean isOver(long number, SingleRequest<T> request, long now, Duration attempt) {
+    if (request.isOverdue(now)) {
+      complete(request.completion(request.timedOut()));
+      return true;
+    }
+    if (request.isDue(now, attempt)) {
+      request.send(number, this, now);
+    }
+    return false;
+  }
+
+  /** Runs callbacks on other threads, so that they do not block this actor. */
+  private void runCompletions() {
+    if (!completions.isEmpty()) {
+      List<Runnable> ready = completions;
+      completions = new ArrayList<>();
+      callbacks.execute(() -> ready.forEach(Runnable::run));
+    }
+  }
+}

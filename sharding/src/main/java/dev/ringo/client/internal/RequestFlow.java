@@ -1,0 +1,272 @@
+package dev.ringo.client.internal;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.Attributes;
+import akka.stream.FlowShape;
+import akka.stream.Inlet;
+import akka.stream.Outlet;
+import akka.stream.javadsl.Flow;
+import akka.stream.stage.AbstractInOutHandler;
+import akka.stream.stage.AsyncCallback;
+import akka.stream.stage.GraphStage;
+import akka.stream.stage.GraphStageLogic;
+import akka.stream.stage.TimerGraphStageLogic;
+import dev.ringo.client.FailedResult;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * A stream stage that makes requests, and emits their outcomes in the same order. The number of
+ * requests, including outcomes not yet taken downstream, and the bytes under way are limited. A
+ * request that is refused as "busy" is retried when another one was answered; until then the stage
+ * takes no further request, and so slows the stream down to the cluster's pace.
+ */
+public final class RequestFlow<R, C>
+    extends GraphStage<FlowShape<RequestFlow.Request<R, C>, Pair<R, C>>> {
+
+
+
+  /** Most bytes of a stream's puts; the whole client may have {@code max-queued-bytes}. */
+  private static final long BYTES_OF_PUTS = 2 * 1024 * 1024;
+
+  /** Time after which a busy request is retried if no other one is under way. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /**
+   * A request of a stream.
+   *
+   * @param bytes size that counts towards the stage's limit until the request is answered
+   * @param timeout for all attempts together
+   * @param group requests of the same group are made one after the other; empty for no group
+   * @param send makes the request within the time that is left; runs on the stage's thread
+   * @param context emitted together with the outcome
+   */
+  public record Request<R, C>(
+      long bytes,
+      Duration timeout,
+      Optional<Object> group,
+      Function<Duration, CompletionStage<R>> send,
+      C context) {
+
+    public static <R, C> Request<R, C> done(R outcome, C context) {
+      return new Request<>(
+          0,
+          Duration.ZERO,
+          Optional.empty(),
+          left -> CompletableFuture.completedFuture(outcome),
+          context);
+    }
+  }
+
+  private final Inlet<Request<R, C>> in = Inlet.create("RequestFlow.in");
+  private final Outlet<Pair<R, C>> out = Outlet.create("RequestFlow.out");
+  private final FlowShape<Request<R, C>, Pair<R, C>> shape = FlowShape.of(in, out);
+  private final int parallelism;
+  private final long maxBytes;
+
+  /**
+   * Creates a stage.
+   *
+   * @param parallelism most requests under way and outcomes not yet taken downstream
+   * @param maxBytes bytes under way from which on the stage takes no further request
+   */
+  RequestFlow(int parallelism, long maxBytes) {
+    if (parallelism < 1) {
+      throw new IllegalArgumentException("the parallelism must be at least 1, not " + parallelism);
+    }
+    this.parallelism = parallelism;
+    this.maxBytes = maxBytes;
+  }
+
+  public static <R, C> Flow<Request<R, C>, Pair<R, C>, NotUsed> puts(int parallelism) {
+    return Flow.fromGraph(new RequestFlow<>(parallelism, BYTES_OF_PUTS));
+  }
+
+  /**
+   * Gets each key of a stream.
+   *
+   * @param get takes the key and the time that is left
+   */
+  public static <K, R> Flow<K, R, NotUsed> gets(
+      int parallelism, Duration timeout, BiFunction<K, Duration, CompletionStage<R>> get) {
+    return Flow.<K>create()
+        .map(
+            key ->
+                new Request<R, NotUsed>(
+                    0,
+                    timeout,
+                    Optional.empty(),
+                    left -> get.apply(key, left),
+                    NotUsed.getInstance()))
+        .via(new RequestFlow<>(parallelism, Long.MAX_VALUE))
+        .map(Pair::first);
+  }
+
+  @Override
+  public FlowShape<Request<R, C>, Pair<R, C>> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Slot {
+    private final Request<R, C> request;
+    private final long number;
+    private final long deadlineNanos;
+    private R outcome;
+
+    /** The next request of the group, which waits for this one; null if there is none. */
+    private Slot next;
+
+    private Slot(Request<R, C> request, long number) {
+      this.request = request;
+      this.number = number;
+      this.deadlineNanos = System.nanoTime() + request.timeout().toNanos();
+    }
+
+    private Duration left() {
+      return Duration.ofNanos(deadlineNanos - System.nanoTime());
+    }
+  }
+
+  private record Answer<R, C>(RequestFlow<R, C>.Slot slot, R outcome, Throwable bug) {}
+
+  private final class Logic extends TimerGraphStageLogic {
+
+    /** Requests whose outcome was not emitted yet, in their order. */
+    private final Deque<Slot> slots = new ArrayDeque<>();
+
+    /** The last request of each group that has requests without an outcome. */
+    private final Map<Object, Slot> lasts = new HashMap<>();
+
+    /** Requests to be sent next: refused as "busy" before, or the next ones of their group. */
+    private final PriorityQueue<Slot> parked =
+        new PriorityQueue<>(Comparator.comparingLong((Slot slot) -> slot.number));
+
+    private final AsyncCallback<Answer<R, C>> answered = createAsyncCallback(this::onAnswered);
+    private long requests;
+    private int underWay;
+    private long bytes;
+
+    /** The number of parked requests that may be sent now. */
+    private int credits;
+
+    private Logic() {
+      super(shape);
+      setHandlers(
+          in,
+          out,
+          new AbstractInOutHandler() {
+            @Override
+            public void onPush() {
+              take(grab(in));
+              goOn();
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              goOn();
+            }
+
+            @Override
+            public void onPull() {
+              goOn();
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      pull(in);
+    }
+
+    private void take(Request<R, C> request) {
+      Slot slot = new Slot(request, requests);
+      requests++;
+      slots.add(slot);
+      bytes += request.bytes();
+      Optional<Slot> before = request.group().map(group -> lasts.put(group, slot));
+      if (before.isPresent()) {
+        before.get().next = slot;
+      } else {
+        send(slot);
+      }
+    }
+
+    private void send(Slot slot) {
+      underWay++;
+      slot.request
+          .send()
+          .apply(slot.left())
+          .whenComplete((outcome, bug) -> answered.invoke(new Answer<>(slot, outcome, bug)));
+    }
+
+    private void onAnswered(Answer<R, C> answer) {
+      Slot slot = answer.slot();
+      underWay--;
+      if (answer.bug() != null) {
+        failStage(answer.bug());
+        return;
+      }
+      if (FailedResult.isPassing(answer.outcome()) && !slot.left().isNegative()) {
+        parked.add(slot);
+        credits = 0;
+      } else {
+        slot.outcome = answer.outcome();
+        bytes -= slot.request.bytes();
+        if (slot.next != null) {
+          parked.add(slot.next);
+        } else {
+          slot.request.group().ifPresent(lasts::remove);
+        }
+        // The first takes the place of the answered request, the second probes for more room.
+        credits = Math.min(credits + 2, parked.size());
+      }
+      goOn();
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      credits = 1;
+      goOn();
+    }
+
+    private void goOn() {
+      for (; credits > 0 && !parked.isEmpty(); credits--) {
+        send(parked.poll());
+      }
+      if (!parked.isEmpty() && underWay == 0 && !isTimerActive(PAUSE)) {
+        scheduleOnce(PAUSE, PAUSE);
+      }
+      if (isAvailable(out) && !slots.isEmpty() && slots.peek().outcome != null) {
+        Slot first = slots.poll();
+        push(out, Pair.create(first.outcome, first.request.context()));
+      }
+      if (isClosed(in)) {
+        if (slots.isEmpty()) {
+          completeStage();
+        }
+      } else if (hasRoom() && !hasBeenPulled(in)) {
+        pull(in);
+      }
+    }
+
+    private boolean hasRoom() {
+      return parked.isEmpty() && slots.size() < parallelism && bytes < maxBytes;
+    }
+  }
+}

@@ -1,0 +1,347 @@
+package dev.ringo.client.internal;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.Props;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CodecException;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.CreateChunk;
+import dev.ringo.entity.Owners;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.monitoring.LoadMeter;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * The sender of the requests of all clients of one actor system. Limits how many are under way.
+ * Thread-safe.
+ */
+public final class RequestSender implements Extension {
+
+  private static final ExtensionId<RequestSender> ID = new OnePerSystem<>(RequestSender::new);
+
+  /** Actors that send requests, each with lanes of its own. */
+  private static final int ACTORS = 4;
+
+  public static final Failure BUSY =
+      new Failure(
+          Reason.BUSY,
+          "this client has reached its in-flight limit (max-outstanding, max-queued-bytes"
+            + " or max-reply-bytes in ringo.client): try again later");
+
+  private final ClusterView view;
+  private final Catalog catalog;
+  private final ClusterClock clock;
+  private final LoadMeter meter;
+  private final RequestSettings settings;
+  private final List<ActorRef<RequestActor.Command>> actors = new ArrayList<>();
+  private final List<RequestActor.Inbox> inboxes = new ArrayList<>();
+  private final AtomicInteger outstanding = new AtomicInteger();
+  private final AtomicLong queuedBytes = new AtomicLong();
+
+  /** Requests without an outcome, which must be ended when the actor system terminates. */
+  private final Set<PendingRequest<?>> open = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean hasEnded;
+
+  private RequestSender(ActorSystem<?> system) {
+    view = ClusterView.get(system);
+    clock = ClusterClock.get(system);
+    meter = LoadMeter.get(system);
+    settings = RequestSettings.from(system.settings().config());
+    // This may throw, so it comes before the first actor starts.
+    Owners owners = Owners.get(system);
+    catalog = Catalog.get(system);
+    for (int i = 0; i < ACTORS; i++) {
+      inboxes.add(new RequestActor.Inbox());
+      actors.add(
+          system.systemActorOf(
+              RequestActor.create(inboxes.get(i), owners, settings),
+              "ringo-requests-" + i,
+              Props.empty()));
+    }
+    system
+        .getWhenTerminated()
+        .thenRun(
+            () -> {
+              hasEnded = true;
+              open.forEach(this::end);
+            });
+  }
+
+  private <T> CompletionStage<T> resultOf(PendingRequest<T> request) {
+    request.keepIn(open);
+    if (hasEnded) {
+      end(request);
+    }
+    return request.result();
+  }
+
+  private void end(PendingRequest<?> request) {
+    open.remove(request);
+    request.end(
+        "this program's actor system has terminated, possibly because the cluster removed"
+            + " it (see its log): restart the program");
+  }
+
+  public static RequestSender get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Sends a request in a batch with others of the same lane.
+   *
+   * @param lane the key of the lane
+   * @param opener creates the lane if it does not exist
+   */
+  public <T, P extends PendingRequest<T>> CompletionStage<T> add(
+      Object lane, Function<Messenger, Lane<T, P>> opener, P pending) {
+    CompletionStage<T> result = resultOf(pending);
+    int actor = actorFor(lane);
+    inboxes.get(actor).add(new RequestActor.Add(lane, opener, pending), actors.get(actor));
+    return result;
+  }
+
+  public <T> CompletionStage<T> ask(SingleRequest<T> request) {
+    CompletionStage<T> result = resultOf(request);
+    actors.get(actorFor(request)).tell(new RequestActor.Ask(request));
+    return result;
+  }
+
+  /** Resends a message until a reply is final; empty if none is before the deadline. */
+  public <R extends Reply> CompletionStage<Optional<R>> ask(
+      long deadlineNanos, SingleRequest.Message message, Predicate<R> isFinal) {
+    return ask(
+        new SingleRequest<Optional<R>>(deadlineNanos) {
+          @Override
+          protected void send(long number, Messenger messenger) {
+            message.send(number, messenger);
+          }
+
+          @Override
+          @SuppressWarnings("unchecked")
+          protected Optional<Optional<R>> outcomeOf(Reply reply) {
+            R received = (R) reply;
+            return isFinal.test(received) ? Optional.of(Optional.of(received)) : Optional.empty();
+          }
+
+          @Override
+          protected Optional<R> timedOut() {
+            return Optional.empty();
+          }
+        });
+  }
+
+  /** Returns the failure of a creation without an answer, with the nodes that it may wait for. */
+  public Failure notCreatedInTime() {
+    Failure late = new Failure(Reason.TIMEOUT, "timed out waiting for an owner and a majority of the nodes");
+    return new Failure(Reason.TIMEOUT, late.withMissing(view.missing()).message());
+  }
+
+  /**
+   * Creates a chunk of a domain or a table; empty if no owner answers in time. Resending is safe:
+   * the owner recognises the creation by its number.
+   */
+  public CompletionStage<Optional<CreateReply>> create(ChunkInfo info, long deadlineNanos) {
+    CompletionStage<Optional<CreateReply>> answer =
+        ask(
+            deadlineNanos,
+            (number, messenger) ->
+                messenger.toOwner(new CreateChunk(number, info, messenger.replyTo())),
+            reply -> reply.status() != CreateStatus.UNAVAILABLE);
+    return answer.thenApply(
+        reply -> {
+          if (reply.isPresent() && reply.get().status() == CreateStatus.CREATED) {
+            // The owner's news may reach this node only after the caller's next request.
+            catalog.publish(info, info.chunksAtLeast());
+          }
+          return reply;
+        });
+  }
+
+  private static int actorFor(Object key) {
+    return Math.floorMod(key.hashCode(), ACTORS);
+  }
+
+  /** Returns an id for a new entry. */
+  public EntryId newId() {
+    return EntryId.at(clock.now().getEpochSecond());
+  }
+
+  /** Returns the failure of a request for a key, if the key is invalid or there is no node. */
+  public Optional<Failure> check(byte[] key) {
+    return key.length >= 1 && key.length <= Frame.MAX_KEY_BYTES
+        ? checkNodes()
+        : Optional.of(
+            new Failure(
+                Reason.INVALID,
+                "a key must have 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + key.length));
+  }
+
+  /** Returns the failure of every request while this member knows no node. */
+  public Optional<Failure> checkNodes() {
+    return view.membership().ring().isEmpty()
+        ? Optional.of(
+            new Failure(
+                Reason.NO_NODES,
+                "this member knows no node: none answers at akka.cluster.seed-nodes yet, or the"
+                    + " cluster has removed this member"))
+        : Optional.empty();
+  }
+
+  /** Returns the failure of a request to create this name, if it is invalid or there is no node. */
+  public Optional<Failure> checkNew(DomainName name) {
+    return name.deletions() > 0
+        ? Optional.of(
+            new Failure(
+                Reason.INVALID,
+                "a name must not end with the byte 0, '#' and a number: choose another"))
+        : checkNodes();
+  }
+
+  /** Makes a request that {@link LoadMeter} does not count. */
+  public <T> CompletionStage<T> admit(
+      Optional<Failure> wrong, Function<Failure, T> refused, Supplier<CompletionStage<T>> request) {
+    return admit(0, wrong, refused, request, (outcome, nanos) -> {});
+  }
+
+  /**
+   * Makes a request, unless it is wrong or too many are under way.
+   *
+   * @param bytes size that counts as under way until the request has an outcome
+   * @param load receives the outcome, or null after an exception, and the duration in nanoseconds
+   */
+  public <T> CompletionStage<T> admit(
+      long bytes,
+      Optional<Failure> wrong,
+      Function<Failure, T> refused,
+      Supplier<CompletionStage<T>> request,
+      ObjLongConsumer<T> load) {
+    if (wrong.isPresent() || !enter(bytes)) {
+      T outcome = refused.apply(wrong.orElse(BUSY));
+      load.accept(outcome, 0);
+      return CompletableFuture.completedFuture(outcome);
+    }
+    long began = System.nanoTime();
+    // An exception from the supplier becomes the outcome of the request, too. With a minimal
+    // stage, a caller who cancels its future does not skip the last step.
+    return CompletableFuture.completedStage(request)
+        .thenCompose(Supplier::get)
+        .whenComplete(
+            (outcome, bug) -> {
+              leave(bytes);
+              load.accept(outcome, System.nanoTime() - began);
+            });
+  }
+
+  private boolean enter(long bytes) {
+    int requests = outstanding.incrementAndGet();
+    long allBytes = queuedBytes.addAndGet(bytes);
+    // A request that is alone has room for its bytes.
+    boolean hasRoom = allBytes <= settings.maxQueuedBytes() || allBytes == bytes;
+    boolean fits = requests <= settings.maxOutstanding() && hasRoom;
+    if (!fits) {
+      leave(bytes);
+    }
+    return fits;
+  }
+
+  private void leave(long bytes) {
+    outstanding.decrementAndGet();
+    queuedBytes.addAndGet(-bytes);
+  }
+
+  /** Counts puts with this many bytes of key and value. */
+  public <T> ObjLongConsumer<T> puts(Class<? extends T> stored, long bytes) {
+    return (outcome, nanos) -> {
+      if (stored.isInstance(outcome)) {
+        meter.put(nanos, bytes);
+      } else {
+        countFailure(outcome);
+      }
+    };
+  }
+
+  /**
+   * Counts gets.
+   *
+   * @param isFirst false for a get of the values after a key's first ones
+   * @param bytes returns the size of an outcome's values
+   */
+  public <T> ObjLongConsumer<T> gets(boolean isFirst, ToLongFunction<T> bytes) {
+    return (outcome, nanos) -> {
+      if (outcome == null || outcome instanceof FailedResult) {
+        countFailure(outcome);
+      } else if (isFirst) {
+        meter.get(nanos, bytes.applyAsLong(outcome));
+      } else {
+        meter.more(bytes.applyAsLong(outcome));
+      }
+    };
+  }
+
+  private void countFailure(Object outcome) {
+    if (outcome == null || (outcome instanceof FailedResult failed && failed.failure().isError())) {
+      meter.error();
+    }
+  }
+
+  /** Encodes an application's keys and values, and makes a request with them. */
+  public static <B, R> CompletionStage<R> ask(
+      Supplier<B> encoding, Function<Failure, R> refused, Function<B, CompletionStage<R>> ask) {
+    return encode(
+        encoding, failure -> CompletableFuture.completedFuture(refused.apply(failure)), ask);
+  }
+
+  /** Encodes an application's keys and values, and uses them; refuses them if that fails. */
+  public static <B, R> R encode(
+      Supplier<B> encoding, Function<Failure, R> refused, Function<B, R> use) {
+    B bytes;
+    try {
+      bytes = encoding.get();
+    } catch (CodecException e) {
+      return refused.apply(new Failure(Reason.INVALID, e.getMessage()));
+    }
+    return use.apply(bytes);
+  }
+
+  public static <T> CompletionStage<List<T>> all(List<? extends CompletionStage<T>> stages) {
+    CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (CompletionStage<T> stage : stages) {
+      all =
+          all.thenCombine(
+              stage,
+              (list, item) -> {
+                list.add(item);
+                return list;
+              });
+    }
+    return all;
+  }
+}

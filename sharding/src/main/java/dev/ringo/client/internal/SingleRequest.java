@@ -1,0 +1,57 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.rpc.Reply;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A request that is sent alone, and resent until a reply settles it or its deadline passes. Not
+ * thread-safe.
+ */
+public abstract class SingleRequest<T> extends PendingRequest<T> {
+
+  public interface Message {
+
+    /** Sends the message under the number of its request. */
+    void send(long number, Messenger messenger);
+  }
+
+  private long sentNanos;
+
+  /** The request is not resent before this time. */
+  private long pausedUntilNanos;
+
+  private boolean isAnswered;
+
+  protected SingleRequest(long deadlineNanos) {
+    super(deadlineNanos, 0);
+  }
+
+  final void send(long number, Messenger messenger, long now) {
+    sentNanos = now;
+    isAnswered = false;
+    send(number, messenger);
+  }
+
+  protected abstract void send(long number, Messenger messenger);
+
+  /** Returns the outcome from a reply; empty if the request must be resent. */
+  protected abstract Optional<T> outcomeOf(Reply reply);
+
+  /** Whether the request is resent without a pause after the last reply. */
+  protected boolean isResentAtOnce() {
+    return false;
+  }
+
+  /** Returns the outcome when the deadline has passed. */
+  protected abstract T timedOut();
+
+  final void pause(long now, Duration pause) {
+    isAnswered = true;
+    pausedUntilNanos = now + pause.toNanos();
+  }
+
+  final boolean isDue(long now, Duration attempt) {
+    return isAnswered ? now - pausedUntilNanos >= 0 : now - sentNanos >= attempt.toNanos();
+  }
+}

@@ -1,0 +1,397 @@
+package dev.ringo.client.internal;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import com.typesafe.config.Config;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.client.WriteResult.NotWritten;
+import dev.ringo.client.WriteResult.UnknownWrite;
+import dev.ringo.client.WriteResult.Written;
+import dev.ringo.client.WriteResult;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.Frame;
+import dev.ringo.entity.OwnerSettings;
+import dev.ringo.replica.CopyReader.ReadReply;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.KeyPage;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.TablePage;
+import dev.ringo.replica.TableReadRequest;
+import dev.ringo.replica.TableScanRequest;
+import dev.ringo.replica.TableWatchReply;
+import dev.ringo.replica.TableWatchRequest;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.TablePlace;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+
+/** The client for all tables of one actor system. */
+public final class TableClient implements Extension {
+
+  private static final ExtensionId<TableClient> ID = new OnePerSystem<>(TableClient::new);
+
+  private static final byte[] NOTHING = {};
+
+  /** The key of a lane, which sends requests in batches. */
+  private record LaneKey(ChunkId chunk, Class<? extends Lane<?, ?>> kind) {}
+
+  private interface Opener<T, P extends PendingRequest<T>> {
+    Lane<T, P> open(DomainName table, ChunkId chunk, Messenger messenger);
+  }
+
+  private final ClusterView view;
+  private final LocalCopies local;
+  private final Catalog catalog;
+  private final RequestSender requests;
+  private final int maxValue;
+  private final int replicas;
+  private final int partitions;
+  private final ActorSystem<?> system;
+  private final KnownTables tables;
+  private final ObjLongConsumer<FetchResult<byte[]>> countGet;
+  private final KeyUpdates updates = new KeyUpdates(this);
+
+  private TableClient(ActorSystem<?> system) {
+    this.system = system;
+    Config ringo = system.settings().config().getConfig("ringo");
+    view = ClusterView.get(system);
+    local = LocalCopies.get(system);
+    catalog = Catalog.get(system);
+    requests = RequestSender.get(system);
+    tables = new KnownTables(requests, catalog, view);
+    countGet =
+        requests.gets(
+            true, found -> found instanceof Present<byte[]> some ? some.value().length : 0);
+    maxValue = ValueLimits.from(ringo).inline();
+    replicas = OwnerSettings.defaultReplicas(ringo);
+    partitions = ringo.getInt("table.partitions");
+  }
+
+  public static TableClient get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public <K, V> Table<K, V> table(DomainName name, Codec<K> keys, Codec<V> values) {
+    GetOptions gets = GetOptions.within(Duration.ofSeconds(30));
+    return new ClusterTable<>(name, this, keys, values, Duration.ofSeconds(10), gets);
+  }
+
+  CompletionStage<CreateTableResult> create(DomainName name, TableOptions options) {
+    int partitionsWanted = options.partitions().orElseGet(this::usualPartitions);
+    int replicasWanted = options.replicas().orElse(replicas);
+    long deadline = deadline(options.timeout());
+    Function<DomainName, TableCreation> creation =
+        kept -> new TableCreation(requests, kept, partitionsWanted, replicasWanted, deadline);
+    return requests.admit(
+        requests.checkNew(name),
+        TableNotCreated::new,
+        () ->
+            catalog
+                .askForName(name, options.timeout())
+                .thenCompose(kept -> creation.apply(catalog.current(name)).begin()));
+  }
+
+  /** Returns the default number of partitions, which lets each node own one. */
+  private int usualPartitions() {
+    int nodes = view.membership().ring().nodes().size();
+    return Math.min(TableOptions.MAX_PARTITIONS, Math.max(partitions, nodes));
+  }
+
+  KnownTables tables() {
+    return tables;
+  }
+
+  /** Returns the parameters of a chunk, or fails with a {@link ReadException}. */
+  public CompletionStage<ChunkInfo> infoOf(ChunkId chunk, Duration timeout) {
+    return tables.infoOf(chunk, deadline(timeout));
+  }
+
+  /**
+   * Returns a page of a partition, from its owner or from the copy that returned the page before.
+   * Fails with a {@link ReadException}.
+   *
+   * @param maxBytes 0 if only the number of keys is wanted
+   */
+  CompletionStage<TablePage> page(
+      Partitions table,
+      int partition,
+      boolean keysOnly,
+      int maxBytes,
+      Optional<TablePage> before,
+      Duration timeout) {
+    ChunkId chunk = table.chunks().get(partition);
+    SingleRequest.Message message =
+        (number, messenger) -> {
+          Optional<ReplicaId> copy = before.flatMap(TablePage::replica);
+          TableScanRequest scan =
+              new TableScanRequest(
+                  copy,
+                  chunk,
+                  before.map(TablePage::scan).orElse(0L),
+                  before.map(TablePage::next).orElse(0),
+                  keysOnly,
+                  maxBytes,
+                  0,
+                  number,
+                  messenger.replyTo());
+          copy.ifPresentOrElse(
+              reading -> messenger.toCopies(reading.node(), scan), () -> messenger.toOwner(scan));
+        };
+    return requests.admit(
+        Optional.empty(),
+        refused -> {
+          throw new ReadException(refused);
+        },
+        () ->
+            requests
+                .<TablePage>ask(
+                    deadline(timeout),
+                    message,
+                    page ->
+                        before.isPresent()
+                            || page.status() == ReadStatus.OK
+                            || page.status() == ReadStatus.BUSY
+                            || tables.isDeleted(page.status(), table.table()))
+                .thenApply(this::checked));
+  }
+
+  private TablePage checked(Optional<TablePage> page) {
+    if (page.isEmpty()) {
+      throw tables.failed(Reason.TIMEOUT, "timed out waiting for the partition");
+    }
+    return switch (page.get().status()) {
+      case OK -> page.get();
+      case BUSY ->
+          throw tables.failed(
+              Reason.BUSY, "too many scans are in progress: try again later");
+      case NO_SUCH_DOMAIN -> throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+      case NO_COPY, UNAVAILABLE, DAMAGED, UNSORTED ->
+          throw tables.failed(
+              Reason.UNAVAILABLE,
+              "the replica being read is gone, or too much of it was overwritten: restart the"
+            + " scan");
+    };
+  }
+
+  /** Returns keys in order, or fails with a {@link ReadException}. */
+  CompletionStage<KeyPage> keys(DomainName table, Selection wanted, int most, Duration timeout) {
+    return tables
+        .newest(table, timeout)
+        .thenCompose(
+            known ->
+                RequestSender.all(
+                    known.chunks().stream()
+                        .map(chunk -> keys(known, chunk, wanted, most, timeout))
+                        .toList()))
+        .thenApply(pages -> KeyPage.merged(pages, most));
+  }
+
+  private CompletionStage<KeyPage> keys(
+      Partitions table, ChunkId chunk, Selection wanted, int most, Duration timeout) {
+    return requests
+        .<ReadReply>ask(
+            deadline(timeout),
+            (number, messenger) ->
+                messenger.toOwner(
+                    CopyReader.Read.first(
+                        chunk, wanted, most, table.bytesOfEach(), number, messenger.replyTo())),
+            reply ->
+                reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()))
+        .thenApply(
+            answer -> {
+              ReadReply reply =
+                  answer.orElseThrow(
+                      () -> tables.failed(Reason.TIMEOUT, "timed out waiting for a partition"));
+              if (reply.status() != ReadStatus.OK) {
+                throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+              }
+              return KeyPage.of(reply);
+            });
+  }
+
+  /** Returns the next changes of a partition; empty if it does not answer in time. */
+  CompletionStage<Optional<TableWatchReply>> watch(
+      Partitions table,
+      int partition,
+      TablePlace from,
+      Optional<byte[]> key,
+      boolean waits,
+      Duration timeout) {
+    return requests.ask(
+        deadline(timeout),
+        (number, messenger) ->
+            messenger.toOwner(
+                new TableWatchRequest(
+                    Optional.empty(),
+                    table.chunks().get(partition),
+                    from,
+                    key,
+                    key.isPresent() ? CopyLog.MAX_READ_BYTES : table.bytesOfEach(),
+                    waits,
+                    0,
+                    number,
+                    messenger.replyTo())),
+        news -> news.status() == ReadStatus.OK || tables.isDeleted(news.status(), table.table()));
+  }
+
+  /** Sets or deletes a key on a condition of {@link TableWrite}. */
+  CompletionStage<WriteResult> write(
+      DomainName table, byte[] key, Optional<byte[]> value, long condition, Duration timeout) {
+    int bytes = key.length + value.map(some -> some.length).orElse(0);
+    return requests.admit(
+        bytes,
+        requests.check(key).or(() -> checkValue(value)),
+        NotWritten::new,
+        () -> {
+          long deadline = deadline(timeout);
+          return send(
+              table,
+              () ->
+                  new PendingWrite<>(
+                      UnknownWrite::new,
+                      requests.newId(),
+                      value.isPresent() ? 0 : Frame.SKIP | Frame.TOMBSTONE,
+                      NOTHING,
+                      key,
+                      value.orElse(NOTHING),
+                      0,
+                      condition,
+                      deadline),
+              key,
+              deadline,
+              TableWriteLane.class,
+              TableWriteLane::new,
+              NotWritten::new);
+        },
+        requests.puts(Written.class, bytes));
+  }
+
+  CompletionStage<FetchResult<byte[]>> fetch(DomainName table, byte[] key, GetOptions options) {
+    Optional<Failure> wrong = requests.check(key);
+    boolean ofAny = options.read() == GetOptions.Read.ANY;
+    Optional<FetchResult<byte[]>> here =
+        ofAny && wrong.isEmpty() ? readHere(table, key) : Optional.empty();
+    if (here.isPresent()) {
+      // Not timed, as it waits for nothing.
+      countGet.accept(here.get(), 0);
+      return CompletableFuture.completedFuture(here.get());
+    }
+    return requests.admit(
+        key.length,
+        wrong,
+        NotFetched::new,
+        () -> {
+          long deadline = deadline(options.timeout());
+          return send(
+              table,
+              () -> new KeyRead<>(key, deadline),
+              key,
+              deadline,
+              ofAny ? AnyReadLane.class : ReadLane.class,
+              ofAny ? AnyReadLane::new : ReadLane::new,
+              NotFetched::new);
+        },
+        countGet);
+  }
+
+  /** Reads this node's own copy, if it has one. */
+  private Optional<FetchResult<byte[]>> readHere(DomainName table, byte[] key) {
+    Optional<Partitions> known = tables.known(table);
+    Optional<ChunkId> chunk = known.map(partitions -> partitions.chunkOf(key));
+    return chunk
+        .flatMap(local::ofTable)
+        .map(
+            copy ->
+                new TableReadRequest(
+                        Optional.empty(), chunk.get(), List.of(key), Integer.MAX_VALUE, 0, 0, null)
+                    .answer(copy))
+        .filter(reply -> reply.status() == ReadStatus.OK)
+        .map(reply -> ReadLane.resultOf(known.get().versions().of(reply.values().get(0))));
+  }
+
+  /** Sends a request to the partition of its key; resends it if the table was deleted meanwhile. */
+  private <T, P extends PendingRequest<T>> CompletionStage<T> send(
+      DomainName table,
+      Supplier<P> request,
+      byte[] key,
+      long deadlineNanos,
+      Class<? extends Lane<T, P>> kind,
+      Opener<T, P> opener,
+      Function<Failure, T> refused) {
+    return tables
+        .partitionsOf(table, Duration.ofNanos(deadlineNanos - System.nanoTime()))
+        .thenCompose(
+            found -> {
+              ChunkId chunk = found.chunkOf(key);
+              return requests
+                  .add(
+                      new LaneKey(chunk, kind),
+                      messenger -> opener.open(found.table(), chunk, messenger),
+                      request.get())
+                  .thenCompose(
+                      result ->
+                          FailedResult.isNoSuchDomain(result) && catalog.isDeleted(found.table())
+                              ? send(table, request, key, deadlineNanos, kind, opener, refused)
+                              : CompletableFuture.completedFuture(result));
+            })
+        .exceptionally(failure -> refused.apply(ReadException.failureOf(failure)));
+  }
+
+  KeyUpdates updates() {
+    return updates;
+  }
+
+  Executor executor() {
+    return system.executionContext();
+  }
+
+  ActorSystem<?> system() {
+    return system;
+  }
+
+  private Optional<Failure> checkValue(Optional<byte[]> value) {
+    return value
+        .filter(some -> some.length > maxValue)
+        .map(
+            some ->
+                new Failure(
+                    Reason.INVALID,
+                    ("a value in a table may have at most %d bytes (ringo.value.inline-max, without a"
+            + " disk ringo.value.max), not %d")
+                        .formatted(maxValue, some.length)));
+  }
+
+  private static long deadline(Duration timeout) {
+    return System.nanoTime() + timeout.toNanos();
+  }
+}

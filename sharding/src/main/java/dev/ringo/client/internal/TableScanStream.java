@@ -1,0 +1,90 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.TableItem;
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.format.Frame;
+import dev.ringo.storage.log.CopyLog;
+import dev.ringo.replica.TablePage;
+import dev.ringo.replica.TableValue;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.internal.PageAndRest.Ask;
+import dev.ringo.client.ReadException;
+import dev.ringo.ring.DomainName;
+import dev.ringo.client.SizeResult.NotCounted;
+import dev.ringo.client.SizeResult.Size;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/** A scan of a table, page by page, one partition after the other. */
+record TableScanStream(DomainName table, TableClient client, boolean keysOnly, Duration timeout) {
+
+  /** Returns the entries, or their keys with empty values. */
+  Source<TableItem<byte[], byte[]>, NotUsed> items() {
+    return PageAndRest.all(
+            () ->
+                client
+                    .tables()
+                    .newest(table, timeout)
+                    .thenCompose(known -> page(known, 0, Optional.empty())))
+        .mapConcat(values -> values.stream().map(TableScanStream::item).toList());
+  }
+
+  private CompletionStage<PageAndRest<List<TableValue>>> page(
+      Partitions known, int partition, Optional<TablePage> before) {
+    return client
+        .page(known, partition, keysOnly, CopyLog.MAX_READ_BYTES, before, timeout)
+        .thenApply(
+            page -> {
+              Optional<Ask<List<TableValue>>> rest = Optional.empty();
+              if (page.next() > 0) {
+                rest = Optional.of(() -> page(known, partition, Optional.of(page)));
+              } else if (partition + 1 < known.chunks().size()) {
+                rest = Optional.of(() -> page(known, partition + 1, Optional.empty()));
+              }
+              return new PageAndRest<>(
+                  page.values().stream().map(known.versions()::of).toList(), rest);
+            });
+  }
+
+  private static TableItem<byte[], byte[]> item(TableValue value) {
+    Frame frame = value.frame();
+    return new TableItem<>(frame.key(), value.version(), frame.value());
+  }
+
+  CompletionStage<SizeResult> size() {
+    return client
+        .tables()
+        .newest(table, timeout)
+        .thenCompose(
+            known ->
+                RequestSender.all(
+                    IntStream.range(0, known.chunks().size())
+                        .mapToObj(i -> client.page(known, i, true, 0, Optional.empty(), timeout))
+                        .toList()))
+        .handle(
+            (pages, failure) ->
+                failure == null
+                    ? new Size(pages.stream().mapToLong(TablePage::size).sum())
+                    : new NotCounted(ReadException.failureOf(failure)));
+  }
+
+  /** Decodes a key or value, or fails with a {@link ReadException}. */
+  static <T> T decode(Codec<T> codec, byte[] bytes, String what, long version) {
+    try {
+      return codec.decode(bytes);
+    } catch (CodecException e) {
+      throw new ReadException(
+          new Failure(
+              Reason.UNDECODABLE,
+              "the " + what + " that was set as version " + version + ": " + e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,367 @@
+package dev.ringo.entity;
+
+import akka.actor.NotInfluenceReceiveTimeout;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.Ownership;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Takeover;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.rpc.ControlMessage;
+import java.time.Duration;
+
+/**
+ * The owner of one chunk, a sharded entity: it orders the chunk's appends, sends them to each copy
+ * through a {@link ReplicaLink}, and answers a writer when enough copies have persisted its
+ * entries.
+ *
+ * <pre>
+ *   IDLE ──a request──> SURVEYING ──copies found, or created──> OWNING (claims, recovers, serves)
+ *     ^──no such chunk──┘   ^──lost the chunk, or no majority in time──┘
+ * </pre>
+ *
+ * Requests that arrive before the chunk is served wait, with limits on their time and number.
+ */
+public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
+
+  /** The longest wait for missing answers to a survey. An unresponsive node is noticed earlier. */
+  private static final Duration HEARD_WITHIN = Duration.ofSeconds(10);
+
+  /** The least time between claims that keep failing at once. */
+  private static final Duration CLAIM_PAUSE = Duration.ofMillis(500);
+
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  public static final EntityTypeKey<OwnerMessage> TYPE_KEY =
+      EntityTypeKey.create(OwnerMessage.class, "domain");
+
+  /**
+   * A node's report that the chunk's copies need attention, or that its own copy is in no list.
+   *
+   * @param replica the copy on the reporting node, which follows {@code promised}
+   * @param log the copy's log; empty if it has no entries of users, and so nothing to lose
+   * @param forced the last forced recovery in that log
+   * @param mustClose whether the chunk has to end even if it is not full
+   */
+  public record LookAfter(
+      ChunkId chunk,
+      ReplicaId replica,
+      Epoch promised,
+      EpochRuns log,
+      LogPosition forced,
+      boolean mustClose)
+      implements OwnerMessage.ForChunk, ControlMessage, NotInfluenceReceiveTimeout {}
+
+  /**
+   * An answer to a request of the ownership, as the step that processes it. The step ignores the
+   * answer if the request was made by an earlier ownership.
+   */
+  record Answered(Runnable step) implements OwnerMessage {}
+
+  /** An answer or a timer for the feeds of the copies; does nothing if its link is closed. */
+  record FeedStep(Runnable step) implements OwnerMessage, NotInfluenceReceiveTimeout {}
+
+  /** A create after its lookup; {@code sure} if a majority of the catalog has answered. */
+  private record LookedUp(CreateChunk create, boolean sure) implements OwnerMessage {}
+
+  record SurveyAnswered(ReplicaHost.Answered answered) implements OwnerMessage {}
+
+  enum Tick implements OwnerMessage, NotInfluenceReceiveTimeout {
+    INSTANCE
+  }
+
+  enum Idle implements OwnerMessage {
+    INSTANCE
+  }
+
+  /** The request to end the entity. The copies stay. */
+  public enum Stop implements OwnerMessage {
+    INSTANCE
+  }
+
+  private final OwnerSettings settings;
+  private final ActorRef<ClusterSharding.ShardCommand> shard;
+  private final Catalog catalog;
+  private final Takeover takeover;
+  private final WaitingRequests waiting;
+  private final NodeLimits limits;
+  private final TimerScheduler<OwnerMessage> timers;
+
+  /** The current ownership; null while there is none. */
+  private OwnedChunk owned;
+
+  /** The idle time after which this entity ends. */
+  private Duration idleAfter;
+
+  /** The number of claims in a row that were too slow. */
+  private int lateClaims;
+
+  private ChunkOwner(
+      ActorContext<OwnerMessage> context,
+      TimerScheduler<OwnerMessage> timers,
+      ChunkId chunk,
+      ActorRef<ClusterSharding.ShardCommand> shard,
+      OwnerSettings settings,
+      NodeLimits limits) {
+    super(context);
+    this.timers = timers;
+    this.limits = limits;
+    this.settings = settings;
+    this.shard = shard;
+    this.catalog = Catalog.get(context.getSystem());
+    this.takeover =
+        new Takeover(
+            new SurveyedNodes(context, chunk), HEARD_WITHIN.toNanos(), CLAIM_PAUSE.toNanos());
+    this.waiting =
+        new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
+    restAfter(settings.idleAfter());
+  }
+
+  static Behavior<OwnerMessage> create(
+      ChunkId chunk,
+      ActorRef<ClusterSharding.ShardCommand> shard,
+      OwnerSettings settings,
+      NodeLimits limits) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new ChunkOwner(context, timers, chunk, shard, settings, limits)));
+  }
+
+  @Override
+  public Receive<OwnerMessage> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(FeedStep.class, this::onFeedStep)
+        .onMessage(Request.class, this::onRequest)
+        .onMessage(LookAfter.class, this::onLookAfter)
+        .onMessage(LookedUp.class, this::onLookedUp)
+        .onMessage(SurveyAnswered.class, this::onSurveyAnswered)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onMessageEquals(Idle.INSTANCE, this::onIdle)
+        .onMessageEquals(Stop.INSTANCE, this::onStop)
+        .onSignal(PostStop.class, signal -> onEnded())
+        .build();
+  }
+
+  private Behavior<OwnerMessage> onRequest(Request request) {
+    endIfGone();
+    if (owned != null && owned.serves()) {
+      serve(request);
+    } else if (request instanceof CreateChunk create) {
+      getContext()
+          .pipeToSelf(
+              catalog.refresh(create.info().domain()),
+              (sure, failure) -> new LookedUp(create, failure == null && sure));
+    } else {
+      await(request);
+    }
+    tickSoon();
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onLookAfter(LookAfter ask) {
+    endIfGone();
+    if (owned != null && owned.serves()) {
+      owned.lookAfter(ask);
+    }
+    if (owned == null || !owned.serves()) {
+      waiting.lookAfter();
+    }
+    if (owned != null) {
+      advance();
+    } else {
+      takeover.survey(waiting.creation());
+    }
+    tickSoon();
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
+    if (owned != null && owned.serves()) {
+      owned.serve(message.create());
+    } else if (waiting.add(message.create(), message.sure())) {
+      surveyUnlessOwned();
+    }
+    tickSoon();
+    return this;
+  }
+
+  private void await(Request request) {
+    if (waiting.add(request)) {
+      surveyUnlessOwned();
+    }
+  }
+
+  private void surveyUnlessOwned() {
+    if (owned == null) {
+      takeover.survey(waiting.creation());
+    }
+  }
+
+  /** Starts the timer, which stops when nothing is left to do: most chunks are idle. */
+  private void tickSoon() {
+    if (!timers.isTimerActive(Tick.INSTANCE)) {
+      timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
+    }
+  }
+
+  private void serve(Request request) {
+    if (request instanceof PutBatch && !owned.isReadyForPuts()) {
+      await(request);
+    } else {
+      owned.serve(request);
+    }
+  }
+
+  private Behavior<OwnerMessage> onSurveyAnswered(SurveyAnswered message) {
+    if (owned == null) {
+      ReplicaHost.Answered answered = message.answered();
+      act(takeover.answered(answered.survey(), answered.answer()));
+    }
+    return this;
+  }
+
+  private void act(Takeover.Finding finding) {
+    if (finding instanceof Takeover.Claimable claimable && catalog.isGone(claimable.info())) {
+      // The chunk was deleted or has expired, but its copies are not dropped yet.
+      waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
+      passivate();
+    } else if (finding instanceof Takeover.Claimable claimable) {
+      owned = new OwnedChunk(getContext(), claimable, settings, limits, lateClaims);
+    } else if (finding instanceof Takeover.Nowhere) {
+      waiting.refuseAsNowhere();
+      // Clients may ask for any number of names that do not exist.
+      passivate();
+    }
+  }
+
+  private Behavior<OwnerMessage> onFeedStep(FeedStep message) {
+    if (owned != null) {
+      owned.step(message.step());
+      advance();
+    }
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onAnswered(Answered message) {
+    if (owned != null) {
+      owned.step(message.step());
+      advance();
+    }
+    tickSoon();
+    return this;
+  }
+
+  private void advance() {
+    if (isOver()) {
+      giveUp();
+    } else if (owned.serves()) {
+      owned.advance();
+      restAfter(owned.idleAfter());
+      if (waiting.hasRequests()) {
+        catalog.publish(owned.info(), owned.info().chunksAtLeast());
+        waiting.serve(owned.isReadyForPuts(), this::serve);
+      }
+    }
+  }
+
+  private void restAfter(Duration idle) {
+    if (!idle.equals(idleAfter)) {
+      idleAfter = idle;
+      getContext().setReceiveTimeout(idle, Idle.INSTANCE);
+    }
+  }
+
+  private boolean isOver() {
+    return takeover.forceIf(owned.ownership().needsForce())
+        || owned.ownership().phase() == Ownership.Phase.LOST;
+  }
+
+  /**
+   * Ends the ownership: another owner claimed the chunk, or no majority of its copies answers.
+   * Waiting requests are tried again or time out.
+   */
+  private void giveUp() {
+    lateClaims = owned.wasTooSlow() ? lateClaims + 1 : 0;
+    owned.close();
+    takeover.claimAbove(owned.lostTo());
+    owned = null;
+    if (waiting.needsChunk()) {
+      takeover.survey(waiting.creation());
+    }
+  }
+
+  private void endIfGone() {
+    if (owned != null && catalog.isGone(owned.info())) {
+      owned.close();
+      owned = null;
+      waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
+    }
+  }
+
+  private Behavior<OwnerMessage> onTick() {
+    endIfGone();
+    waiting.refuseOld();
+    if (owned != null) {
+      owned.tick();
+      if (isOver() || owned.isStuck()) {
+        giveUp();
+      } else if (owned.serves()) {
+        owned.advance();
+      }
+    } else if (!waiting.needsChunk()) {
+      takeover.stop();
+    } else {
+      act(takeover.tick(waiting.creation()));
+    }
+    if (!waiting.needsChunk() && (owned == null || !owned.isWaiting())) {
+      timers.cancel(Tick.INSTANCE);
+    }
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onIdle() {
+    if (owned == null || owned.isIdle()) {
+      passivate();
+    } else {
+      // Lets go of idempotency keys that have expired.
+      tickSoon();
+    }
+    return this;
+  }
+
+  private void passivate() {
+    shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
+  }
+
+  private Behavior<OwnerMessage> onEnded() {
+    if (owned != null) {
+      owned.close();
+    }
+    return this;
+  }
+
+  /** Refuses waiting requests, so that their clients ask the next owner at once. */
+  private Behavior<OwnerMessage> onStop() {
+    waiting.refuseAll(ReadStatus.UNAVAILABLE);
+    return Behaviors.stopped();
+  }
+}

@@ -1,0 +1,163 @@
+package dev.ringo.entity;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.replica.BackgroundTask;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.StoreHealth;
+import dev.ringo.ring.ChunkId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The hand-over of a node that leaves: it announces that, serves until other nodes have its copies,
+ * and only then leaves the cluster. The first phase of the coordinated shutdown.
+ */
+public final class HandOver implements Extension {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration REPORT = Duration.ofSeconds(5);
+  private static final ExtensionId<HandOver> ID = new OnePerSystem<>(HandOver::new);
+
+  /** Time to see that no copy is left: a closed gateway may also have given up or died. */
+  private static final Duration LAST_REQUEST = Duration.ofSeconds(4);
+
+  private static final int MAX_NAMED = 5;
+  private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
+
+  private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final LocalCopies local;
+  private final Duration limit;
+
+  /** Whether someone has been told of copies, and may wait to hear that none is left. */
+  private volatile boolean isWatched;
+
+  private HandOver(ActorSystem<?> system) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.local = LocalCopies.get(system);
+    this.limit = system.settings().config().getDuration("ringo.leave.timeout");
+  }
+
+  public static HandOver get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Makes the hand-over the first phase of the system's coordinated shutdown.
+   *
+   * @throws ConfigException if {@code ringo.leave.timeout} does not fit into the shutdown's phase
+   */
+  public static void install(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    String phase = "akka.coordinated-shutdown.phases." + PHASE + ".timeout";
+    Duration limit = config.getDuration("ringo.leave.timeout");
+    if (config.getDuration(phase).compareTo(limit) <= 0) {
+      throw new ConfigException.BadValue(
+          config.getValue(phase).origin(),
+          phase,
+          "must be longer than ringo.leave.timeout, which is " + limit.toSeconds() + " s");
+    }
+    CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-copies", () -> get(system).begin());
+  }
+
+  private CompletionStage<Done> begin() {
+    // The others have gone on without a downed node, and take over nothing from it.
+    boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
+    boolean comesBack =
+        !isReason(CoordinatedShutdown.clusterLeavingReason())
+            && !system.settings().config().getBoolean("ringo.leave.hand-over-on-shutdown");
+    if (isDowned
+        || comesBack
+        || !Cluster.get(system).selfMember().status().equals(MemberStatus.up())) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    view.leave();
+    return CompletableFuture.supplyAsync(
+        this::handOver, work -> BackgroundTask.start("ringo-hand-over", work));
+  }
+
+  private boolean isReason(CoordinatedShutdown.Reason reason) {
+    return CoordinatedShutdown.get(system).getShutdownReason().filter(reason::equals).isPresent();
+  }
+
+  /** Waits until other nodes have all copies, or {@code limit} has passed. */
+  private Done handOver() {
+    long started = System.nanoTime();
+    long reported = started;
+    while (!chunks().isEmpty() && !view.membership().ring().isEmpty()) {
+      long now = System.nanoTime();
+      if (now - started > limit.toNanos()) {
+        LOG.warn(
+            "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",
+            chunks().size(),
+            limit.toSeconds(),
+            waitingFor());
+        return Done.done();
+      } else if (now - reported > REPORT.toNanos()) {
+        reported = now;
+        LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
+      LockSupport.parkNanos(LAST_REQUEST.toNanos());
+    }
+    return Done.done();
+  }
+
+  /** Returns the number of chunks that are to be handed over, for someone who watches. */
+  public int reportCopies() {
+    int copies = chunks().size();
+    if (copies > 0) {
+      isWatched = true;
+    }
+    return copies;
+  }
+
+  /** Returns the chunks that this node has a copy of, readable or not, or owns. */
+  private Set<ChunkId> chunks() {
+    Set<ChunkId> chunks = new TreeSet<>(local.owned().chunks());
+    local.after(Optional.empty()).forEach(copy -> chunks.add(copy.info().id()));
+    chunks.addAll(StoreHealth.get(system).unread(chunk -> local.copyOf(chunk).isPresent()));
+    return chunks;
+  }
+
+  /** Returns the names of some chunks that are to be handed over. */
+  public List<String> waitingFor() {
+    return chunks().stream()
+        .limit(MAX_NAMED)
+        .map(
+            chunk ->
+                local
+                    .copyOf(chunk)
+                    .map(HandOver::name)
+                    .orElse("the owner or an unread replica of " + chunk))
+        .toList();
+  }
+
+  private static String name(PublishedCopy copy) {
+    ChunkId chunk = copy.info().id();
+    return "chunk " + copy.info().number() + " of " + copy.info().domain() + " (" + chunk + ")";
+  }
+}

@@ -1,0 +1,329 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.monitoring.LoadMeter;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.CopiesAt;
+import dev.ringo.replication.CopyFeeds;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.replication.Ownership;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Takeover;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The effects of an {@link Ownership}, which has the rules: the links to the copies, and the {@link
+ * ChunkService} that serves the chunk's clients.
+ */
+final class OwnedChunk extends CopyFeeds {
+
+  /** The idle time after which the owner of a closed chunk stops. */
+  private static final Duration SOON = Duration.ofSeconds(10);
+
+  /** The number of owners of an open chunk after which one more stays twice as long when idle. */
+  private static final int FEW_OWNERS = 10;
+
+  /** The longest idle time of an owner. Akka's timers take no more than 248 days. */
+  private static final Duration LONGEST = Duration.ofDays(100);
+
+  /** How often the time for a takeover doubles at most. */
+  private static final int MOST_DOUBLINGS = 3;
+
+  private final ChunkInfo info;
+  private final ChunkId id;
+  private final Ownership ownership;
+  private final ChunkContext chunk;
+  private final CopyPlacement placement;
+  private final ChunkService service;
+
+  /** This chunk's share of the uncommitted bytes of all owners on the node. */
+  private long uncommitted;
+
+  private final long startedNanos = System.nanoTime();
+  private final Duration takeoverTimeout;
+
+  /** The last time when entries were committed, or none were waiting for that. */
+  private long progressNanos = System.nanoTime();
+
+  private Epoch lostTo = Epoch.NONE;
+
+  /** Whether the timer of the feeds runs. Most feeds are idle. */
+  private boolean isResendScheduled;
+
+  /**
+   * Claims a chunk, with all copies that were found.
+   *
+   * @param lateClaims the number of claims before it that were {@link #wasTooSlow too slow}
+   */
+  OwnedChunk(
+      ActorContext<OwnerMessage> context,
+      Takeover.Claimable found,
+      OwnerSettings settings,
+      NodeLimits limits,
+      int lateClaims) {
+    this.info = found.info();
+    this.id = info.id();
+    this.ownership = new Ownership(found.epoch(), info, found.copies(), this);
+    this.chunk = new ChunkContext(context, info, ownership, settings, limits);
+    this.placement = new CopyPlacement(chunk);
+    this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
+    // Two entities that compete for a chunk need different timeouts.
+    Duration timeout =
+        settings.takeoverTimeout().multipliedBy(1L << Math.min(lateClaims, MOST_DOUBLINGS));
+    this.takeoverTimeout =
+        timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
+    ownership.start(found.others(), found.mayForce());
+    step(placement::tick);
+  }
+
+  @Override
+  protected Ownership ownership() {
+    return ownership;
+  }
+
+  ChunkInfo info() {
+    return info;
+  }
+
+  boolean serves() {
+    return ownership.phase() == Ownership.Phase.SERVING
+        && (chunk.known().isLoaded() || ownership.isSealed());
+  }
+
+  /** Whether puts can be accepted or refused now, rather than wait. */
+  boolean isReadyForPuts() {
+    return service.isReadyForPuts();
+  }
+
+  /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
+  boolean isStuck() {
+    return isLate() && !ownership.waitsForRoom();
+  }
+
+  /** Whether the time to start has run out although most copies can be reached. */
+  boolean wasTooSlow() {
+    Set<NodeId> reachable = chunk.view().membership().reachable();
+    return ownership.phase() != Ownership.Phase.LOST
+        && !serves()
+        && isLate()
+        && ownership.copies().reachedByMajority(copy -> reachable.contains(copy.node()) ? 1 : 0)
+            > 0;
+  }
+
+  private boolean isLate() {
+    long now = System.nanoTime();
+    if (serves()) {
+      return ownership.uncommittedBytes() > 0
+          && now - progressNanos > chunk.settings().stalledAfter().toNanos();
+    }
+    boolean isReading = ownership.phase() == Ownership.Phase.SERVING;
+    long since = isReading ? chunk.known().waitsSinceNanos() : startedNanos;
+    return now - since > takeoverTimeout.toNanos();
+  }
+
+  /**
+   * Returns the idle time after which the owner stops. Each owner leaves a run in the chunk's log,
+   * which all copies keep in memory: an open chunk that is used now and then gets an owner that
+   * stays.
+   */
+  Duration idleAfter() {
+    long usual = chunk.settings().idleAfter().toMillis();
+    long longer = usual * (FEW_OWNERS + ownership.log().runs().size()) / FEW_OWNERS;
+    return Duration.ofMillis(
+        ownership.isClosed()
+            ? Math.min(usual, SOON.toMillis())
+            : Math.min(longer, LONGEST.toMillis()));
+  }
+
+  /** Whether nothing is under way, and no client has read the chunk since the last call. */
+  boolean isIdle() {
+    return !isWaiting() && !chunk.local().owned().wasRead(id);
+  }
+
+  /** Whether clients wait for the owner, or the owner waits for copies. */
+  boolean isWaiting() {
+    return !serves()
+        || ownership.uncommittedBytes() > 0
+        || service.isWaiting()
+        || !placement.isSettled();
+  }
+
+  /** Takes a step of the ownership or its feeds, and all steps that follow from it. */
+  void step(Runnable step) {
+    if (ownership.uncommittedBytes() == 0) {
+      progressNanos = System.nanoTime();
+    }
+    step.run();
+    deliverReports();
+    countUncommitted(ownership.uncommittedBytes());
+    if (!isResendScheduled && isAnyFeedWaiting()) {
+      isResendScheduled = true;
+      ActorContext<OwnerMessage> actor = chunk.actor();
+      actor.scheduleOnce(
+          chunk.settings().resendAfter(), actor.getSelf(), new ChunkOwner.FeedStep(this::resend));
+    }
+  }
+
+  private void resend() {
+    isResendScheduled = false;
+    tickFeeds();
+  }
+
+  private void countUncommitted(long now) {
+    chunk.limits().uncommitted().addAndGet(now - uncommitted);
+    uncommitted = now;
+  }
+
+  /** Takes the steps to end a full chunk that are possible now. */
+  void advance() {
+    step(service::advance);
+  }
+
+  void tick() {
+    service.tick();
+    if (ownership.phase() == Ownership.Phase.SERVING) {
+      chunk.known().resume(chunk.holders(chunk.known().last()));
+    }
+    step(placement::tick);
+  }
+
+  /** Handles a node's report that its copy is out of date or superfluous. */
+  void lookAfter(ChunkOwner.LookAfter ask) {
+    if (service.mayDrop(ask)) {
+      drop(ask.replica());
+    }
+    // The copy may follow another owner.
+    if (ask.mustClose() && serves()) {
+      step(service::end);
+    }
+    step(placement::tick);
+  }
+
+  /** Starts to serve a request. Puts are allowed only if {@link #isReadyForPuts}. */
+  void serve(Request request) {
+    step(
+        () -> {
+          if (request instanceof CreateChunk create) {
+            answer(create);
+          } else if (request instanceof AskForTable ask) {
+            ask.replyTo()
+                .tell(
+                    new AskForTable.TableFound(ask.request(), Optional.empty(), Optional.of(info)));
+          } else if (!service.serve(request)) {
+            request.refuse(ReadStatus.NO_SUCH_DOMAIN, chunk.self());
+          }
+        });
+  }
+
+  private int copies() {
+    return ownership.copies().members().size();
+  }
+
+  private void answer(CreateChunk create) {
+    boolean same = create.info().creation() == info.creation();
+    CreateReply reply =
+        new CreateReply(
+            create.request(),
+            same ? CreateStatus.CREATED : CreateStatus.EXISTS,
+            chunk.self(),
+            copies(),
+            same ? Optional.empty() : Optional.of(info));
+    Catalog.get(chunk.actor().getSystem())
+        .publishAndAwait(info, info.chunksAtLeast())
+        .thenAccept(published -> create.replyTo().tell(reply));
+  }
+
+  /** Closes the links. Waiting clients get no answer, as the fate of their entries is unknown. */
+  void close() {
+    if (isWaiting() && chunk.local().copyOf(id).isPresent()) {
+      // An excused copy may lag without knowing it, so the periodic check has to wake the next
+      // owner.
+      chunk.local().doubted().add(id);
+    }
+    chunk.local().owned().hide(id);
+    placement.movesEnd();
+    closeFeeds();
+    service.close();
+    countUncommitted(0);
+  }
+
+  @Override
+  protected Link connect(Claim claim) {
+    return new ReplicaLink(this, chunk, claim);
+  }
+
+  @Override
+  public void drop(ReplicaId copy) {
+    chunk
+        .view()
+        .tell(copy.node(), ReplicaHost.NAME, new ReplicaHost.DropCopy(copy, id, ownership.epoch()));
+  }
+
+  @Override
+  public void serving() {
+    LoadMeter.get(chunk.actor().getSystem()).totals().takeovers().increment();
+    if (!ownership.isSealed()) {
+      chunk.readKnown();
+    }
+    service.serving();
+    chunk
+        .actor()
+        .getLog()
+        .debug("{} of {} is served, epoch {}", id, info.domain(), ownership.epoch());
+    CopiesAt list = ownership.copiesAt();
+    if (list.forced().equals(list.position())) {
+      chunk
+          .actor()
+          .getLog()
+          .warn(
+              "Forced recovery of chunk {} of {} ({}) from the {} remaining replicas: a"
+            + " majority was lost",
+              info.number(),
+              info.domain(),
+              id,
+              copies());
+    }
+  }
+
+  @Override
+  public void show(OwnedLog log) {
+    chunk.local().owned().show(id, log);
+  }
+
+  @Override
+  public void committed(long committed, long byAll) {
+    progressNanos = System.nanoTime();
+    service.committed();
+    super.committed(committed, byAll);
+  }
+
+  @Override
+  public void confirmed(long round) {
+    service.confirmed(round);
+  }
+
+  /** Returns the epoch that the chunk was lost to, or {@link Epoch#NONE}. */
+  Epoch lostTo() {
+    return lostTo;
+  }
+
+  @Override
+  public void lost(Epoch by) {
+    lostTo = by;
+    chunk.actor().getLog().debug("{} is owned by epoch {} now, not {}", id, by, ownership.epoch());
+  }
+}

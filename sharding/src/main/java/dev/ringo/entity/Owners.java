@@ -1,0 +1,113 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.cluster.sharding.typed.ShardingMessageExtractor;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.sharding.typed.javadsl.Entity;
+import akka.cluster.typed.Cluster;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Membership;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.replica.BackgroundTask;
+import dev.ringo.replica.OwnerMessage.ForChunk;
+import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.Ring;
+import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.DataTransport;
+import java.time.Duration;
+
+/**
+ * The access to the sharded owners of the cluster. A node that stores copies also runs owners; any
+ * other member only sends requests to them.
+ */
+public final class Owners implements Extension {
+
+  private static final ExtensionId<Owners> ID = new OnePerSystem<>(Owners::new);
+
+  /** The period of the checks; the {@link PeriodicCopyCheck}'s limit is for one second, too. */
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  static final String REGION = "sharding/" + ChunkOwner.TYPE_KEY.name();
+
+  private final ClusterView view;
+  private final DataTransport transport;
+  private final ActorRef<OwnerMessage> region;
+
+  private Owners(ActorSystem<?> system) {
+    view = ClusterView.get(system);
+    Catalog.get(system);
+    OwnerSettings settings = OwnerSettings.from(system.settings().config().getConfig("ringo"));
+    NodeLimits limits = NodeLimits.of(settings);
+    Entity<OwnerMessage, OwnerMessage> entity =
+        Entity.of(
+                ChunkOwner.TYPE_KEY,
+                context ->
+                    ChunkOwner.create(
+                        ChunkId.parse(context.getEntityId()), context.getShard(), settings, limits))
+            .withRole(Membership.STORE_ROLE)
+            .withMessageExtractor(new ByChunk())
+            .withStopMessage(ChunkOwner.Stop.INSTANCE)
+            .withAllocationStrategy(
+                new RingAllocation(
+                    view,
+                    Contact.get(system),
+                    Cluster.get(system).selfMember().address(),
+                    settings.rebalanceAtOnce()));
+    region = ClusterSharding.get(system).init(entity);
+    transport = DataTransport.get(system);
+    if (view.self().isPresent()) {
+      PeriodicCopyCheck check =
+          new PeriodicCopyCheck(system, settings.lookAfterPerSecond(), region::tell);
+      BackgroundTask.repeat(system, "ringo-copy-check", LOOK, check::look);
+      BackgroundTask.repeat(system, "ringo-start-check", LOOK, new StartCheck(system)::look);
+    }
+  }
+
+  public static Owners get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Sends a request to the owner of its chunk: directly to the node where the owner should be, if
+   * there is a connection. The region of any node forwards it to the right one.
+   */
+  public void tell(Request request) {
+    if (!(request instanceof DataMessage) || !tellDirectly(request)) {
+      region.tell(request);
+    }
+  }
+
+  private boolean tellDirectly(Request request) {
+    Ring ring = view.membership().ring();
+    return !ring.isEmpty()
+        && view.<OwnerMessage>actorOn(ring.ownerOf(request.chunk().shard()), REGION)
+            .filter(owners -> transport.tellDirectly(owners, request))
+            .isPresent();
+  }
+
+  /** The mapping of chunk ids to entities, and of their top bits to shards, without envelopes. */
+  private static final class ByChunk extends ShardingMessageExtractor<OwnerMessage, OwnerMessage> {
+
+    @Override
+    public String entityId(OwnerMessage message) {
+      return message instanceof ForChunk sent ? sent.chunk().toString() : "";
+    }
+
+    @Override
+    public String shardId(String entityId) {
+      return Integer.toString(ChunkId.shardOf(entityId));
+    }
+
+    @Override
+    public OwnerMessage unwrapMessage(OwnerMessage message) {
+      return message;
+    }
+  }
+}

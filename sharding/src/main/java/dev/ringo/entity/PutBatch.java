@@ -1,0 +1,35 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.rpc.DataMessage;
+
+/**
+ * A request to append entries.
+ *
+ * @param all whether to answer only when all copies have the entries
+ * @param entries whole entries, as frames
+ */
+public record PutBatch(
+    long request,
+    ChunkId chunk,
+    boolean all,
+    Origin origin,
+    byte[] entries,
+    ActorRef<PutReply> replyTo)
+    implements OwnerMessage.Request, DataMessage {
+
+  @Override
+  public void refuse(ReadStatus why, NodeName owner) {
+    replyTo.tell(PutReply.of(this, owner, PutReply.refused(why)));
+  }
+
+  @Override
+  public long bytes() {
+    return entries.length;
+  }
+}

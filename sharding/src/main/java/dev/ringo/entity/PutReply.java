@@ -1,0 +1,40 @@
+package dev.ringo.entity;
+
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.ring.NodeName;
+import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.Reply;
+
+/**
+ * The answer to a {@link PutBatch}.
+ *
+ * @param statuses of the entries in order; a single one stands for all
+ * @param ids that the entries are stored under: where an idempotency key was known, the earlier id
+ * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
+ * @param chunks least number of chunks of the domain
+ */
+public record PutReply(
+    long request,
+    NodeName owner,
+    PutStatus[] statuses,
+    long[] ids,
+    long horizonSeconds,
+    long chunks)
+    implements DataMessage, Reply {
+
+  /** Creates a reply with one status for all entries. */
+  static PutReply of(PutBatch put, NodeName owner, PutStatus status) {
+    return new PutReply(put.request(), owner, new PutStatus[] {status}, new long[0], 0, 0);
+  }
+
+  /** Returns the status of entries whose owner does not serve. */
+  static PutStatus refused(ReadStatus why) {
+    return switch (why) {
+      case BUSY -> PutStatus.BUSY;
+      case NO_COPY -> PutStatus.NO_COPY;
+      case NO_SUCH_DOMAIN -> PutStatus.NO_SUCH_DOMAIN;
+      case UNAVAILABLE, OK, DAMAGED, UNSORTED -> PutStatus.UNAVAILABLE;
+    };
+  }
+}

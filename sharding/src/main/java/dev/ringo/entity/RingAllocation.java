@@ -1,0 +1,154 @@
+package dev.ringo.entity;
+
+import akka.actor.ActorRef;
+import akka.actor.Address;
+import akka.cluster.UniqueAddress;
+import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Membership;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import scala.collection.immutable.IndexedSeq;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * The allocation of each shard to the node that owns it on the ring. When the ring changes, shards
+ * move, a few at a time. Runs with the shard coordinator.
+ */
+final class RingAllocation extends AbstractShardAllocationStrategy {
+
+  /** The time in which all nodes must answer before a move: a slow node would delay it. */
+  static final Duration QUICK = Duration.ofMillis(500);
+
+  /** The time after which a shard without a new region does not count as moving any more. */
+  private static final Duration LOST = Duration.ofSeconds(5);
+
+  private final ClusterView view;
+  private final Contact contact;
+  private final Address self;
+  private final int mostAtOnce;
+
+  /** The shards that are between two regions, and the time when they left the old one. */
+  private final Map<String, Long> moving = new HashMap<>();
+
+  RingAllocation(ClusterView view, Contact contact, Address self, int mostAtOnce) {
+    this.view = view;
+    this.contact = contact;
+    this.self = self;
+    this.mostAtOnce = mostAtOnce;
+  }
+
+  @Override
+  public Future<ActorRef> allocateShard(
+      ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
+    return Future.successful(
+        wanted(shardId, view.membership(), byAddress(current.keySet()))
+            .orElseGet(() -> leastLoaded(current)));
+  }
+
+  private static Optional<ActorRef> wanted(
+      String shardId, Membership membership, Map<Address, ActorRef> regions) {
+    if (membership.ring().isEmpty()) {
+      return Optional.empty();
+    }
+    NodeId owner = membership.ring().ownerOf(Integer.parseInt(shardId));
+    return Optional.ofNullable(regions.get(membership.addresses().get(owner).address()));
+  }
+
+  private Map<Address, ActorRef> byAddress(Set<ActorRef> regions) {
+    return regions.stream()
+        .collect(Collectors.toMap(this::addressOf, Function.identity(), (old, newer) -> newer));
+  }
+
+  private Address addressOf(ActorRef region) {
+    Address address = region.path().address();
+    return address.hasLocalScope() ? self : address;
+  }
+
+  private static ActorRef leastLoaded(Map<ActorRef, IndexedSeq<String>> regions) {
+    return regions.entrySet().stream()
+        .min(Comparator.comparingInt(entry -> entry.getValue().size()))
+        .orElseThrow()
+        .getKey();
+  }
+
+  @Override
+  public Future<Set<String>> rebalance(
+      Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+    forgetMoved(current);
+    Set<String> underWay = new HashSet<>(inProgress);
+    underWay.addAll(moving.keySet());
+    int free = mostAtOnce - underWay.size();
+    Membership membership = view.membership();
+    Map<Address, ActorRef> regions = byAddress(current.keySet());
+    if (free <= 0 || !membership.isStable() || !areAllOfMembers(regions.keySet(), membership)) {
+      return Future.successful(Set.of());
+    }
+    Set<ActorRef> staying = new HashSet<>();
+    membership.ring().hosts().keySet().stream()
+        .map(node -> regions.get(membership.addresses().get(node).address()))
+        .filter(Objects::nonNull)
+        .forEach(staying::add);
+    // Shards of nodes that leave move at once. Other shards wait until new nodes have settled.
+    Set<String> moves =
+        current.entrySet().stream()
+            .sorted(Comparator.comparing(entry -> staying.contains(entry.getKey())))
+            .filter(entry -> view.isSettled() || !staying.contains(entry.getKey()))
+            .flatMap(
+                entry ->
+                    CollectionConverters.asJava(entry.getValue()).stream()
+                        .filter(shard -> !underWay.contains(shard))
+                        .filter(
+                            shard ->
+                                wanted(shard, membership, regions)
+                                    .filter(region -> !region.equals(entry.getKey()))
+                                    .isPresent()))
+            .limit(free)
+            .collect(Collectors.toSet());
+    if (moves.isEmpty() || !contact.withAll(QUICK)) {
+      return Future.successful(Set.of());
+    }
+    moves.forEach(shard -> moving.put(shard, System.nanoTime()));
+    return Future.successful(moves);
+  }
+
+  /**
+   * Forgets the shards that have arrived. The coordinator counts a shard as moved as soon as its
+   * old region has given it up, so by its count too many could be without a region at a time.
+   */
+  private void forgetMoved(Map<ActorRef, IndexedSeq<String>> current) {
+    Map<Address, ActorRef> regions = byAddress(current.keySet());
+    Membership membership = view.membership();
+    long now = System.nanoTime();
+    moving
+        .entrySet()
+        .removeIf(
+            move ->
+                now - move.getValue() > LOST.toNanos()
+                    || wanted(move.getKey(), membership, regions)
+                        .filter(region -> current.get(region).contains(move.getKey()))
+                        .isPresent());
+  }
+
+  /**
+   * Whether all regions belong to members. A move would wait for the region of a node that is down
+   * but not removed yet. Its shards will move by themselves.
+   */
+  private static boolean areAllOfMembers(Set<Address> regions, Membership membership) {
+    return membership.addresses().values().stream()
+        .map(UniqueAddress::address)
+        .collect(Collectors.toSet())
+        .containsAll(regions);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Ownership;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The end of an owner's chunk: seals it when it is full, and has the next chunk created.
+ *
+ * <pre>
+ *   open ──full──> sealed ──committed──> next chunk created ──recorded in the log──> closed
+ * </pre>
+ *
+ * So a next chunk exists only if this one takes no more data, and writers are sent there only once
+ * the log records it. An owner that finds the record never creates the next chunk again: its copies
+ * may only be out of reach.
+ */
+final class Sealing {
+
+  private static final Duration ASK_AGAIN = Duration.ofMillis(300);
+
+  private final ChunkContext chunk;
+  private final ChunkInfo info;
+  private final Ownership ownership;
+  private final Catalog catalog;
+  private final ActorRef<CreateReply> onCreated;
+
+  /** Bytes of user data that this ownership has appended. */
+  private long appended;
+
+  private long askNanos = System.nanoTime();
+
+  /** A random number, so that answers to an earlier ownership of this entity are ignored. */
+  private final long request = ThreadLocalRandom.current().nextLong();
+
+  Sealing(ChunkContext chunk) {
+    this.chunk = chunk;
+    this.info = chunk.info();
+    this.ownership = chunk.ownership();
+    this.catalog = Catalog.get(chunk.actor().getSystem());
+    this.onCreated = chunk.onAnswer(CreateReply.class, this::created);
+  }
+
+  void appended(long more) {
+    appended += more;
+    // A next chunk exists, so this one was sealed: the seal was lost with most copies.
+    if (!ownership.isSealed() && isListed()) {
+      ownership.seal();
+    }
+    advance();
+  }
+
+  /** Takes the next step. Must be called after commits and periodically, while the owner serves. */
+  void advance() {
+    long most = catalog.rules(info.domain()).chunkBytes(chunk.settings().chunkBytes());
+    if (!ownership.isSealed() && chunk.known().bytes() + appended >= most) {
+      ownership.seal();
+    }
+    if (ownership.isSealCommitted() && !ownership.hasNext()) {
+      if (isListed()) {
+        ownership.next();
+      } else if (System.nanoTime() - askNanos >= 0) {
+        askNanos = System.nanoTime() + ASK_AGAIN.toNanos();
+        chunk
+            .actor()
+            .getLog()
+            .debug("{} of {} is full: chunk {} follows", info.id(), info.domain(), next().number());
+        Owners.get(chunk.actor().getSystem()).tell(new CreateChunk(request, next(), onCreated));
+      }
+    }
+  }
+
+  private boolean isListed() {
+    return catalog
+        .find(info.domain())
+        .filter(entry -> entry.chunks() > next().number())
+        .isPresent();
+  }
+
+  /** Returns the next chunk, with the same creation number: a repeated request creates no other. */
+  private ChunkInfo next() {
+    return info.at(info.number() + 1);
+  }
+
+  /** Records that the next chunk exists. After any other answer, the request is repeated. */
+  private void created(CreateReply reply) {
+    boolean isTable = reply.existing().filter(ChunkInfo::isTable).isPresent();
+    boolean isThere =
+        reply.request() == request && reply.status() != CreateStatus.UNAVAILABLE && !isTable;
+    if (isThere && ownership.isSealCommitted()) {
+      ownership.next();
+    }
+  }
+
+  /** Whether puts have to wait for the next chunk. */
+  boolean awaitsNext() {
+    return ownership.isSealed() && !ownership.isClosed();
+  }
+
+  /** Returns the least number of chunks that the domain has. */
+  long chunks() {
+    if (!ownership.isClosed()) {
+      return info.number() + 1;
+    }
+    long listed = catalog.find(info.domain()).map(CatalogEntry::chunks).orElse(0L);
+    return Math.max(info.number() + 2, listed);
+  }
+}

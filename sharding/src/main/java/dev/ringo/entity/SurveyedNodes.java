@@ -1,0 +1,61 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Takeover;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The members of the cluster, which the takeover of a chunk asks for their copies. */
+final class SurveyedNodes implements Takeover.Nodes {
+
+  private final ClusterView view;
+  private final ChunkId chunk;
+  private final ActorRef<ReplicaHost.Answered> onAnswer;
+
+  SurveyedNodes(ActorContext<OwnerMessage> context, ChunkId chunk) {
+    this.view = ClusterView.get(context.getSystem());
+    this.chunk = chunk;
+    this.onAnswer =
+        context.messageAdapter(ReplicaHost.Answered.class, ChunkOwner.SurveyAnswered::new);
+  }
+
+  @Override
+  public Map<NodeId, ?> members() {
+    return view.membership().addresses();
+  }
+
+  @Override
+  public boolean isReachable(NodeId node) {
+    return view.membership().reachable().contains(node);
+  }
+
+  @Override
+  public void ask(NodeId node, long survey, Optional<Epoch> epoch) {
+    view.tell(node, ReplicaHost.NAME, new ReplicaHost.AskForCopy(chunk, survey, epoch, onAnswer));
+  }
+
+  @Override
+  public List<NodeId> placement(ChunkInfo info) {
+    return view.membership().ring().placement(chunk, info.replicationFactor());
+  }
+
+  @Override
+  public long now() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public long newNumber() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+}

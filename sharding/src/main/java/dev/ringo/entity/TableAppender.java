@@ -1,0 +1,265 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.storage.log.TableKey;
+import dev.ringo.entity.Acknowledgements.Goal;
+import dev.ringo.entity.TableConditionCheck.Newest;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.TableReadRequest;
+import dev.ringo.replica.TableValues;
+import dev.ringo.replication.KnownEntries;
+import dev.ringo.replication.Ownership;
+import dev.ringo.replication.WrittenEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+
+/**
+ * The handling of writes to a table's partition: recognises resent entries, has their conditions
+ * checked, and appends the entries that pass.
+ *
+ * <pre>
+ *   write ──this node's copy is up to date──> checked ──> appended ──committed──> answered
+ *     └──else──> ask a copy for the versions ──^
+ * </pre>
+ */
+final class TableAppender {
+
+  private static final Duration KEEP = Duration.ofSeconds(5);
+
+  /** A write that waits for the versions of its keys. After some time, its client resends it. */
+  private record Parked(TableWrite write, List<Item> items, long upTo, long sinceNanos) {}
+
+  private static final class Item extends WrittenEntry {
+    final TableKey key;
+    final boolean isDelete;
+    final long condition;
+    TableStatus status = TableStatus.STORED;
+
+    /** The version in the answer. */
+    long version;
+
+    Item(EntryScan scan, long condition) {
+      super(scan, scan.frame().contentHash());
+      key = new TableKey(scan.frame().key());
+      isDelete = scan.frame().has(Frame.TOMBSTONE);
+      this.condition = condition;
+    }
+
+    /** Whether the log had an equal entry with the same id. */
+    boolean isKnown() {
+      return status == TableStatus.STORED && !isNew;
+    }
+  }
+
+  private final ChunkContext chunk;
+  private final Ownership ownership;
+  private final Acknowledgements pending;
+  private final ActorRef<TableValues> onVersions;
+
+  private final TableConditionCheck conditions = new TableConditionCheck();
+  private final Map<Long, Parked> parked = new LinkedHashMap<>();
+
+  /** Starts at random, so that answers to an earlier ownership of this entity are ignored. */
+  private long lastRequest = ThreadLocalRandom.current().nextLong();
+
+  TableAppender(ChunkContext chunk) {
+    this.chunk = chunk;
+    this.ownership = chunk.ownership();
+    this.pending = new Acknowledgements(chunk);
+    this.onVersions = chunk.onAnswer(TableValues.class, this::versionsRead);
+  }
+
+  boolean isWaiting() {
+    return pending.size() > 0 || !parked.isEmpty();
+  }
+
+  void write(TableWrite write) {
+    List<Item> items = new ArrayList<>();
+    if (!read(write, items)) {
+      write.replyTo().tell(TableWritten.of(write, chunk.self(), TableStatus.DAMAGED));
+      return;
+    }
+    long upTo = ownership.committed();
+    Optional<PublishedCopy> here = chunk.tableHere(upTo);
+    boolean isConditional = items.stream().anyMatch(item -> item.condition != TableWrite.ALWAYS);
+    if (here.isPresent() || !isConditional) {
+      judge(
+          write,
+          items,
+          key ->
+              here.flatMap(copy -> copy.table().get(key, upTo))
+                  .map(entry -> new Newest(entry.version(), entry.isTombstone()))
+                  .orElse(Newest.NONE));
+    } else if (parked.size() >= chunk.settings().maxPending()) {
+      write.replyTo().tell(TableWritten.of(write, chunk.self(), TableStatus.BUSY));
+    } else {
+      lastRequest++;
+      parked.put(lastRequest, new Parked(write, items, upTo, System.nanoTime()));
+      askForVersions(items.stream().map(item -> item.key.bytes()).toList(), upTo);
+    }
+  }
+
+  private void askForVersions(List<byte[]> keys, long upTo) {
+    chunk
+        .anyHolder(upTo)
+        .ifPresent(
+            copy ->
+                chunk.ask(
+                    copy,
+                    new TableReadRequest(
+                        Optional.of(copy),
+                        chunk.info().id(),
+                        keys,
+                        0,
+                        upTo,
+                        lastRequest,
+                        onVersions)));
+  }
+
+  /** Reads the entries of a write; returns false if they are damaged. */
+  private static boolean read(TableWrite write, List<Item> items) {
+    try {
+      for (EntryScan scan = new EntryScan(write.entries(), 0); scan.next(); ) {
+        if (!scan.frame().isIntact() || items.size() == write.conditions().length) {
+          return false;
+        }
+        items.add(new Item(scan, write.conditions()[items.size()]));
+      }
+    } catch (DamagedEntryException e) {
+      return false;
+    }
+    return items.size() == write.conditions().length;
+  }
+
+  private void versionsRead(TableValues values) {
+    Parked waiting = parked.get(values.request());
+    boolean isUseful =
+        waiting != null
+            && values.status() == ReadStatus.OK
+            && values.values().size() == waiting.items().size();
+    if (!isUseful) {
+      return;
+    }
+    parked.remove(values.request());
+    Map<TableKey, Newest> versions = new HashMap<>();
+    for (int i = 0; i < waiting.items().size(); i++) {
+      long version = values.values().get(i).version();
+      versions.put(waiting.items().get(i).key, new Newest(version, version == 0));
+    }
+    judge(waiting.write(), waiting.items(), key -> versions.getOrDefault(key, Newest.NONE));
+    forgetSettled();
+  }
+
+  private void judge(TableWrite write, List<Item> items, Function<TableKey, Newest> committed) {
+    TableStatus room = room(write.entries().length);
+    long next = ownership.log().last() + 1;
+    long reached = 0;
+    boolean hasConflict = false;
+    for (Item item : items) {
+      judge(item, room, committed);
+      if (item.isNew) {
+        item.index = next++;
+        item.version = item.index;
+        chunk.known().get().add(item.id, item.contentHash, item.index);
+        conditions.appended(item.key, new Newest(item.index, item.isDelete));
+      }
+      hasConflict |= item.status == TableStatus.CONFLICT;
+      reached = Math.max(reached, item.index);
+    }
+    WrittenEntry.append(ownership, write.entries(), items);
+    answer(write, items, reached, hasConflict);
+  }
+
+  private void judge(Item item, TableStatus room, Function<TableKey, Newest> committed) {
+    long index = chunk.known().get().indexOf(item.id, item.contentHash);
+    if (index > 0) {
+      item.index = index;
+      item.version = index;
+    } else if (index == KnownEntries.TAKEN) {
+      item.status = TableStatus.ID_TAKEN;
+    } else if (index == KnownEntries.FORGOTTEN) {
+      item.status = TableStatus.FORGOTTEN;
+    } else if (room != TableStatus.STORED && !(room == TableStatus.FULL && item.isDelete)) {
+      item.status = room;
+    } else {
+      Optional<Newest> conflict = conditions.conflict(item.key, item.condition, committed);
+      item.isNew = conflict.isEmpty();
+      if (conflict.isPresent()) {
+        item.status = TableStatus.CONFLICT;
+        item.index = conflict.get().index();
+        item.version = conflict.get().version();
+      }
+    }
+  }
+
+  private TableStatus room(int bytes) {
+    if (!ownership.hasRoom()) {
+      return TableStatus.FULL;
+    }
+    return chunk.isBusy(bytes, pending.size()) ? TableStatus.BUSY : TableStatus.STORED;
+  }
+
+  /**
+   * Answers a write. A conflict is a read: the entry that caused it must be committed, and the
+   * ownership confirmed after the write arrived.
+   */
+  private void answer(TableWrite write, List<Item> items, long reached, boolean hasConflict) {
+    TableStatus[] statuses = items.stream().map(item -> item.status).toArray(TableStatus[]::new);
+    LongStream known =
+        LongStream.range(0, items.size()).filter(item -> items.get((int) item).isKnown());
+    long[] versions =
+        LongStream.concat(items.stream().mapToLong(item -> item.version), known).toArray();
+    TableWritten reply =
+        new TableWritten(
+            write.request(),
+            chunk.self(),
+            statuses,
+            versions,
+            chunk.known().get().horizonSeconds());
+    if (reached == 0 && !hasConflict) {
+      write.replyTo().tell(reply);
+      return;
+    }
+    Goal goal = new Goal(reached, false, hasConflict ? ownership.read() : 0);
+    pending.add(
+        write.replyTo(),
+        write.request(),
+        goal,
+        () -> chunk.transport().tell(write.replyTo(), reply));
+  }
+
+  void committed() {
+    pending.answer();
+    forgetSettled();
+  }
+
+  /** Forgets entries that every copy that may be asked has committed. */
+  private void forgetSettled() {
+    long settled =
+        parked.values().stream().mapToLong(Parked::upTo).reduce(ownership.committed(), Math::min);
+    conditions.forgetUpTo(settled);
+  }
+
+  void confirmed(long round) {
+    pending.confirmed(round);
+  }
+
+  void tick() {
+    long now = System.nanoTime();
+    pending.forgetOld();
+    parked.values().removeIf(waiting -> now - waiting.sinceNanos() > KEEP.toNanos());
+    forgetSettled();
+  }
+}

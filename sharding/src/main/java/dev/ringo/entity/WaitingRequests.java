@@ -1,0 +1,180 @@
+package dev.ringo.entity;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The demand for a chunk that is not served yet: waiting requests, and reports of nodes that its
+ * copies need attention. Requests are limited in number, in time, and to 8 MiB in all.
+ */
+final class WaitingRequests {
+
+  private static final long MAX_BYTES = 8 * 1024 * 1024;
+
+  /** The time for which a report makes the owner try to serve the chunk. */
+  private static final Duration CARE = Duration.ofSeconds(10);
+
+  /** The time within which a client repeats a refused request. */
+  private static final Duration REPEATED_WITHIN = Duration.ofSeconds(1);
+
+  private record Waiting(Request request, long sinceNanos) {}
+
+  private final ChunkId chunk;
+  private final NodeName self;
+  private final Catalog catalog;
+  private final ClusterView view;
+  private final OwnerSettings settings;
+  private final Deque<Waiting> queue = new ArrayDeque<>();
+  private long bytes;
+
+  /** The time until which the owner tries to serve the chunk even without requests. */
+  private long careUntilNanos = System.nanoTime();
+
+  WaitingRequests(ChunkId chunk, ClusterView view, Catalog catalog, OwnerSettings settings) {
+    this.chunk = chunk;
+    this.view = view;
+    this.self = view.self().orElseThrow();
+    this.catalog = catalog;
+    this.settings = settings;
+  }
+
+  /** Whether requests, recently refused requests or a recent report need the chunk. */
+  boolean needsChunk() {
+    return hasRequests() || System.nanoTime() - careUntilNanos < 0;
+  }
+
+  boolean hasRequests() {
+    return !queue.isEmpty();
+  }
+
+  /** Takes a node's report that the copies need attention. */
+  void lookAfter() {
+    careFor(CARE);
+  }
+
+  private void careFor(Duration time) {
+    long now = System.nanoTime();
+    careUntilNanos = now + Math.max(careUntilNanos - now, time.toNanos());
+  }
+
+  /** Queues a request; refuses it and returns false if there is no room. */
+  boolean add(Request request) {
+    if (queue.size() >= settings.maxPending() || bytes + request.bytes() > MAX_BYTES) {
+      request.refuse(ReadStatus.BUSY, self);
+      return false;
+    }
+    bytes += request.bytes();
+    queue.addLast(new Waiting(request, System.nanoTime()));
+    return true;
+  }
+
+  /**
+   * Queues a create; returns false if it was answered instead. An existing domain is never created
+   * again, even if no node has a copy of it, or if absent nodes may have all copies.
+   *
+   * @param sure whether a majority of the catalog has answered
+   */
+  boolean add(CreateChunk create, boolean sure) {
+    if (catalog.isDeleted(create.info().domain())) {
+      create.refuse(ReadStatus.UNAVAILABLE, self);
+      return false;
+    }
+    Optional<CatalogEntry> listed = catalog.find(create.info().domain());
+    if (catalog.isGone(create.info())
+        || listed.filter(entry -> isAnother(entry, create.info())).isPresent()) {
+      Optional<ChunkInfo> existing = listed.map(CatalogEntry::firstChunk);
+      create
+          .replyTo()
+          .tell(new CreateReply(create.request(), CreateStatus.EXISTS, self, 0, existing));
+      return false;
+    }
+    // The values of a domain on absent nodes would seem not to exist beside a new one.
+    boolean mayExist = listed.isEmpty() && view.mayLackDomains(create.info().replicationFactor());
+    if (!sure || mayExist) {
+      create.refuse(ReadStatus.UNAVAILABLE, self);
+      return false;
+    }
+    return add(create);
+  }
+
+  /**
+   * Whether a domain or table exists beside the one whose chunk is to be created. The next chunk of
+   * a domain belongs to it even if the domain was created twice, in two parts of the cluster.
+   */
+  private static boolean isAnother(CatalogEntry listed, ChunkInfo created) {
+    boolean isNext = created.number() > 0 && !created.isTable() && !listed.table();
+    return !isNext && listed.creation() != created.creation();
+  }
+
+  /** Returns the chunk that the first waiting create asks for; empty if the domain exists. */
+  Optional<ChunkInfo> creation() {
+    return queue.stream()
+        .map(Waiting::request)
+        .filter(CreateChunk.class::isInstance)
+        .map(request -> ((CreateChunk) request).info())
+        .findFirst()
+        .filter(create -> catalog.findByChunk(chunk).isEmpty());
+  }
+
+  /** Passes the waiting requests to {@code server} in their order; puts only if it takes them. */
+  void serve(boolean isReadyForPuts, Consumer<Request> server) {
+    for (int left = queue.size(); left > 0; left--) {
+      if (isReadyForPuts || !(queue.getFirst().request() instanceof PutBatch)) {
+        server.accept(removeFirst());
+      } else {
+        queue.addLast(queue.removeFirst());
+      }
+    }
+  }
+
+  private Request removeFirst() {
+    Request request = queue.removeFirst().request();
+    bytes -= request.bytes();
+    return request;
+  }
+
+  /**
+   * Refuses requests that have waited too long. The chunk stays needed until they are repeated: a
+   * slow survey would never end if it began again for each attempt.
+   */
+  void refuseOld() {
+    long limit = settings.answerWithin().toNanos();
+    while (!queue.isEmpty() && System.nanoTime() - queue.getFirst().sinceNanos() > limit) {
+      removeFirst().refuse(ReadStatus.UNAVAILABLE, self);
+      careFor(REPEATED_WITHIN);
+    }
+  }
+
+  /** Refuses all requests, as no member of the cluster has a copy. */
+  void refuseAsNowhere() {
+    // Missing nodes can have created a table on all nodes only if they are at least half of them.
+    int fewest = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
+    boolean mayExist = catalog.findByChunk(chunk).isPresent() || view.mayLackDomains(fewest);
+    refuseAll(mayExist ? ReadStatus.NO_COPY : ReadStatus.NO_SUCH_DOMAIN);
+  }
+
+  private boolean isBuiltIn() {
+    return BuiltInTables.ALL.stream()
+        .anyMatch(name -> ChunkId.of(0, catalog.current(name)).equals(chunk));
+  }
+
+  void refuseAll(ReadStatus why) {
+    while (!queue.isEmpty()) {
+      removeFirst().refuse(why, self);
+    }
+  }
+}

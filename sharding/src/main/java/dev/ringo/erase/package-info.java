@@ -1,2 +1,0 @@
-/** Erases the values of keys on every node. */
-package dev.ringo.erase;

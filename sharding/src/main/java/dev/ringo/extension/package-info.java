@@ -1,0 +1,2 @@
+/** Support for Akka extensions and their system actors. */
+package dev.ringo.extension;

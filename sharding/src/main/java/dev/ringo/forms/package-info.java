@@ -1,2 +1,0 @@
-/** The binary formats of messages and files. */
-package dev.ringo.forms;

@@ -1,6 +1,0 @@
-package dev.ringo.log;
-
-import dev.ringo.replication.ReplicaLog;
-
-/** The whole state of a table partition's copy, which replaces all events before it. */
-public record TableSnapshot(ReplicaLog.Snapshot log, TableLog.Content entries) {}

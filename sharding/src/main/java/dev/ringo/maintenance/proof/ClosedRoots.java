@@ -1,0 +1,82 @@
+package dev.ringo.maintenance.proof;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.client.Codec;
+import dev.ringo.proof.ChunkRoot;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.Table;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult;
+import dev.ringo.client.WriteResult.Conflict;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The roots of closed chunks, in an internal table. The root of an expired chunk stays while the
+ * next chunk exists, which is chained to it.
+ */
+public final class ClosedRoots {
+
+  private final Table<String, ChunkRoot> table;
+
+  ClosedRoots(ActorSystem<?> system) {
+    table =
+        RingoClient.get(system)
+            .table(BuiltInTables.ROOTS, Codec.utf8(), Codec.json(ChunkRoot.class));
+  }
+
+  private static String keyOf(String created, long chunk) {
+    return created + "." + chunk;
+  }
+
+  /**
+   * Finds the root of a chunk, or fails with a {@link ReadException}.
+   *
+   * @param created see {@link dev.ringo.proof.DomainState}
+   */
+  CompletionStage<Optional<ChunkRoot>> find(String created, long chunk, Duration timeout) {
+    return table
+        .withGets(GetOptions.within(timeout))
+        .fetch(keyOf(created, chunk))
+        .thenApply(ClosedRoots::found);
+  }
+
+  private static Optional<ChunkRoot> found(FetchResult<ChunkRoot> result) {
+    if (result instanceof FailedResult failed && !FailedResult.isNoSuchDomain(result)) {
+      throw new ReadException(failed.failure());
+    }
+    return result instanceof Present<ChunkRoot> found
+        ? Optional.of(found.value())
+        : Optional.empty();
+  }
+
+  /** Adds the root of a chunk, unless the table has it. Fails with a {@link ReadException}. */
+  CompletionStage<Void> add(String created, ChunkRoot root, Duration timeout) {
+    return table
+        .create(TableOptions.within(timeout).withPartitions(1).onAllNodes())
+        .thenCompose(
+            any -> table.withWriteTimeout(timeout).putIfAbsent(keyOf(created, root.chunk()), root))
+        .thenAccept(ClosedRoots::check);
+  }
+
+  /** Removes the root of a chunk. Fails with a {@link ReadException}. */
+  CompletionStage<Void> remove(String created, long chunk, Duration timeout) {
+    return table
+        .withWriteTimeout(timeout)
+        .delete(keyOf(created, chunk))
+        .thenAccept(ClosedRoots::check);
+  }
+
+  private static void check(WriteResult result) {
+    if (result instanceof FailedResult failed && !(result instanceof Conflict)) {
+      throw new ReadException(failed.failure());
+    }
+  }
+}

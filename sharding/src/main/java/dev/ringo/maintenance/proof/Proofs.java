@@ -1,0 +1,391 @@
+package dev.ringo.maintenance.proof;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.internal.NodesWithMore;
+import dev.ringo.client.internal.RequestSender;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.maintenance.proof.ChunkProver.Prove;
+import dev.ringo.maintenance.proof.ChunkProver.Proven;
+import dev.ringo.proof.ChunkRoot;
+import dev.ringo.proof.DomainState;
+import dev.ringo.proof.GrowthProof;
+import dev.ringo.proof.SignedState;
+import dev.ringo.proof.ValuesProof;
+import dev.ringo.replica.CopyReader.Read;
+import dev.ringo.replica.CopyReader.ReadReply;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.tls.Certificates;
+import dev.ringo.storage.log.Selection;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+
+/**
+ * The proofs of what a domain contains, and that entries were only added to it. All stages fail
+ * with a {@link ReadException} if a proof is not possible in time.
+ */
+public final class Proofs implements Extension {
+
+  private static final ExtensionId<Proofs> ID = new OnePerSystem<>(Proofs::new);
+
+  private static final Duration ATTEMPT = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** The number of chunks that are searched for a key at the same time. */
+  private static final int AT_ONCE = 16;
+
+  /** Bytes after which the proof of a key takes no more chunks, as it is in memory as a whole. */
+  private static final long MOST_BYTES = 32 * 1024 * 1024;
+
+  private static final byte[] NO_KEY = {};
+
+  private static final Failure NOT_IN_TIME =
+      new Failure(
+          Reason.TIMEOUT,
+          "no replica could prove it in time: the first proof of a chunk reads all of it,"
+            + " and damaged replicas are repaired first, so try again");
+
+  private static final String EXPIRED =
+      "the values of the earlier proof have expired, so nothing can be compared with it: prove the"
+          + " domain again before they do";
+
+  private static final String NOT_RECORDED =
+      "the root of a chunk that was just closed is not recorded yet: try again in a minute";
+
+  /** The end of a domain's log. */
+  private record Newest(DomainName domain, long chunk, long index) {
+    private ChunkId id() {
+      return ChunkId.of(chunk, domain);
+    }
+  }
+
+  /** The proof of a key's values in one chunk; empty if the chunk has none. */
+  private record OfChunk(Optional<ValuesProof> proof, boolean mayLack) {
+    private long bytes() {
+      return proof.stream()
+          .flatMap(some -> some.values().stream())
+          .mapToLong(ChunkProver::bytesOf)
+          .sum();
+    }
+  }
+
+  private final ActorSystem<?> system;
+  private final RequestSender requests;
+  private final Catalog catalog;
+  private final ClusterView view;
+  private final ClosedRoots roots;
+  private final Optional<Certificates> certificates;
+
+  private Proofs(ActorSystem<?> system) {
+    this.system = system;
+    requests = RequestSender.get(system);
+    catalog = Catalog.get(system);
+    view = ClusterView.get(system);
+    roots = new ClosedRoots(system);
+    certificates = Certificates.of(system.settings().config());
+  }
+
+  public static Proofs get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message, up to
+   * about 32 MiB in all. Empty if the key has no values.
+   */
+  public CompletionStage<List<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    AtomicLong bytes = new AtomicLong();
+    return newest(domain, deadline)
+        .thenCompose(
+            newest ->
+                Source.from(chunksUpTo(newest))
+                    .mapAsync(AT_ONCE, chunk -> ofKey(newest, chunk, key, deadline))
+                    .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MOST_BYTES, true)
+                    .runWith(Sink.seq(), system)
+                    .thenCompose(chunks -> proofsIn(chunks, newest.domain(), deadline)));
+  }
+
+  /**
+   * Returns the proofs of all chunks, or fails if there are none and other nodes may have values.
+   */
+  private CompletionStage<List<ValuesProof>> proofsIn(
+      List<OfChunk> chunks, DomainName kept, long deadline) {
+    List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
+    if (!proofs.isEmpty() || chunks.stream().noneMatch(OfChunk::mayLack)) {
+      return CompletableFuture.completedFuture(proofs);
+    }
+    return new NodesWithMore(view)
+        .of(kept, left(deadline).plusMillis(1))
+        .thenApply(
+            nodes -> {
+              if (!nodes.isEmpty()) {
+                throw new ReadException(NodesWithMore.NOT_SURE.withMissing(nodes));
+              }
+              return proofs;
+            });
+  }
+
+  private List<Long> chunksUpTo(Newest newest) {
+    return catalog.rules(newest.domain()).live(0, newest.chunk() + 1).boxed().toList();
+  }
+
+  private CompletionStage<OfChunk> ofKey(Newest newest, long chunk, byte[] key, long deadline) {
+    return prove(newest, chunk, 0, key, deadline)
+        .thenCompose(
+            proven ->
+                proven.values().isEmpty()
+                    ? CompletableFuture.completedFuture(
+                        new OfChunk(Optional.empty(), proven.mayLack()))
+                    : sign(newest, chunk, proven, deadline)
+                        .thenApply(signed -> new ValuesProof(signed, proven.values()))
+                        .thenApply(proof -> new OfChunk(Optional.of(proof), proven.mayLack())));
+  }
+
+  /** Returns the present state of a domain, from which a later proof can start. */
+  public CompletionStage<GrowthProof> now(DomainName domain, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return newest(domain, deadline)
+        .thenCompose(
+            newest ->
+                prove(newest, newest.chunk(), 0, NO_KEY, deadline)
+                    .thenCompose(proven -> sign(newest, newest.chunk(), proven, deadline)))
+        .thenApply(signed -> GrowthProof.of(signed, signed.state().log(), List.of(), List.of()));
+  }
+
+  /**
+   * Proves that since an earlier state, entries were only added to a domain.
+   *
+   * @param chunk the number of the chunk in the earlier state
+   * @param entries number of entries of that chunk in the earlier state
+   */
+  public CompletionStage<GrowthProof> since(
+      DomainName domain, long chunk, long entries, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return newest(domain, deadline)
+        .thenCompose(
+            newest ->
+                chunk > newest.chunk()
+                    ? failed(Reason.INVALID, "the domain has no chunk " + chunk + " yet")
+                    : catalog.rules(newest.domain()).isExpired(chunk)
+                        ? failed(Reason.INVALID, EXPIRED)
+                        : since(newest, chunk, entries, deadline));
+  }
+
+  private CompletionStage<GrowthProof> since(
+      Newest newest, long chunk, long entries, long deadline) {
+    return prove(newest, chunk, entries, NO_KEY, deadline)
+        .thenCompose(
+            grown -> {
+              if (grown.earlierRoot().length == 0) {
+                return failed(
+                    Reason.INVALID,
+                    "chunk %d has %d entries, and not %d"
+                        .formatted(chunk, grown.entries(), entries));
+              }
+              String created = createdOf(grown.created());
+              return before(newest, created, chunk, deadline)
+                  .thenCompose(
+                      before ->
+                          since(
+                              newest,
+                              ChunkRoot.of(chunk, entries, grown.earlierRoot(), before),
+                              grown,
+                              deadline));
+            });
+  }
+
+  private CompletionStage<GrowthProof> since(
+      Newest newest, ChunkRoot earlier, Proven grown, long deadline) {
+    if (earlier.chunk() == newest.chunk()) {
+      return sign(newest, newest.chunk(), grown, deadline)
+          .thenApply(signed -> GrowthProof.of(signed, earlier, grown.consistency(), List.of()));
+    }
+    return closed(newest, earlier.chunk(), createdOf(grown.created()), deadline)
+        .thenCombine(
+            prove(newest, newest.chunk(), 0, NO_KEY, deadline)
+                .thenCompose(last -> sign(newest, newest.chunk(), last, deadline)),
+            (closed, signed) -> GrowthProof.of(signed, earlier, grown.consistency(), closed));
+  }
+
+  private CompletionStage<List<ChunkRoot>> closed(
+      Newest newest, long from, String created, long deadline) {
+    return Source.from(LongStream.range(from, newest.chunk()).boxed().toList())
+        .mapAsync(AT_ONCE, chunk -> recorded(left -> roots.find(created, chunk, left), deadline))
+        .runWith(Sink.seq(), system);
+  }
+
+  /** Waits until {@link RootRecorder} has recorded a root, or no time is left for another look. */
+  private <T> CompletionStage<T> recorded(
+      Function<Duration, CompletionStage<Optional<T>>> find, long deadline) {
+    return find.apply(left(deadline))
+        .thenCompose(
+            root ->
+                root.isPresent()
+                    ? CompletableFuture.completedFuture(root.get())
+                    : left(deadline).compareTo(PAUSE.multipliedBy(2)) > 0
+                        ? view.after(PAUSE, () -> recorded(find, deadline))
+                        : failed(Reason.BUSY, NOT_RECORDED));
+  }
+
+  private static <T> CompletionStage<T> failed(Reason reason, String message) {
+    return CompletableFuture.failedFuture(new ReadException(new Failure(reason, message)));
+  }
+
+  /** Asks the owner of the newest chunk for its last committed entry. */
+  private CompletionStage<Newest> newest(DomainName domain, long deadline) {
+    return catalog
+        .askForName(domain, left(deadline))
+        .thenApply(ReadException::nameOrThrow)
+        .thenCompose(
+            kept -> {
+              Optional<CatalogEntry> listed = catalog.find(kept);
+              return listed.filter(CatalogEntry::table).isPresent()
+                  ? failed(Reason.OTHER_KIND, "this is the name of a table, not of a domain")
+                  : newest(
+                      kept,
+                      Math.max(
+                          listed.map(CatalogEntry::chunks).orElse(1L),
+                          catalog.rules(kept).first() + 1),
+                      deadline);
+            });
+  }
+
+  private CompletionStage<Newest> newest(DomainName kept, long chunks, long deadline) {
+    Newest guess = new Newest(kept, chunks - 1, 0);
+    Selection any = Selection.ofKey(new byte[1], TimeSpan.ALWAYS);
+    return requests
+        .<ReadReply>ask(
+            deadline,
+            (number, messenger) ->
+                messenger.toOwner(
+                    Read.first(guess.id(), any, 1, 1024, number, messenger.replyTo())),
+            reply -> reply.status() == ReadStatus.OK || reply.status() == ReadStatus.NO_SUCH_DOMAIN)
+        .thenCompose(
+            answer -> {
+              if (answer.isEmpty()) {
+                return CompletableFuture.failedFuture(new ReadException(NOT_IN_TIME));
+              }
+              ReadReply reply = answer.get();
+              if (reply.status() == ReadStatus.NO_SUCH_DOMAIN) {
+                return CompletableFuture.failedFuture(new ReadException(Failure.NO_SUCH_DOMAIN));
+              }
+              return reply.chunks() > chunks
+                  ? newest(kept, reply.chunks(), deadline)
+                  : CompletableFuture.completedFuture(new Newest(kept, chunks - 1, reply.upTo()));
+            });
+  }
+
+  /** Asks the nodes in turn, first those that the ring assigns to the copies. */
+  private CompletionStage<Proven> prove(
+      Newest newest, long number, long earlier, byte[] key, long deadline) {
+    ChunkId chunk = ChunkId.of(number, newest.domain());
+    boolean isNewest = number == newest.chunk();
+    return prove(
+        view.membership().nearest(chunk),
+        0,
+        replyTo ->
+            new Prove(chunk, isNewest ? newest.index() : 0, !isNewest, earlier, key, replyTo),
+        deadline);
+  }
+
+  private CompletionStage<Proven> prove(
+      List<NodeId> nodes, int attempt, Function<ActorRef<Proven>, Prove> request, long deadline) {
+    Duration left = left(deadline);
+    if (left.isZero() || nodes.isEmpty()) {
+      return CompletableFuture.failedFuture(new ReadException(NOT_IN_TIME));
+    }
+    NodeId node = nodes.get(attempt % nodes.size());
+    // A silent node must not use up the time of the others.
+    Duration attemptTimeout = Duration.ofNanos(Math.min(ATTEMPT.toNanos(), left.toNanos() / 2));
+    return view.ask(node, ChunkProver.NAME, request, attemptTimeout)
+        .thenCompose(
+            proven ->
+                proven
+                    .filter(some -> some.entries() > 0)
+                    .<CompletionStage<Proven>>map(CompletableFuture::completedFuture)
+                    .orElseGet(
+                        () ->
+                            view.after(PAUSE, () -> prove(nodes, attempt + 1, request, deadline))));
+  }
+
+  private static Duration left(long deadline) {
+    return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+  }
+
+  static String createdOf(long creation) {
+    return HexFormat.of().toHexDigits(creation);
+  }
+
+  private CompletionStage<String> before(Newest newest, String created, long chunk, long deadline) {
+    return recorded(
+        left -> before(roots, catalog, newest.domain(), created, chunk, left), deadline);
+  }
+
+  /** Finds the hash to which a chunk is chained; empty if it is not recorded yet. */
+  static CompletionStage<Optional<String>> before(
+      ClosedRoots roots,
+      Catalog catalog,
+      DomainName domain,
+      String created,
+      long chunk,
+      Duration timeout) {
+    return chunk == 0
+        ? CompletableFuture.completedFuture(Optional.of(ChunkRoot.NONE))
+        : roots
+            .find(created, chunk - 1, timeout)
+            .thenApply(
+                root ->
+                    root.map(ChunkRoot::chained)
+                        .or(
+                            () ->
+                                catalog.rules(domain).isExpired(chunk - 1)
+                                    ? Optional.of(ChunkRoot.NONE)
+                                    : Optional.empty()));
+  }
+
+  private CompletionStage<SignedState> sign(
+      Newest newest, long chunk, Proven proven, long deadline) {
+    String created = createdOf(proven.created());
+    return before(newest, created, chunk, deadline)
+        .thenApply(before -> sign(newest.domain(), created, proven.root(chunk, before)));
+  }
+
+  private SignedState sign(DomainName domain, String created, ChunkRoot log) {
+    DomainState state =
+        new DomainState(
+            URLEncoder.encode(domain.given().latin1(), StandardCharsets.ISO_8859_1),
+            created,
+            Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+            log);
+    return certificates
+        .map(Certificates::signer)
+        .map(signer -> SignedState.of(state, signer.chain(), signer::sign))
+        .orElseGet(() -> SignedState.unsigned(state));
+  }
+}

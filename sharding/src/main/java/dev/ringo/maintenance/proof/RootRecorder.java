@@ -1,0 +1,146 @@
+package dev.ringo.maintenance.proof;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.BackgroundTask;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The task that records the roots of closed chunks, each on the node that owns the chunk on the
+ * ring. A root contains that of the previous chunk, which another node may have to record first.
+ */
+public final class RootRecorder {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RootRecorder.class);
+  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final LocalCopies copies;
+  private final Catalog catalog;
+  private final ClusterView view;
+  private final ClosedRoots roots;
+  private final NodeId self;
+
+  /** The chunks whose roots are recorded, as long as this node has a copy. */
+  private final Map<ChunkId, ChunkInfo> recorded = new HashMap<>();
+
+  /** The table that has these roots. */
+  private DomainName table = BuiltInTables.ROOTS;
+
+  private RootRecorder(ActorSystem<?> system) {
+    copies = LocalCopies.get(system);
+    catalog = Catalog.get(system);
+    view = ClusterView.get(system);
+    roots = new ClosedRoots(system);
+    self = view.self().orElseThrow().id();
+  }
+
+  /** Starts the notary of a node that holds copies. */
+  public static void start(ActorSystem<?> system) {
+    ChunkProver.start(system);
+    BackgroundTask.repeat(system, "ringo-root-recorder", LOOK, new RootRecorder(system)::look);
+  }
+
+  /** Records the roots that can be recorded now. Blocks its thread. */
+  private void look() {
+    if (!catalog.current(BuiltInTables.ROOTS).equals(table)) {
+      table = catalog.current(BuiltInTables.ROOTS);
+      recorded.clear();
+    }
+    recorded.values().removeIf(this::isDropped);
+    Ring ring = view.membership().ring();
+    copies.after(Optional.empty()).stream()
+        .filter(copy -> copy.isClosed() && !copy.info().isTable())
+        .map(PublishedCopy::info)
+        .filter(chunk -> !recorded.containsKey(chunk.id()) && !ring.isEmpty())
+        .filter(chunk -> ring.ownerOf(chunk.id().shard()).equals(self))
+        .sorted(Comparator.comparingLong(ChunkInfo::number))
+        .filter(this::isRecorded)
+        .forEach(chunk -> recorded.put(chunk.id(), chunk));
+  }
+
+  /** Whether the copy of a chunk is gone here, after the removal of roots that it needed. */
+  private boolean isDropped(ChunkInfo chunk) {
+    if (copies.copyOf(chunk.id()).isPresent()) {
+      return false;
+    }
+    try {
+      if (catalog.isGone(chunk)) {
+        removeRootsBefore(chunk);
+      }
+      return true;
+    } catch (CompletionException e) {
+      LOG.debug("Cannot remove the roots before {} yet: {}", chunk.id(), e.toString());
+      return false;
+    }
+  }
+
+  /** Records the root of a chunk; returns false if that is not possible yet. */
+  private boolean isRecorded(ChunkInfo chunk) {
+    String created = Proofs.createdOf(chunk.creation());
+    try {
+      if (await(roots.find(created, chunk.number(), TIMEOUT)).isPresent()) {
+        return true;
+      }
+      Optional<String> before =
+          await(Proofs.before(roots, catalog, chunk.domain(), created, chunk.number(), TIMEOUT));
+      Optional<ChunkProver.Proven> proven =
+          before.flatMap(known -> prove(chunk.id())).filter(found -> found.entries() > 0);
+      if (proven.isPresent()) {
+        await(roots.add(created, proven.get().root(chunk.number(), before.get()), TIMEOUT));
+      }
+      return proven.isPresent();
+    } catch (CompletionException e) {
+      LOG.debug("Cannot record the root of {} yet: {}", chunk.id(), e.toString());
+      return false;
+    }
+  }
+
+  /** Removes the roots before an expired chunk to which no existing chunk is chained. */
+  private void removeRootsBefore(ChunkInfo gone) {
+    String created = Proofs.createdOf(gone.creation());
+    long oldest =
+        catalog.rules(gone.domain()).live(0, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
+    long to =
+        catalog.isDeleted(gone.domain()) ? gone.number() + 1 : Math.min(gone.number(), oldest - 1);
+    // The oldest goes first, so that the next removal finds what an interrupted one left.
+    long from = to;
+    while (from > 0 && await(roots.find(created, from - 1, TIMEOUT)).isPresent()) {
+      from--;
+    }
+    for (long chunk = from; chunk < to; chunk++) {
+      await(roots.remove(created, chunk, TIMEOUT));
+    }
+  }
+
+  private Optional<ChunkProver.Proven> prove(ChunkId chunk) {
+    return view.<ChunkProver.Prove, ChunkProver.Proven>await(
+        self,
+        ChunkProver.NAME,
+        replyTo -> new ChunkProver.Prove(chunk, 0, true, 0, new byte[0], replyTo),
+        TIMEOUT);
+  }
+
+  private static <T> T await(CompletionStage<T> result) {
+    // The timers may have ended with the actor system.
+    return result.toCompletableFuture().orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+  }
+}

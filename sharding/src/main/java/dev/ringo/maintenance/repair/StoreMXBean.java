@@ -1,0 +1,26 @@
+package dev.ringo.maintenance.repair;
+
+import java.util.List;
+
+/** The state of a node's disk, for JMX: {@code dev.ringo:type=Store,node=ID}. */
+public interface StoreMXBean {
+
+  /** Returns the problem that prevents writes to the disk now; empty if there is none. */
+  String getTrouble();
+
+  long getFreeBytes();
+
+  long getTotalBytes();
+
+  /** Returns the number of damaged places that were repaired since the start. */
+  long getMended();
+
+  /** Returns the number of known damaged places that are not repaired yet. */
+  long getDamaged();
+
+  /** Returns a sentence on each copy with a damaged entry that another copy needs. */
+  List<String> getBlocked();
+
+  /** Returns the number of entries that are intact here and in another copy, but differ. */
+  long getDiffering();
+}

@@ -1,0 +1,2 @@
+/** The expiry of chunks under a retention policy. */
+package dev.ringo.maintenance.retention;

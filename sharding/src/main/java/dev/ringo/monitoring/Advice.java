@@ -1,0 +1,98 @@
+package dev.ringo.monitoring;
+
+import dev.ringo.cluster.MissingNode;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Advice for an operator while something is wrong.
+ *
+ * @param works the requests that still succeed
+ * @param todo the action that solves the problem
+ * @param command a command for it, or for more information; empty if there is none
+ * @param page of the documentation, such as {@code run/disk-full}
+ */
+public record Advice(String works, String todo, String command, String page) {
+
+  private static final String ALL = "Everything can be read and written.";
+  private static final String NOTHING = "Nothing can be read or written.";
+
+  static final Advice WAIT =
+      new Advice(ALL, "Wait: the replicas are being rebuilt.", "./ringo status", "run/monitor");
+
+  static final Advice SCRUB =
+      new Advice(
+          ALL,
+          "Run a scrub, which compares the replicas and repairs damage from an intact one.",
+          "./ringo scrub",
+          "run/damaged-data");
+
+  static final Advice REPORT =
+      new Advice(
+          ALL,
+          "This should never happen: keep the directories and the logs of the nodes, and report"
+              + " it.",
+          "./ringo ring",
+          "run/damaged-data");
+
+  static Advice moreNodes(ClusterHealth health) {
+    return new Advice(
+        health.nodes() == 0 ? NOTHING : ALL,
+        "Add nodes until there are " + Math.max(1, health.copiesWanted()) + ".",
+        start(health, "") + " --join HOST:PORT",
+        "run/add-and-remove-nodes");
+  }
+
+  static Advice room(ClusterHealth health) {
+    return new Advice(
+        "Everything can be read. Values can be put where enough other nodes have free"
+            + " space.",
+        health.onDisk()
+            ? "Free up space on the node's disk, or add nodes. If the disk is broken, replace"
+            + " it."
+            : "Add nodes, or raise ringo.memory.max-bytes.",
+        "./ringo ring",
+        "run/disk-full");
+  }
+
+  private static String start(ClusterHealth health, String node) {
+    return "./ringo start" + (health.onDisk() ? " --data DIRECTORY" + node : "");
+  }
+
+  static Advice restart(ClusterHealth health) {
+    boolean isOne = health.missingNodes().size() < 2;
+    String directory = health.missingNodes().stream().findFirst().map(Advice::idOf).orElse("");
+    return new Advice(
+        ALL,
+        isOne
+            ? "Restart the node. If its disk is lost, first create an empty directory with the"
+            + " same name."
+            : "Restart the missing nodes. If a disk is lost, first create an empty directory"
+            + " with the same name.",
+        start(health, directory) + " --join HOST:PORT",
+        "run/replace-a-machine");
+  }
+
+  /** Returns the name of a node's directory, empty if only its address is known. */
+  private static String idOf(MissingNode node) {
+    int end = node.name().indexOf('@');
+    return end < 0 ? "" : "/" + node.name().substring("ringo-".length(), end);
+  }
+
+  static Advice restartOrForget(ClusterHealth health) {
+    long working = health.chunks() - health.unavailable();
+    List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
+    return new Advice(
+        working == 0
+            ? "Nothing can be written. A get with read=any returns the data on the reachable"
+            + " nodes."
+            : "All other domains can be read and written.",
+        "Restart the missing nodes to recover without data loss. Continue without them"
+            + " only if their disks are permanently lost: this command shows what would be"
+            + " lost.",
+        missing.isEmpty()
+            ? "./ringo ring"
+            : missing.stream().collect(Collectors.joining(" ", "./ringo forget ", "")),
+        "run/most-nodes-lost");
+  }
+}

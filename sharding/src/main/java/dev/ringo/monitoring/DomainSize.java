@@ -1,0 +1,24 @@
+package dev.ringo.monitoring;
+
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.ring.DomainName;
+
+/**
+ * The entries of a domain, or the keys of a table, and their bytes, in one copy of each chunk.
+ *
+ * @param bytes of keys and values
+ * @param chunks that are counted; 0 from nodes of the last release
+ */
+public record DomainSize(DomainName domain, long entries, long bytes, long chunks) {
+
+  static DomainSize of(PublishedCopy copy) {
+    return new DomainSize(
+        copy.info().domain(), copy.entries().entries(), copy.entries().entryBytes(), 1);
+  }
+
+  /** Adds other chunks of the same domain. */
+  public DomainSize plus(DomainSize others) {
+    return new DomainSize(
+        domain, entries + others.entries, bytes + others.bytes, chunks + others.chunks);
+  }
+}

@@ -1,0 +1,32 @@
+package dev.ringo.monitoring;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import dev.ringo.rpc.ControlMessage;
+
+/** The actor that reports the load of this node to other nodes. */
+public final class LoadHost {
+
+  /** The host's name among the system's actors, the same on every node. */
+  public static final String NAME = "ringo-load";
+
+  /**
+   * Asks for the last completed spans of one length.
+   *
+   * @param spans number of spans; cut off at {@link LoadSpan#most}
+   */
+  public record AskForLoad(LoadSpan span, int spans, ActorRef<LoadReport> replyTo)
+      implements ControlMessage {}
+
+  private LoadHost() {}
+
+  static Behavior<AskForLoad> create(LoadMeter meter) {
+    return Behaviors.receiveMessage(
+        ask -> {
+          int spans = Math.max(1, Math.min(ask.spans(), ask.span().most()));
+          ask.replyTo().tell(meter.report(ask.span(), spans));
+          return Behaviors.same();
+        });
+  }
+}

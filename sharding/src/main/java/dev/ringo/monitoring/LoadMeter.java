@@ -1,0 +1,106 @@
+package dev.ringo.monitoring;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.Props;
+import dev.ringo.extension.LastingActor;
+import dev.ringo.extension.OnePerSystem;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The counts of puts and gets that this node took from clients in the last hour, in both lengths of
+ * {@link LoadSpan}. Never blocks; the counts take 1.1 MiB at most.
+ */
+public final class LoadMeter implements Extension {
+
+  private static final ExtensionId<LoadMeter> ID = new OnePerSystem<>(LoadMeter::start);
+
+  private final LongSupplier millis;
+  private final LoadHistory recent = new LoadHistory(LoadSpan.SHORT);
+  private final LoadHistory hour = new LoadHistory(LoadSpan.LONG);
+  private final LoadTotals totals = new LoadTotals();
+
+  /**
+   * Creates an empty meter.
+   *
+   * @param millis the clock, in milliseconds since 1970
+   */
+  LoadMeter(LongSupplier millis) {
+    this.millis = millis;
+  }
+
+  private static LoadMeter start(ActorSystem<?> system) {
+    LoadMeter meter = new LoadMeter(System::currentTimeMillis);
+    LastingActor.start(system, LoadHost.create(meter), LoadHost.NAME, Props.empty());
+    return meter;
+  }
+
+  public static LoadMeter get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public LoadTotals totals() {
+    return totals;
+  }
+
+  /**
+   * Counts a value that was stored.
+   *
+   * @param nanos that it took
+   * @param bytes of key and value
+   */
+  public void put(long nanos, long bytes) {
+    totals.puts().increment();
+    totals.bytesIn().add(bytes);
+    count(
+        bucket -> {
+          LoadBucket.count(bucket.puts, nanos);
+          bucket.bytesIn.add(bytes);
+        });
+  }
+
+  /**
+   * Counts a get whose first values were found, or whose key has none.
+   *
+   * @param nanos that it took
+   * @param bytes of these values
+   */
+  public void get(long nanos, long bytes) {
+    totals.gets().increment();
+    totals.bytesOut().add(bytes);
+    count(
+        bucket -> {
+          LoadBucket.count(bucket.gets, nanos);
+          bucket.bytesOut.add(bytes);
+        });
+  }
+
+  /** Counts further values of a key. */
+  public void more(long bytes) {
+    totals.bytesOut().add(bytes);
+    count(bucket -> bucket.bytesOut.add(bytes));
+  }
+
+  /** Counts a put or a get that was valid and failed. */
+  public void error() {
+    totals.errors().increment();
+    count(bucket -> bucket.errors.increment());
+  }
+
+  private void count(Consumer<LoadBucket> request) {
+    long now = millis.getAsLong();
+    request.accept(recent.at(now));
+    request.accept(hour.at(now));
+  }
+
+  /**
+   * Returns the last completed spans, the oldest first.
+   *
+   * @param spans from 1 to {@link LoadSpan#most}
+   */
+  LoadReport report(LoadSpan span, int spans) {
+    return (span == LoadSpan.SHORT ? recent : hour).report(spans, millis.getAsLong());
+  }
+}

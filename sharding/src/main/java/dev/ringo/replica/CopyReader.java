@@ -1,0 +1,399 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.BehaviorBuilder;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Routers;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.StoredLog;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.Protocol.Confirmed;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.rpc.DataTransport;
+import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The actor that answers all requests to a node's copies that do not change them: reads, fetches,
+ * and whether an epoch is still valid.
+ */
+public final class CopyReader {
+
+  public static final String NAME = "ringo-reader";
+
+  public sealed interface Command extends DataMessage
+      permits ConfirmEpoch, Read, Fetch, IdentitiesRequest, TableRequest {}
+
+  public record ConfirmEpoch(
+      ReplicaId replica, ChunkId chunk, Protocol.Confirm confirm, ActorRef<EpochConfirmed> replyTo)
+      implements Command {}
+
+  public record EpochConfirmed(ReplicaId replica, Confirmed confirmed)
+      implements DataMessage, Reply {
+
+    @Override
+    public long request() {
+      return confirmed.round();
+    }
+  }
+
+  /**
+   * Asks for entries.
+   *
+   * @param replica the copy that is asked. Empty for the owner, or for any copy on a node: this
+   *     answers, up to the index that it knows to be committed, if it {@link
+   *     PublishedCopy#answersAlone}
+   * @param from the first index, {@code upTo} the last; 0 for all that is acknowledged
+   * @param maxEntries largest number of entries in the answer
+   * @param maxBytes largest size of the entries in the answer. No entries with a {@code next} other
+   *     than 0 mean that the entry there alone is larger, or that those before it are not wanted
+   * @param chunks least number of chunks in the domain, for the answer; 0 if it is not known
+   * @param request returned with the answer
+   */
+  public record Read(
+      Optional<ReplicaId> replica,
+      ChunkId chunk,
+      Selection wanted,
+      long from,
+      long upTo,
+      int maxEntries,
+      int maxBytes,
+      long chunks,
+      long request,
+      ActorRef<ReadReply> replyTo)
+      implements Command, OwnerMessage.Request {
+
+    /** Creates a request to the owner for the first of all acknowledged entries. */
+    public static Read first(
+        ChunkId chunk,
+        Selection wanted,
+        int most,
+        int bytes,
+        long request,
+        ActorRef<ReadReply> replyTo) {
+      return new Read(Optional.empty(), chunk, wanted, 1, 0, most, bytes, 0, request, replyTo);
+    }
+
+    /**
+     * Returns the same request to one copy.
+     *
+     * @param last last index to read, which the copy must have
+     * @param knownChunks least number of chunks in the domain
+     */
+    public Read by(ReplicaId copy, long last, long knownChunks) {
+      return new Read(
+          Optional.of(copy),
+          chunk,
+          wanted,
+          from,
+          last,
+          maxEntries,
+          maxBytes,
+          knownChunks,
+          request,
+          replyTo);
+    }
+
+    /** Whether sorted keys are wanted, which may take long even in memory. */
+    public boolean isOfKeys() {
+      return wanted.kind() == Selection.Kind.KEYS;
+    }
+
+    @Override
+    public void refuse(ReadStatus why, NodeName owner) {
+      replyTo.tell(ReadReply.failed(request, why));
+    }
+  }
+
+  public enum ReadStatus {
+    OK,
+    NO_COPY,
+    NO_SUCH_DOMAIN,
+    BUSY,
+    UNAVAILABLE,
+    DAMAGED,
+    /** The copy's keys are being sorted. */
+    UNSORTED
+  }
+
+  /**
+   * The answer to a read.
+   *
+   * @param frames the entries, each a whole frame, as {@link Selection.Kind} says
+   * @param next the index from which to go on, or 1 after keys; 0 if there are no more
+   * @param upTo the last index that was looked at
+   * @param chunks least number of chunks in the domain. Includes later chunks than this one only if
+   *     this one is sealed, and then it has no entries after {@code upTo}
+   * @param mayLack whether a copy that was given up may come back with more entries
+   */
+  public record ReadReply(
+      long request,
+      ReadStatus status,
+      List<byte[]> frames,
+      long next,
+      long upTo,
+      long chunks,
+      boolean mayLack)
+      implements DataMessage, Reply {
+
+    public static ReadReply failed(long request, ReadStatus status) {
+      return new ReadReply(request, status, List.of(), 0, 0, 0, false);
+    }
+  }
+
+  /**
+   * Asks one replica for entries of its log.
+   *
+   * @param liveUpTo index up to which overwritten entries of a table are omitted; the replica must
+   *     have reached it
+   * @param request returned with the answer
+   */
+  public record Fetch(
+      ReplicaId replica,
+      ChunkId chunk,
+      long from,
+      long upTo,
+      long liveUpTo,
+      long request,
+      ActorRef<Fetched> replyTo)
+      implements Command {
+
+    /**
+     * Asks for all entries that the replica has between two indexes.
+     *
+     * @param replyTo takes only the answer to this request, so that the request needs no number
+     */
+    public Fetch(
+        ReplicaId replica, ChunkId chunk, long from, long upTo, ActorRef<Fetched> replyTo) {
+      this(replica, chunk, from, upTo, 0, 0, replyTo);
+    }
+  }
+
+  /** Some of the entries that a {@link Fetch} asked for, from the first on. */
+  public record Fetched(long request, List<Batch> batches) implements DataMessage {}
+
+  /** The threads that may wait for a disk or sort many keys. The others serve connections, too. */
+  private static final DispatcherSelector SLOW =
+      DispatcherSelector.fromConfig("ringo.store.dispatcher");
+
+  private final Function<ChunkId, PublishedCopy> published;
+  private final ActorSystem<?> system;
+
+  private final ActorRef<TableScans.Message> scans;
+
+  /** Answers watchers whose changes come from a table's map, which has to be sorted first. */
+  private final ActorRef<TableWatchRequest> listings;
+
+  private CopyReader(Function<ChunkId, PublishedCopy> published, ActorContext<Command> context) {
+    this.published = published;
+    this.system = context.getSystem();
+    this.scans = context.spawn(TableScans.create(published), "scans");
+    this.listings =
+        context.spawn(supervised(Behaviors.receiveMessage(this::tellNews)), "listings", SLOW);
+  }
+
+  /**
+   * Creates the reader of a node's copies. It confirms the epochs of all owners, so it must not be
+   * held up: workers take the requests that may take long.
+   *
+   * @param published returns the state of a chunk's copy, or null; thread-safe
+   * @param workers number of workers; 0 for a single one, if the copies are in memory
+   */
+  public static Behavior<Command> create(Function<ChunkId, PublishedCopy> published, int workers) {
+    return Behaviors.setup(
+        context -> {
+          CopyReader reader = new CopyReader(published, context);
+          Behavior<Command> worker = supervised(reader.worker());
+          ActorRef<Command> pool =
+              workers == 0
+                  ? context.spawn(worker, "workers", SLOW)
+                  : context.spawn(Routers.pool(workers, worker).withRouteeProps(SLOW), "workers");
+          BehaviorBuilder<Command> own =
+              Behaviors.receive(Command.class)
+                  .onMessage(ConfirmEpoch.class, reader::onConfirm)
+                  // The values of tables are in memory.
+                  .onMessage(TableReadRequest.class, reader::onReadTable)
+                  .onMessage(TableScanRequest.class, reader::onScanTable)
+                  .onMessage(TableWatchRequest.class, reader::onWatchTable);
+          if (workers == 0) {
+            own = own.onMessage(Read.class, read -> !read.isOfKeys(), reader::onRead);
+          }
+          return supervised(
+              own.onAnyMessage(
+                      read -> {
+                        pool.tell(read);
+                        return Behaviors.same();
+                      })
+                  .build());
+        });
+  }
+
+  private Behavior<Command> worker() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Read.class, this::onRead)
+        .onMessage(Fetch.class, this::onFetch)
+        .onMessage(IdentitiesRequest.class, this::onIdentify)
+        .build();
+  }
+
+  /** Keeps a reader alive after one of its answers has failed. */
+  private static <T> Behavior<T> supervised(Behavior<T> behavior) {
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+  }
+
+  private <T> void tell(ActorRef<T> to, T message) {
+    DataTransport.get(system).tell(to, message);
+  }
+
+  private Behavior<Command> onConfirm(ConfirmEpoch command) {
+    PublishedCopy copy = published.apply(command.chunk());
+    if (copy != null && command.replica().equals(copy.replica())) {
+      Confirmed confirmed = new Confirmed(copy.promised(), command.confirm().round());
+      tell(command.replyTo(), new EpochConfirmed(copy.replica(), confirmed));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onRead(Read read) {
+    ReadReply reply =
+        copyOf(read.chunk(), read.replica())
+            .map(copy -> answer(copy, read, ErasedKeys.get(system)))
+            .orElseGet(() -> ReadReply.failed(read.request(), ReadStatus.NO_COPY));
+    tell(read.replyTo(), reply);
+    return Behaviors.same();
+  }
+
+  /** Returns this node's copy of a chunk, if it is the copy that is asked, or any may answer. */
+  private Optional<PublishedCopy> copyOf(ChunkId chunk, Optional<ReplicaId> asked) {
+    return Optional.ofNullable(published.apply(chunk))
+        .filter(copy -> asked.isEmpty() || asked.get().equals(copy.replica()));
+  }
+
+  /** Reads a copy. Omits entries that are erased, but still in the copy for a moment. */
+  public static ReadReply answer(PublishedCopy copy, Read read, ErasedKeys erased) {
+    boolean isTable = copy.info().isTable();
+    if (isTable && !read.isOfKeys()) {
+      return ReadReply.failed(read.request(), ReadStatus.NO_SUCH_DOMAIN);
+    }
+    if (read.replica().isEmpty() && !copy.answersAlone()) {
+      return ReadReply.failed(read.request(), ReadStatus.NO_COPY);
+    }
+    long wanted = read.upTo() == 0 ? Long.MAX_VALUE : read.upTo();
+    long upTo = read.replica().isPresent() ? read.upTo() : Math.min(wanted, copy.committed());
+    if (upTo > copy.log().last() || (isTable && !copy.table().isComplete())) {
+      return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
+    }
+    int most = read.maxEntries();
+    int bytes = read.maxBytes();
+    try {
+      if (!isTable && read.isOfKeys() && !copy.stored().hasSortedKeys(upTo)) {
+        return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
+      }
+      boolean hasPlaces = read.wanted().kind() != Selection.Kind.KEY;
+      long from = read.from();
+      StoredLog.Found found;
+      List<byte[]> left;
+      do {
+        found =
+            isTable
+                ? copy.table().keys(read.wanted(), upTo, most, bytes)
+                : copy.stored().find(read.wanted(), from, upTo, most, bytes);
+        // Keys are not omitted, as an erased key may have later values.
+        left =
+            read.isOfKeys()
+                ? found.frames()
+                : erased.without(copy.info(), found.frames(), hasPlaces);
+        from = found.next();
+        // An empty answer would mean that the next entry is too large for it.
+      } while (left.isEmpty() && !found.frames().isEmpty() && from > 0);
+      return new ReadReply(
+          read.request(),
+          ReadStatus.OK,
+          left,
+          found.next(),
+          upTo,
+          isTable ? 0 : read.replica().isPresent() ? read.chunks() : copy.chunks(),
+          copy.mayLack());
+    } catch (DamagedEntryException e) {
+      return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
+    }
+  }
+
+  private Behavior<Command> onReadTable(TableReadRequest read) {
+    TableValues values =
+        copyOf(read.chunk(), read.replica())
+            .map(read::answer)
+            .orElseGet(() -> TableValues.failed(read.request(), ReadStatus.NO_COPY));
+    tell(read.replyTo(), values);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onScanTable(TableScanRequest ask) {
+    scans.tell(new TableScans.Ask(ask));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onWatchTable(TableWatchRequest ask) {
+    if (ask.isLong(published.apply(ask.chunk()))) {
+      listings.tell(ask);
+    } else {
+      tellNews(ask);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<TableWatchRequest> tellNews(TableWatchRequest ask) {
+    ask.replyTo().tell(ask.answer(published.apply(ask.chunk())));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onFetch(Fetch fetch) {
+    PublishedCopy copy = published.apply(fetch.chunk());
+    if (copy != null && fetch.replica().equals(copy.replica())) {
+      fetch.replyTo().tell(new Fetched(fetch.request(), batches(copy, fetch)));
+    }
+    return Behaviors.same();
+  }
+
+  /** Returns the entries for a {@link Fetch}; none if the first one is damaged. */
+  public static List<Batch> batches(PublishedCopy copy, Fetch fetch) {
+    long upTo = Math.min(fetch.upTo(), copy.log().last());
+    if (fetch.from() > upTo) {
+      return List.of();
+    }
+    if (copy.info().isTable()) {
+      return fetch.liveUpTo() <= copy.log().last()
+          ? copy.table()
+              .read(copy.log(), fetch.from(), upTo, fetch.liveUpTo(), CopyLog.MAX_READ_BYTES)
+          : List.of();
+    }
+    try {
+      return copy.stored().read(fetch.from(), upTo, CopyLog.MAX_READ_BYTES);
+    } catch (DamagedEntryException e) {
+      copy.stored().damage().wanted(fetch.from());
+      return List.of();
+    }
+  }
+
+  private Behavior<Command> onIdentify(IdentitiesRequest identify) {
+    PublishedCopy copy = published.apply(identify.chunk());
+    if (copy != null) {
+      identify.answer(copy, ClusterClock.get(system).now());
+    }
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,159 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.file.CheckedFile;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.format.file.ErasureList;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The erasures that this node knows. Its copies store only the remains of an erased entry,
+ * whichever node sends it. Keys are known by their hashes alone. The file {@code erased} lists the
+ * erasures that are complete in all copies of the node. Thread-safe.
+ */
+public final class ErasedKeys extends ErasureList implements Extension {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ErasedKeys.class);
+
+  private static final ExtensionId<ErasedKeys> ID = new OnePerSystem<>(ErasedKeys::new);
+
+  /** The node's directory; empty if the node stores its copies in memory. */
+  private final Optional<Path> node;
+
+  /** Versions do not tell which these are: two parts of a cluster may have used the same ones. */
+  private final Set<Erasure> unfinished = new HashSet<>();
+
+  private volatile long newest;
+  private volatile long learned;
+
+  private ErasedKeys(ActorSystem<?> system) {
+    boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
+    node = isOnDisk ? Optional.of(FileJournal.directory(system)) : Optional.empty();
+    try {
+      if (node.isPresent()) {
+        addThoseOf(node.get());
+      }
+    } catch (IOException e) {
+      LOG.warn("Repeating all erasures: {}", e.toString());
+    }
+    unfinished.clear();
+    // The versions in the file may be those of another table.
+    newest = 0;
+  }
+
+  public static ErasedKeys get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  @Override
+  public synchronized boolean add(Erasure erasure) {
+    boolean isNew = super.add(erasure);
+    if (isNew) {
+      unfinished.add(erasure);
+      learned++;
+    }
+    newest = Math.max(newest, erasure.version());
+    return isNew;
+  }
+
+  /** Returns a number that rises with each erasure that covers more entries. */
+  public long learned() {
+    return learned;
+  }
+
+  /** Returns the newest version that was read from the table of erasures. */
+  public long newest() {
+    return newest;
+  }
+
+  /** Notes the newest version of the table, which is lower if another table has replaced it. */
+  public synchronized void readUpTo(long version) {
+    newest = version;
+  }
+
+  /** Returns the version up to which the erasures are complete in all copies of this node. */
+  public synchronized long done() {
+    return unfinished.stream().mapToLong(open -> open.version() - 1).reduce(newest, Math::min);
+  }
+
+  /** Returns the erasures whose entries may still be in copies of this node. */
+  public synchronized Set<Erasure> unfinished() {
+    return new HashSet<>(unfinished);
+  }
+
+  /**
+   * Notes, for later starts too, that erasures are complete on this node.
+   *
+   * @param known the result of {@link #all} before {@link #unfinished} returned {@code completed}
+   */
+  public void finished(List<Erasure> known, Set<Erasure> completed) throws IOException {
+    if (node.isPresent()) {
+      String lines = known.stream().map(Erasure::line).collect(Collectors.joining());
+      CheckedFile.replace(node.get().resolve(FILE), lines);
+    }
+    synchronized (this) {
+      unfinished.removeAll(completed);
+    }
+  }
+
+  /** Returns batches of a chunk, with erased entries reduced to their remains. */
+  public List<Batch> without(ChunkInfo chunk, List<Batch> batches) {
+    return has(chunk.domain())
+        ? batches.stream().map(batch -> without(chunk, batch)).toList()
+        : batches;
+  }
+
+  /**
+   * Returns entries of users without the erased ones.
+   *
+   * @param hasPlaces whether empty bytes take the place of an erased entry
+   */
+  public List<byte[]> without(ChunkInfo chunk, List<byte[]> entries, boolean hasPlaces) {
+    if (!has(chunk.domain())) {
+      return entries;
+    }
+    Stream<byte[]> left =
+        entries.stream().map(entry -> isErased(chunk, entry) ? new byte[0] : entry);
+    return (hasPlaces ? left : left.filter(entry -> entry.length > 0)).toList();
+  }
+
+  private boolean isErased(ChunkInfo chunk, byte[] entry) {
+    EntryScan scan = new EntryScan(entry, 0);
+    return scan.next() && isErased(chunk, scan.frame());
+  }
+
+  private Batch without(ChunkInfo chunk, Batch batch) {
+    byte[] bytes = batch.bytes();
+    if (batch.kind() != Batch.Kind.DATA) {
+      return batch;
+    }
+    for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
+      if (isErased(chunk, scan.frame())) {
+        bytes = bytes == batch.bytes() ? bytes.clone() : bytes;
+        int length = scan.end() - scan.start();
+        byte[] hash = ErasedEntry.hash(bytes, scan.start(), scan.end());
+        System.arraycopy(ErasedEntry.of(hash, length), 0, bytes, scan.start(), length);
+      }
+    }
+    return bytes == batch.bytes()
+        ? batch
+        : new Batch(batch.epoch(), batch.first(), batch.count(), batch.kind(), bytes);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.storage.log.StoredLog;
+import dev.ringo.storage.log.StoredLog.Identity;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.rpc.DataMessage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A request to one replica for the identities of the entries in its log.
+ *
+ * @param replica the replica that is asked. If empty, any closed copy on the node answers, with the
+ *     entries that have an idempotency key
+ * @param from the first index; 0 for the first one that matters
+ * @param allFrom index before which only entries with an idempotency key are wanted
+ * @param keySeconds age in seconds after which an idempotency key does not count any more
+ * @param evenSome whether to answer even if some of the entries are damaged
+ * @param request returned with the answer
+ */
+public record IdentitiesRequest(
+    Optional<ReplicaId> replica,
+    ChunkId chunk,
+    long from,
+    long allFrom,
+    long keySeconds,
+    long upTo,
+    boolean evenSome,
+    long request,
+    ActorRef<Identified> replyTo)
+    implements CopyReader.Command {
+
+  private static final Logger LOG = LoggerFactory.getLogger(IdentitiesRequest.class);
+  private static final int MAX_IDENTITIES = 16_000;
+
+  private IdentitiesRequest ofAll(long last) {
+    return new IdentitiesRequest(
+        replica, chunk, from, last + 1, keySeconds, last, evenSome, request, replyTo);
+  }
+
+  /**
+   * Some of the identities that an {@link IdentitiesRequest} asked for.
+   *
+   * @param first the index that was asked for
+   * @param keysFrom index before which idempotency keys are too old to count
+   * @param newestBefore the newest second in the ids of the entries before {@code allFrom}
+   * @param through the last index that was looked at
+   * @param bytes size of all user data in the log
+   * @param isComplete whether these are all the wanted identities up to {@code through}
+   */
+  public record Identified(
+      long request,
+      List<Identity> identities,
+      long first,
+      long keysFrom,
+      long newestBefore,
+      long through,
+      long bytes,
+      boolean isComplete)
+      implements DataMessage {}
+
+  /** Answers if the copy is the one that is asked. Otherwise the owner tries another copy. */
+  void answer(PublishedCopy copy, Instant now) {
+    if (replica.isEmpty() && copy.isClosed()) {
+      answer(copy, ofAll(copy.committed()), now);
+    } else if (replica.equals(Optional.of(copy.replica())) && upTo <= copy.log().last()) {
+      answer(copy, this, now);
+    }
+  }
+
+  private void answer(PublishedCopy copy, IdentitiesRequest entries, Instant now) {
+    try {
+      Identified answer =
+          copy.info().isTable()
+              ? identify(copy.table(), entries)
+              : identify(copy.stored(), entries, now);
+      if (answer.isComplete() || evenSome) {
+        replyTo.tell(answer);
+      }
+    } catch (DamagedEntryException e) {
+      LOG.debug("{} of {} is damaged: {}", copy.replica(), chunk, e.getMessage());
+    }
+  }
+
+  /** Returns the identities of a table's entries, and the newest second of forgotten ids. */
+  private static Identified identify(TableLog log, IdentitiesRequest ask) {
+    long from = ask.from() == 0 ? ask.allFrom() : ask.from();
+    StoredLog.Identities identities = log.identities(from, ask.upTo(), MAX_IDENTITIES);
+    return new Identified(
+        ask.request(),
+        identities.list(),
+        ask.from(),
+        0,
+        log.newestSecondBefore(ask.allFrom()),
+        identities.through(),
+        log.entryBytes(),
+        true);
+  }
+
+  private static Identified identify(StoredLog log, IdentitiesRequest ask, Instant now) {
+    long keysFrom = log.firstWithin(ask.keySeconds(), now);
+    long start = Math.min(ask.allFrom(), keysFrom);
+    long from = ask.from() == 0 ? start : ask.from();
+    StoredLog.Identities identities =
+        log.identities(from, ask.allFrom(), ask.upTo(), MAX_IDENTITIES);
+    long before = ask.allFrom() - 1;
+    return new Identified(
+        ask.request(),
+        identities.list(),
+        ask.from(),
+        keysFrom,
+        log.newestSecond(before),
+        identities.through(),
+        log.entryBytes(),
+        identities.isComplete() && !log.damage().hasGapIn(1, before));
+  }
+}

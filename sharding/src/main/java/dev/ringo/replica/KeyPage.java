@@ -1,0 +1,59 @@
+package dev.ringo.replica;
+
+import dev.ringo.format.Frame;
+import dev.ringo.storage.index.MergedKeys;
+import dev.ringo.replica.CopyReader.ReadReply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A page of distinct keys, in the order of their unsigned bytes.
+ *
+ * @param hasMore whether other keys may follow the last one
+ */
+public record KeyPage(List<byte[]> keys, boolean hasMore) {
+
+  public KeyPage {
+    keys = List.copyOf(keys);
+  }
+
+  /** Returns the keys in an answer. Fails if the answer was damaged on its way. */
+  public static KeyPage of(ReadReply reply) {
+    return new KeyPage(
+        reply.frames().stream().map(frame -> Frame.at(frame, 0).key()).toList(), reply.next() > 0);
+  }
+
+  /**
+   * Joins the first keys of several chunks. Ends after the last known key of a chunk that has more,
+   * as these may come before the next keys of the others.
+   *
+   * @param most largest number of keys in the page
+   */
+  public static KeyPage merged(List<KeyPage> pages, int most) {
+    byte[] end = firstToEnd(pages).map(KeyPage::last).orElse(null);
+    MergedKeys all = new MergedKeys(pages.stream().map(page -> page.keys().iterator()).toList());
+    List<byte[]> keys = new ArrayList<>();
+    while (all.hasNext()) {
+      byte[] key = all.next();
+      if (keys.size() == most || (end != null && Arrays.compareUnsigned(key, end) > 0)) {
+        return new KeyPage(keys, true);
+      }
+      keys.add(key);
+    }
+    return new KeyPage(keys, end != null);
+  }
+
+  /** Returns the page with more keys whose last key is the lowest. */
+  public static Optional<KeyPage> firstToEnd(List<KeyPage> pages) {
+    return pages.stream()
+        .filter(KeyPage::hasMore)
+        .min(Comparator.comparing(KeyPage::last, Arrays::compareUnsigned));
+  }
+
+  private byte[] last() {
+    return keys.get(keys.size() - 1);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.ringo.replica;
+
+import dev.ringo.replica.memory.MemoryJournal;
+import dev.ringo.replica.memory.MemorySnapshots;
+import dev.ringo.replica.memory.NodeMemory;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.storage.log.EntryStore;
+import dev.ringo.storage.log.FileEntries;
+import dev.ringo.storage.log.IndexKeeper;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The store of a node's copies. A store that loses its contents gets a new id.
+ *
+ * @param onDisk whether the copies are in the journal's directory, and not in memory
+ */
+public record NodeStore(NodeId node, long id, boolean onDisk) {
+
+  /** The threads that delete files of copies. */
+  public static final DispatcherSelector VALUE_THREADS =
+      DispatcherSelector.fromConfig("ringo.value.dispatcher");
+
+  String journal() {
+    return onDisk ? FileJournal.ID : MemoryJournal.ID;
+  }
+
+  String snapshots() {
+    return onDisk ? "ringo.store.snapshots" : MemoryJournal.NO_SNAPSHOTS;
+  }
+
+  /** Returns the snapshot plugin of tables' replicas, which need snapshots even in memory. */
+  String tableSnapshots() {
+    return onDisk ? "ringo.store.table-snapshots" : MemorySnapshots.ID;
+  }
+
+  public List<String> persistenceIds(ActorSystem<?> system) {
+    return onDisk ? FileJournal.persistenceIds(system) : NodeMemory.get(system).persistenceIds();
+  }
+
+  /**
+   * Deletes all events and snapshots of a copy that was dropped and has stopped. The rest must be
+   * readable after a crash: a domain's copy loses its index first, as no snapshot counts without
+   * it; a table's copy loses its snapshot last, as its events need it.
+   */
+  public CompletionStage<Void> erase(ActorSystem<?> system, String persistenceId, boolean isTable) {
+    if (!onDisk) {
+      NodeMemory.get(system).erase(persistenceId);
+      return CompletableFuture.completedFuture(null);
+    } else if (isTable) {
+      return FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE)
+          .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE));
+    }
+    return deleteIndex(system, persistenceId)
+        .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE))
+        .thenCompose(done -> FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE));
+  }
+
+  /** Deletes what is left of a copy without events. At a start, as nobody reads it then. */
+  public CompletionStage<Void> deleteEmpty(ActorSystem<?> system, String persistenceId) {
+    // An index may have been written after its copy was erased.
+    return onDisk
+        ? deleteIndex(system, persistenceId)
+            .thenCompose(done -> FileJournal.deleteEmpty(system, persistenceId))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
+    return CompletableFuture.runAsync(
+        () -> {
+          try (EntryFile data = EntryFile.of(system, persistenceId)) {
+            IndexKeeper.delete(data);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        system.dispatchers().lookup(VALUE_THREADS));
+  }
+
+  /** Returns the store of a replica's entries, which the replica has to close. */
+  EntryStore entries(ActorSystem<?> system, String persistenceId) {
+    return onDisk ? new FileEntries(EntryFile.of(system, persistenceId)) : new MemoryEntries();
+  }
+}

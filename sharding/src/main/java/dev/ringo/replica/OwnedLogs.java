@@ -1,0 +1,50 @@
+package dev.ringo.replica;
+
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.ring.ChunkId;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The states of the logs whose owners are on a node, for reads that do not go through the owners.
+ * Thread-safe.
+ */
+public final class OwnedLogs {
+
+  private final Map<ChunkId, OwnedLog> shown = new ConcurrentHashMap<>();
+  private final Set<ChunkId> read = ConcurrentHashMap.newKeySet();
+
+  public OwnedLogs() {}
+
+  public Set<ChunkId> chunks() {
+    return Collections.unmodifiableSet(shown.keySet());
+  }
+
+  /** Publishes the state of an owner's log. To be called before each acknowledgement. */
+  public void show(ChunkId chunk, OwnedLog log) {
+    shown.put(chunk, log);
+  }
+
+  /** Removes a chunk that its owner does not serve any more. */
+  public void hide(ChunkId chunk) {
+    shown.remove(chunk);
+    read.remove(chunk);
+  }
+
+  /** Returns the log of a chunk for a read; empty if no owner on the node serves the chunk. */
+  Optional<OwnedLog> read(ChunkId chunk) {
+    Optional<OwnedLog> log = Optional.ofNullable(shown.get(chunk));
+    if (log.isPresent()) {
+      read.add(chunk);
+    }
+    return log;
+  }
+
+  /** Whether a chunk was read since the last call. */
+  public boolean wasRead(ChunkId chunk) {
+    return read.remove(chunk);
+  }
+}

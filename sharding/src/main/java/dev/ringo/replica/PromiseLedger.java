@@ -1,0 +1,233 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PreRestart;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.RecoveryCompleted;
+import akka.persistence.typed.RecoveryFailed;
+import akka.persistence.typed.SnapshotAdapter;
+import akka.persistence.typed.SnapshotCompleted;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.Effect;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import akka.persistence.typed.javadsl.RetentionCriteria;
+import akka.persistence.typed.javadsl.SignalHandler;
+import dev.ringo.replica.memory.Promises;
+import dev.ringo.replica.memory.Promises.Fact;
+import dev.ringo.replica.memory.Promises.Gone;
+import dev.ringo.replica.memory.Promises.Made;
+import dev.ringo.replica.memory.Promises.Reserved;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.journal.LostEventsException;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.RingPosition;
+import dev.ringo.rpc.ControlMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The ledger that keeps a store's promises on disk. */
+public final class PromiseLedger
+    extends EventSourcedBehavior<PromiseLedger.Command, Fact, Promises> {
+
+  public static final String ID = "ringo-promises";
+
+  sealed interface Command {}
+
+  /** Writes facts to the disk, and answers with a {@link Noted} for the number of each. */
+  record Note(Map<Long, Fact> facts) implements Command {}
+
+  /** Writes a snapshot and deletes the events before it, which replaces their damaged file. */
+  enum Renew implements Command {
+    INSTANCE
+  }
+
+  sealed interface Said {}
+
+  /** The promises from before this start. Sent before any {@link Noted}. */
+  record Remembered(List<Fact> facts) implements Said {}
+
+  record Noted(long number) implements Said {}
+
+  /** The ledger could not be read, and tries again. */
+  record Unreadable(Throwable failure) implements Said {}
+
+  /** The failure if some events are only in a snapshot, and there is no snapshot. */
+  private static final class SnapshotLostException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    SnapshotLostException() {
+      super("the snapshots of " + ID + " are lost, and with them events before them");
+    }
+  }
+
+  /** All facts by their kinds, in the form of a snapshot. */
+  record Facts(List<Reserved> reserved, List<Made> made, List<Gone> gone)
+      implements ControlMessage {
+
+    private static Facts of(Promises promises) {
+      List<Fact> facts = promises.facts();
+      return new Facts(
+          only(Reserved.class, facts), only(Made.class, facts), only(Gone.class, facts));
+    }
+
+    private static <T> List<T> only(Class<T> kind, List<Fact> facts) {
+      return facts.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private Promises promises() {
+      Promises promises = new Promises();
+      reserved.forEach(promises::apply);
+      made.forEach(promises::apply);
+      gone.forEach(promises::apply);
+      return promises;
+    }
+  }
+
+  private static final int EVENTS_FOR_A_SNAPSHOT = 5_000;
+
+  /** A fact without effect if there are no promises. */
+  private static final Fact NOTHING = Gone.forEnded(new ChunkId(new RingPosition(0, 0)));
+
+  private final ActorContext<Command> context;
+  private final ActorRef<Said> owner;
+
+  /** Number of events that were read at the start. */
+  private long replayed;
+
+  private boolean hasSnapshot;
+  private boolean isRead;
+  private boolean isRenewing;
+
+  private PromiseLedger(ActorContext<Command> context, ActorRef<Said> owner) {
+    super(
+        PersistenceId.ofUniqueId(ID),
+        SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
+    this.context = context;
+    this.owner = owner;
+  }
+
+  static Behavior<Command> create(ActorRef<Said> owner) {
+    return Behaviors.setup(context -> new PromiseLedger(context, owner));
+  }
+
+  /** Whether a failure means that data is lost, so that it cannot be read later either. */
+  static boolean isLost(Throwable failure) {
+    return failure instanceof SnapshotLostException || LostEventsException.isDamage(failure);
+  }
+
+  @Override
+  public String journalPluginId() {
+    return FileJournal.ID;
+  }
+
+  @Override
+  public String snapshotPluginId() {
+    return FileSnapshots.ID;
+  }
+
+  @Override
+  public RetentionCriteria retentionCriteria() {
+    return RetentionCriteria.snapshotEvery(EVENTS_FOR_A_SNAPSHOT, 2).withDeleteEventsOnSnapshot();
+  }
+
+  @Override
+  public SnapshotAdapter<Promises> snapshotAdapter() {
+    return new SnapshotAdapter<>() {
+      @Override
+      public Object toJournal(Promises promises) {
+        return Facts.of(promises);
+      }
+
+      @Override
+      public Promises fromJournal(Object facts) {
+        hasSnapshot = true;
+        return ((Facts) facts).promises();
+      }
+    };
+  }
+
+  @Override
+  public Promises emptyState() {
+    return new Promises();
+  }
+
+  @Override
+  public CommandHandler<Command, Fact, Promises> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Note.class, this::onNote)
+        .onCommand(Renew.class, (promises, renew) -> onRenew(promises))
+        .build();
+  }
+
+  private Effect<Fact, Promises> onNote(Promises before, Note note) {
+    return Effect()
+        .persist(List.copyOf(note.facts().values()))
+        .thenRun(
+            promises -> note.facts().keySet().forEach(number -> owner.tell(new Noted(number))));
+  }
+
+  /** Persists a known fact again, as Akka takes snapshots only after events. */
+  private Effect<Fact, Promises> onRenew(Promises promises) {
+    isRenewing = true;
+    return Effect().persist(promises.facts().stream().findFirst().orElse(NOTHING));
+  }
+
+  @Override
+  public boolean shouldSnapshot(Promises promises, Fact fact, long sequenceNr) {
+    return isRenewing;
+  }
+
+  /** Deletes all events before the next one is written: only then is a small file replaced. */
+  private void onSnapshot(Promises promises, SnapshotCompleted done) {
+    if (isRenewing) {
+      isRenewing = false;
+      // The journal reports a failure, and the scrubber finds the damage again.
+      FileJournal.deleteUpTo(context.getSystem(), ID, done.getSnapshotMetadata().sequenceNr());
+    }
+  }
+
+  @Override
+  public EventHandler<Promises, Fact> eventHandler() {
+    return newEventHandlerBuilder()
+        .forAnyState()
+        .onAnyEvent(
+            (promises, fact) -> {
+              replayed += isRead ? 0 : 1;
+              promises.apply(fact);
+              return promises;
+            });
+  }
+
+  @Override
+  public SignalHandler<Promises> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), this::onRecovered)
+        .onSignal(
+            RecoveryFailed.class,
+            (promises, failed) -> owner.tell(new Unreadable(failed.getFailure())))
+        .onSignal(SnapshotCompleted.class, this::onSnapshot)
+        .onSignal(PreRestart.instance(), this::onRestart)
+        .build();
+  }
+
+  /** Starts the count again: after a failure, Akka replays the events to the same object. */
+  private void onRestart(Promises promises) {
+    replayed = 0;
+    isRead = false;
+  }
+
+  private void onRecovered(Promises promises) {
+    isRead = true;
+    boolean isWhole = hasSnapshot || replayed == lastSequenceNumber(context);
+    owner.tell(
+        isWhole ? new Remembered(promises.facts()) : new Unreadable(new SnapshotLostException()));
+  }
+}

@@ -1,0 +1,68 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request for the values of keys of a table.
+ *
+ * @param replica the copy that is asked, or empty as in {@link CopyReader.Read}
+ * @param maxBytes largest size of the entries, unless the first is larger; 0 for versions only
+ * @param upTo index whose state is wanted, or that of a later committed one
+ */
+public record TableReadRequest(
+    Optional<ReplicaId> replica,
+    ChunkId chunk,
+    List<byte[]> keys,
+    int maxBytes,
+    long upTo,
+    long request,
+    ActorRef<TableValues> replyTo)
+    implements TableRequest {
+
+  public TableReadRequest {
+    keys = List.copyOf(keys);
+  }
+
+  /** Asks the owner for the values that the keys have when it gets the request. */
+  public static TableReadRequest now(
+      long request, ChunkId chunk, List<byte[]> keys, ActorRef<TableValues> replyTo) {
+    return new TableReadRequest(
+        Optional.empty(), chunk, keys, CopyLog.MAX_READ_BYTES, 0, request, replyTo);
+  }
+
+  @Override
+  public TableReadRequest by(ReplicaId copy, long committed) {
+    return new TableReadRequest(
+        Optional.of(copy), chunk, keys, maxBytes, committed, request, replyTo);
+  }
+
+  @Override
+  public void refuse(ReadStatus why, NodeName owner) {
+    replyTo.tell(TableValues.failed(request, why));
+  }
+
+  @Override
+  public long bytes() {
+    return keys.stream().mapToLong(key -> key.length).sum();
+  }
+
+  public TableValues answer(PublishedCopy copy) {
+    if (!copy.info().isTable() || (replica.isEmpty() && !copy.answersAlone())) {
+      return TableValues.failed(request, ReadStatus.NO_COPY);
+    }
+    TableLog table = copy.table();
+    long asOf = replica.isPresent() ? upTo : copy.committed();
+    if (asOf > table.last() || !table.isComplete()) {
+      return TableValues.failed(request, ReadStatus.UNAVAILABLE);
+    }
+    return new TableValues(request, ReadStatus.OK, TableValue.of(table, keys, asOf, maxBytes));
+  }
+}

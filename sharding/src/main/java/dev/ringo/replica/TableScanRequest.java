@@ -1,0 +1,41 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import java.util.Optional;
+
+/**
+ * A request for a page of the entries of a table's partition.
+ *
+ * @param replica the copy that is asked; empty for the owner, which asks one of the copies
+ * @param scan number of the scan; 0 for a new one, which shows the state at {@code upTo}, or at a
+ *     later committed index
+ * @param from number of the page's first entry
+ * @param maxBytes largest size of the page; 0 if only the number of entries is wanted
+ */
+public record TableScanRequest(
+    Optional<ReplicaId> replica,
+    ChunkId chunk,
+    long scan,
+    int from,
+    boolean keysOnly,
+    int maxBytes,
+    long upTo,
+    long request,
+    ActorRef<TablePage> replyTo)
+    implements TableRequest {
+
+  @Override
+  public TableScanRequest by(ReplicaId copy, long committed) {
+    return new TableScanRequest(
+        Optional.of(copy), chunk, scan, from, keysOnly, maxBytes, committed, request, replyTo);
+  }
+
+  @Override
+  public void refuse(ReadStatus why, NodeName owner) {
+    replyTo.tell(TablePage.failed(request, why));
+  }
+}

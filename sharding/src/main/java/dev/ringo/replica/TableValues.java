@@ -1,0 +1,19 @@
+package dev.ringo.replica;
+
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.Reply;
+import java.util.List;
+
+/** The values of the first keys that were asked for, as many as an answer takes. */
+public record TableValues(long request, ReadStatus status, List<TableValue> values)
+    implements DataMessage, Reply {
+
+  public TableValues {
+    values = List.copyOf(values);
+  }
+
+  public static TableValues failed(long request, ReadStatus status) {
+    return new TableValues(request, status, List.of());
+  }
+}

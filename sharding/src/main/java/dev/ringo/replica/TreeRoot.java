@@ -1,0 +1,10 @@
+package dev.ringo.replica;
+
+/**
+ * The hash over a copy's log at the end of a scrub. Copies with the same log have the same hash.
+ *
+ * @param seconds time of the scrub, in seconds since 1970
+ * @param last last index of the log at that time
+ * @param hash 128 bits, in hex
+ */
+public record TreeRoot(long seconds, long last, String hash) {}

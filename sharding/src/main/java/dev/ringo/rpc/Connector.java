@@ -1,0 +1,231 @@
+package dev.ringo.rpc;
+
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.ClusterEvent.UnreachableMember;
+import akka.cluster.Member;
+import akka.cluster.UniqueAddress;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Subscribe;
+import dev.ringo.rpc.Connection.Route;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The actor that opens and closes connections to other members.
+ *
+ * <pre>
+ * closed ──message──> asking for the port ──answer──> connecting ──> open
+ *    ^                                                                 │
+ *    └───────────── closed, or the member is unreachable ──────────────┘
+ * </pre>
+ */
+final class Connector extends AbstractBehavior<Connector.Command> {
+
+  static final String NAME = "ringo-transport";
+
+  sealed interface Command permits Open, Accepted, Learn, TellFormer, AskForPort, Port, Gone {}
+
+  record Open(Connection connection) implements Command {}
+
+  /** Asks a member for its port, unless it is known, in order to reach it after its removal. */
+  record Learn(UniqueAddress member) implements Command {}
+
+  /** Sends a message to a process that may have been removed from the cluster. */
+  record TellFormer(long uid, ActorRef<?> to, Object message) implements Command {}
+
+  /**
+   * Asks another member for its port.
+   *
+   * @param member the address of the asked member, as the asking member knows it
+   */
+  record AskForPort(Address member, ActorRef<Port> replyTo) implements Command, ControlMessage {}
+
+  /**
+   * The port at which a member listens.
+   *
+   * @param uid of the member's process
+   * @param twoWay whether the member can also send on a channel that it accepted
+   */
+  record Port(Address member, long uid, int port, String token, boolean twoWay)
+      implements Command, ControlMessage {}
+
+  private record Accepted(Address member, Channel channel) implements Command {}
+
+  private record Gone(Member member) implements Command {}
+
+  private static final int MOST_KNOWN = 1_000;
+
+  private final Listener listener;
+  private final Frames frames;
+  private final Map<Route, Connection> connections;
+
+  /** The ports of present and former members, by the uids of their processes. */
+  private final Map<Long, Port> known =
+      new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Long, Port> eldest) {
+          return size() > MOST_KNOWN;
+        }
+      };
+
+  private final Cluster cluster;
+
+  private Connector(
+      ActorContext<Command> context,
+      Listener listener,
+      Frames frames,
+      Map<Route, Connection> connections) {
+    super(context);
+    this.listener = listener;
+    this.frames = frames;
+    this.connections = connections;
+    this.cluster = Cluster.get(context.getSystem());
+    ActorRef<Command> self = context.getSelf();
+    listener.onAccepted((member, channel) -> self.tell(new Accepted(member, channel)));
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(UnreachableMember.class, event -> new Gone(event.member())),
+                UnreachableMember.class));
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(MemberRemoved.class, event -> new Gone(event.member())),
+                MemberRemoved.class));
+  }
+
+  /**
+   * @param connections created with the first message to a member
+   */
+  static Behavior<Command> create(
+      Listener listener, Frames frames, Map<Route, Connection> connections) {
+    return Behaviors.setup(context -> new Connector(context, listener, frames, connections));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Open.class, this::onOpen)
+        .onMessage(Accepted.class, this::onAccepted)
+        .onMessage(Learn.class, this::onLearn)
+        .onMessage(TellFormer.class, this::onTellFormer)
+        .onMessage(AskForPort.class, this::onAskForPort)
+        .onMessage(Port.class, this::onPort)
+        .onMessage(Gone.class, this::onGone)
+        .build();
+  }
+
+  private Behavior<Command> onOpen(Open wanted) {
+    Address member = wanted.connection().route().member();
+    if (isMember(member) && isReachable(member)) {
+      askForPort(member);
+    } else if (!isMember(member)) {
+      // The member was removed before the last message to it was ready.
+      connections.remove(wanted.connection().route(), wanted.connection());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onAccepted(Accepted incoming) {
+    if (isMember(incoming.member()) && isReachable(incoming.member())) {
+      connections
+          .computeIfAbsent(
+              new Route(incoming.member(), false), route -> new Connection(ownAddress(), route))
+          .accepted(incoming.channel(), System.nanoTime());
+    }
+    return this;
+  }
+
+  private Address ownAddress() {
+    return cluster.selfMember().address();
+  }
+
+  private void askForPort(Address member) {
+    ActorRefResolver.get(getContext().getSystem())
+        .<AskForPort>resolveActorRef(member + "/system/" + NAME)
+        .tell(new AskForPort(member, getContext().getSelf().narrow()));
+  }
+
+  private Behavior<Command> onLearn(Learn wanted) {
+    if (!known.containsKey(wanted.member().longUid())) {
+      askForPort(wanted.member().address());
+    }
+    return this;
+  }
+
+  /** Opens a connection for this message alone, because former members rarely get messages. */
+  private Behavior<Command> onTellFormer(TellFormer message) {
+    Port port = known.get(message.uid());
+    if (port != null) {
+      ByteBuf frame = frames.write(message.to(), message.message()).writeTo(Unpooled.buffer());
+      String host = port.member().host().getOrElse(() -> "");
+      listener.connect(
+          host,
+          port.port(),
+          port.token(),
+          channel -> channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE),
+          unreachable -> frame.release());
+    }
+    return this;
+  }
+
+  private boolean isMember(Address address) {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.address().equals(address)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isReachable(Address member) {
+    return cluster.state().getUnreachable().stream()
+        .noneMatch(other -> other.address().equals(member));
+  }
+
+  private Behavior<Command> onAskForPort(AskForPort ask) {
+    long uid = cluster.selfMember().uniqueAddress().longUid();
+    ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token(), true));
+    return this;
+  }
+
+  private Behavior<Command> onPort(Port port) {
+    known.put(port.uid(), port);
+    for (Route route : Route.allTo(port.member())) {
+      Connection connection = connections.get(route);
+      if (connection != null && connection.beginsToOpen()) {
+        String host = port.member().host().getOrElse(() -> "");
+        String greeting = port.token() + (port.twoWay() && !route.isBulk() ? ownAddress() : "");
+        listener.connect(host, port.port(), greeting, connection::opened, connection::failed);
+      }
+    }
+    return this;
+  }
+
+  /** Closes the connection at once: after a network failure, a new one works sooner. */
+  private Behavior<Command> onGone(Gone gone) {
+    for (Route route : Route.allTo(gone.member().address())) {
+      Connection connection = connections.remove(route);
+      if (connection != null) {
+        connection.close();
+      }
+    }
+    return this;
+  }
+}

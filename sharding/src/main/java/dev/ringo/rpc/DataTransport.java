@@ -1,0 +1,162 @@
+package dev.ringo.rpc;
+
+import akka.Done;
+import akka.actor.Address;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.cluster.UniqueAddress;
+import dev.ringo.extension.LastingActor;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.rpc.Connection.Route;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * The transport of data messages to other members, over connections of its own. A single message
+ * costs a fraction of one over Akka's remoting, and messages at the same time are sent together.
+ *
+ * <p>As with Akka's remoting, a message may be lost. Unlike there, a message may overtake an
+ * earlier one to the same actor while a connection opens or after it was lost.
+ */
+public final class DataTransport implements Extension {
+
+  private static final ExtensionId<DataTransport> ID = new OnePerSystem<>(DataTransport::new);
+
+  private final ActorSystem<?> system;
+  private final Address self;
+  private final Frames frames;
+  private final int longestFrame;
+  private final boolean carriesData;
+  private final Map<Route, Connection> connections = new ConcurrentHashMap<>();
+
+  /** Empty if all messages go over Akka's remoting. */
+  private final Optional<ActorRef<Connector.Command>> connector;
+
+  private DataTransport(ActorSystem<?> system) {
+    ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
+    this.system = system;
+    this.self = classic.provider().getDefaultAddress();
+    String ownHost = self.host().getOrElse(() -> "");
+    TransportSettings settings = TransportSettings.from(system.settings().config(), ownHost);
+    this.frames = new Frames(classic);
+    this.longestFrame = settings.longestFrame();
+    this.carriesData = settings.carriesData();
+    this.connector =
+        settings.isOn() && classic.settings().HasCluster()
+            ? connector(system, settings)
+            : Optional.empty();
+  }
+
+  private Optional<ActorRef<Connector.Command>> connector(
+      ActorSystem<?> system, TransportSettings settings) {
+    try {
+      Listener listener = new Listener(settings, frames, EventLoops.of(system));
+      system.getWhenTerminated().thenRun(listener::close);
+      return Optional.of(
+          LastingActor.start(
+              system,
+              Connector.create(listener, frames, connections),
+              Connector.NAME,
+              // It looks up the names of hosts.
+              DispatcherSelector.blocking()));
+    } catch (IOException e) {
+      system
+          .log()
+          .warn("All messages fall back to Akka's remoting, which is slower (ringo.transport)", e);
+      return Optional.empty();
+    }
+  }
+
+  public static DataTransport get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Asks a member for its port, so that {@link #tellFormer} reaches it after its removal. */
+  public void learn(UniqueAddress member) {
+    connector.ifPresent(actor -> actor.tell(new Connector.Learn(member)));
+  }
+
+  /**
+   * Sends a message to an actor whose process may have been removed from the cluster. Akka's
+   * remoting carries no messages between processes that removed each other.
+   *
+   * @param uid of the actor's process; a later process at its address does not get the message
+   */
+  public void tellFormer(long uid, ActorRef<?> to, Object message) {
+    connector.ifPresent(actor -> actor.tell(new Connector.TellFormer(uid, to, message)));
+  }
+
+  /** Sends a message to any actor, over Akka's remoting if {@link #tellDirectly} cannot send it. */
+  public <T> void tell(ActorRef<T> to, T message) {
+    if (!tellDirectly(to, message)) {
+      to.tell(message);
+    }
+  }
+
+  /** Like {@link #tell}, for a long message that must not hold up short ones. */
+  public <T> void tellBulk(ActorRef<T> to, T message) {
+    if (!send(to, message, true)) {
+      to.tell(message);
+    }
+  }
+
+  /** Like Akka's {@link AskPattern#ask}, but sends the request as {@link #tell} does. */
+  public <Q, A> CompletionStage<A> ask(
+      ActorRef<Q> to, Function<ActorRef<A>, Q> request, Duration timeout) {
+    // Akka only provides the actor that waits for the reply.
+    return AskPattern.<Done, A>ask(
+        system.ignoreRef(),
+        replyTo -> {
+          tell(to, request.apply(replyTo));
+          return Done.getInstance();
+        },
+        timeout,
+        system.scheduler());
+  }
+
+  /**
+   * Sends a data message over a connection of this transport.
+   *
+   * @return false if it was not sent: the actor is on this member, there is no open connection, or
+   *     the message is too long or no data message
+   */
+  public <T> boolean tellDirectly(ActorRef<T> to, T message) {
+    return send(to, message, false);
+  }
+
+  private <T> boolean send(ActorRef<T> to, T message, boolean isBulk) {
+    Address member = to.path().address();
+    if (!carriesData
+        || connector.isEmpty()
+        || member.hasLocalScope()
+        || !(message instanceof DataMessage)) {
+      return false;
+    }
+    Connection connection =
+        connections.computeIfAbsent(
+            new Route(member, isBulk), route -> new Connection(self, route));
+    if (!connection.isOpen()) {
+      if (connection.isDue()) {
+        connector.get().tell(new Connector.Open(connection));
+      }
+      return false;
+    }
+    Frames.Outgoing frame = frames.write(to, message);
+    if (frame.size() > longestFrame) {
+      return false;
+    }
+    connection.send(frame);
+    return true;
+  }
+}

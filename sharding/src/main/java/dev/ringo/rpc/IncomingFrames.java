@@ -1,0 +1,75 @@
+package dev.ringo.rpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.NotSerializableException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The reader of the frames from another member. A member that connects first sends a greeting: this
+ * member's token, and then its own address if it also reads from the channel.
+ */
+@SuppressWarnings("FutureReturnValueIgnored")
+final class IncomingFrames extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(IncomingFrames.class);
+
+  private final Frames frames;
+  private final int longestFrame;
+
+  /** The check of the first frame; empty if the other member is trusted. */
+  private Optional<Predicate<byte[]>> greeting;
+
+  IncomingFrames(Frames frames, int longestFrame, Optional<Predicate<byte[]>> greeting) {
+    this.frames = frames;
+    this.longestFrame = longestFrame;
+    this.greeting = greeting;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> none) {
+    while (in.isReadable(Integer.BYTES)) {
+      int length = in.getInt(in.readerIndex());
+      if (length < 0 || length > longestFrame) {
+        refuse(context, in);
+      } else if (in.isReadable(Integer.BYTES + length)) {
+        ByteBuf frame = in.skipBytes(Integer.BYTES).readSlice(length);
+        if (greeting.isEmpty()) {
+          deliver(frame);
+        } else if (greeting.get().test(ByteBufUtil.getBytes(frame))) {
+          greeting = Optional.empty();
+        } else {
+          refuse(context, in);
+        }
+      } else {
+        return;
+      }
+    }
+  }
+
+  private static void refuse(ChannelHandlerContext context, ByteBuf in) {
+    in.skipBytes(in.readableBytes());
+    context.close();
+  }
+
+  /** Delivers a message. One that cannot be read must not end the connection. */
+  private void deliver(ByteBuf frame) {
+    try {
+      frames.deliver(frame.nioBuffer());
+    } catch (RuntimeException | NotSerializableException e) {
+      LOG.error("Failed to deserialize an incoming message", e);
+    }
+  }
+
+  /** Closes the connection: the other process has gone, or is not a member. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LOG.debug("{}: {}", context.channel().remoteAddress(), cause.toString());
+    context.close();
+  }
+}

@@ -1,0 +1,223 @@
+package dev.ringo.rpc;
+
+import akka.actor.Address;
+import akka.actor.AddressFromURIString;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import jdk.net.ExtendedSocketOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port that receives frames from other members. Also connects to the ports of others. */
+final class Listener {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
+  private static final int CONNECT_MILLIS = 1_000;
+  private static final int IDLE_SECONDS = 30;
+  private static final int PROBE_SECONDS = 5;
+  private static final int PROBES = 5;
+
+  /** Most bytes that wait for a slow member; further messages go over Akka's remoting. */
+  private static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(1 << 20, 8 << 20);
+
+  private final TransportSettings settings;
+  private final Frames frames;
+
+  /** Only accepts connections. Separate, because one of the other threads may wait for the port. */
+  private final EventLoopGroup acceptor = EventLoops.start(1, "ringo-accept");
+
+  private final EventLoopGroup threads;
+
+  /** The secret that other members get over Akka's remoting, and without which none may connect. */
+  private final String token = UUID.randomUUID().toString();
+
+  private final int port;
+  private volatile BiConsumer<Address, Channel> accepted = (member, channel) -> {};
+
+  /**
+   * Listens until {@link #close}.
+   *
+   * @param threads that read and write
+   * @throws IOException if this address and port cannot be used
+   */
+  Listener(TransportSettings settings, Frames frames, EventLoopGroup threads) throws IOException {
+    this.settings = settings;
+    this.frames = frames;
+    this.threads = threads;
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(acceptor, threads)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
+            .childHandler(initializer(this::takeFrames))
+            .bind(settings.host(), settings.port())
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      close();
+      throw new IOException(
+          "cannot listen at " + settings.host() + ":" + settings.port(), bound.cause());
+    }
+    this.port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+  }
+
+  int port() {
+    return port;
+  }
+
+  String token() {
+    return token;
+  }
+
+  private static ChannelInitializer<Channel> initializer(Consumer<Channel> step) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        probeWhenIdle(channel.config());
+        step.accept(channel);
+      }
+    };
+  }
+
+  /**
+   * Turns on TCP's keep-alive. A firewall forgets a connection that is idle, and then drops its
+   * messages unnoticed, as Akka's heartbeats use another connection. The probes prevent that, or
+   * end the connection within a minute. The operating system sends them: no thread wakes up.
+   */
+  private static void probeWhenIdle(ChannelConfig socket) {
+    socket.setOption(ChannelOption.SO_KEEPALIVE, true);
+    // A system that lacks these options ignores them.
+    socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), IDLE_SECONDS);
+    socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
+    socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);
+  }
+
+  private void takeFrames(Channel channel) {
+
+    settings
+        .certificates()
+        .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.fromNode())));
+    readFrames(channel, Optional.of(greeting -> admit(channel, greeting)));
+  }
+
+  private void readFrames(Channel channel, Optional<Predicate<byte[]>> greeting) {
+    channel.pipeline().addLast(new IncomingFrames(frames, settings.longestFrame(), greeting));
+  }
+
+  private boolean admit(Channel channel, byte[] greeting) {
+    byte[] given = Arrays.copyOf(greeting, token.length());
+    if (!MessageDigest.isEqual(given, token.getBytes(StandardCharsets.UTF_8))) {
+      LOG.warn("{} does not know this member's token", channel.remoteAddress());
+      return false;
+    }
+    String sender = new String(greeting, StandardCharsets.UTF_8).substring(token.length());
+    if (!sender.isEmpty()) {
+      accepted.accept(AddressFromURIString.parse(sender), channel);
+    }
+    return true;
+  }
+
+  /** Sets the receiver of the channels that other members open and read from. */
+  void onAccepted(BiConsumer<Address, Channel> receiver) {
+    accepted = receiver;
+  }
+
+  /**
+   * Connects to another member's port, and sends the greeting that {@link IncomingFrames} expects.
+   *
+   * @param opened receives the connection
+   * @param failed receives the reason if there is no connection
+   */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  void connect(
+      String host,
+      int otherPort,
+      String greeting,
+      Consumer<Channel> opened,
+      Consumer<Throwable> failed) {
+    // Netty would look the name up on a thread that serves connections.
+    InetSocketAddress address = new InetSocketAddress(host, otherPort);
+    if (address.isUnresolved()) {
+      failed.accept(new UnknownHostException(host));
+      return;
+    }
+    new Bootstrap()
+        .group(threads)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
+        .handler(initializer(channel -> sendFrames(channel, host, otherPort)))
+        .connect(address)
+        .addListener(
+            (ChannelFuture made) -> {
+              if (made.isSuccess()) {
+                greet(made.channel(), greeting, opened, failed);
+              } else {
+                failed.accept(made.cause());
+              }
+            });
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private static void greet(
+      Channel channel, String greeting, Consumer<Channel> opened, Consumer<Throwable> failed) {
+    SslHandler encryption = channel.pipeline().get(SslHandler.class);
+    Future<Channel> ready =
+        encryption == null
+            ? channel.eventLoop().newSucceededFuture(channel)
+            : encryption.handshakeFuture();
+    ready.addListener(
+        (Future<Channel> done) -> {
+          if (done.isSuccess()) {
+            channel.writeAndFlush(framed(greeting));
+            opened.accept(channel);
+          } else {
+            failed.accept(done.cause());
+          }
+        });
+  }
+
+  private void sendFrames(Channel channel, String host, int otherPort) {
+    settings
+        .certificates()
+        .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.toNode(host, otherPort))));
+    readFrames(channel, Optional.empty());
+  }
+
+  private static ByteBuf framed(String greeting) {
+    byte[] said = greeting.getBytes(StandardCharsets.UTF_8);
+    return Unpooled.buffer().writeInt(said.length).writeBytes(said);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored")
+  void close() {
+    acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,8 @@
+package dev.ringo.rpc;
+
+/** The answer to a numbered request. */
+public interface Reply {
+
+  /** Returns the number of the request. */
+  long request();
+}

@@ -1,0 +1,71 @@
+package dev.ringo.rpc;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import dev.ringo.journal.ConfigSection;
+import dev.ringo.rpc.tls.Certificates;
+import java.util.Optional;
+
+/**
+ * The settings of {@code ringo.transport}, which {@code reference.conf} explains.
+ *
+ * @param isOn whether there are connections besides Akka's remoting; they must not bypass its
+ *     encryption
+ * @param carriesData whether data messages use these connections
+ * @param host address at which this member listens
+ * @param port at which this member listens; 0 for any free one
+ * @param threads that read and write
+ * @param longestFrame in bytes; longer messages go over Akka's remoting
+ * @param certificates that encrypt the connections
+ */
+record TransportSettings(
+    boolean isOn,
+    boolean carriesData,
+    String host,
+    int port,
+    int threads,
+    int longestFrame,
+    Optional<Certificates> certificates) {
+
+  private static final int HIGHEST_PORT = 65_535;
+  private static final int MOST_THREADS = 64;
+
+  /**
+   * Reads the configuration of an actor system.
+   *
+   * @param ownHost the address by which other members know this one
+   */
+  static TransportSettings from(Config config, String ownHost) {
+    Config transport = config.getConfig("ringo.transport");
+    Optional<Certificates> certificates = Certificates.of(config);
+    String remoting = config.getString("akka.remote.artery.transport");
+    if (certificates.isPresent() && !remoting.equals("tls-tcp")) {
+      throw new ConfigException.BadValue(
+          "akka.remote.artery.transport",
+          "'" + remoting + "': with ringo.tls.directory it has to be tls-tcp");
+    }
+    String bindHost = config.getString("akka.remote.artery.bind.hostname");
+    return new TransportSettings(
+        transport.getBoolean("enabled") && (certificates.isPresent() || remoting.equals("tcp")),
+        // Tests simulate a broken network in Akka's remoting only.
+        !config.getBoolean("akka.remote.artery.advanced.test-mode"),
+        bindHost.isEmpty() || bindHost.startsWith("<") ? ownHost : bindHost,
+        upTo(HIGHEST_PORT, transport, "port"),
+        threads(config, 1),
+        Math.toIntExact(config.getBytes("akka.remote.artery.advanced.maximum-frame-size")),
+        certificates);
+  }
+
+  /** Returns how many threads read and write, or the default if no number is set. */
+  static int threads(Config config, int byDefault) {
+    int threads = upTo(MOST_THREADS, config.getConfig("ringo.transport"), "threads");
+    return threads > 0 ? threads : byDefault;
+  }
+
+  private static int upTo(int most, Config transport, String key) {
+    int value = transport.getInt(key);
+    new ConfigSection(transport, "ringo.transport")
+        .require(value >= 0 && value <= most, key, "0 to " + most);
+    return value;
+  }
+}

@@ -1,0 +1,128 @@
+package dev.ringo.rpc.serialization;
+
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
+import akka.actor.ExtendedActorSystem;
+import akka.serialization.ByteBufferSerializer;
+import akka.serialization.SerializerWithStringManifest;
+import dev.ringo.replica.Replica;
+import dev.ringo.format.codec.Form;
+import dev.ringo.format.codec.References;
+import dev.ringo.format.codec.WireReader;
+import dev.ringo.format.codec.WireWriter;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.entity.TableWritten;
+import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.OwnedReadRequest;
+import dev.ringo.replica.TablePage;
+import dev.ringo.replica.TableReadRequest;
+import dev.ringo.replica.TableScanRequest;
+import dev.ringo.replica.TableValues;
+import dev.ringo.replica.TableWatchReply;
+import dev.ringo.replica.TableWatchRequest;
+import dev.ringo.rpc.ActorReferences;
+import dev.ringo.replica.ValueHost;
+import dev.ringo.rpc.DataMessage;
+import java.nio.ByteBuffer;
+import java.util.Map;
+
+/**
+ * The serializer of data messages. Writes directly into the transport's buffer, and copies entries
+ * unchanged. {@link Form} derives the format of a message from its record.
+ */
+public final class DataSerializer extends SerializerWithStringManifest
+    implements ByteBufferSerializer {
+
+  /** The types of messages by their names on the wire. */
+  private static final Map<String, Class<? extends DataMessage>> TYPES =
+      Map.ofEntries(
+          Map.entry("L", Replica.ClaimReply.class),
+          Map.entry("a", Replica.Append.class),
+          Map.entry("A", Replica.AppendReply.class),
+          Map.entry("c", CopyReader.ConfirmEpoch.class),
+          Map.entry("C", CopyReader.EpochConfirmed.class),
+          Map.entry("r", CopyReader.Read.class),
+          Map.entry("R", CopyReader.ReadReply.class),
+          Map.entry("f", CopyReader.Fetch.class),
+          Map.entry("F", CopyReader.Fetched.class),
+          Map.entry("i", IdentitiesRequest.class),
+          Map.entry("I", IdentitiesRequest.Identified.class),
+          Map.entry("p", PutBatch.class),
+          Map.entry("P", PutReply.class),
+          Map.entry("w", TableWrite.class),
+          Map.entry("W", TableWritten.class),
+          Map.entry("n", TableScanRequest.class),
+          Map.entry("N", TablePage.class),
+          Map.entry("h", TableWatchRequest.class),
+          Map.entry("H", TableWatchReply.class),
+          Map.entry("x", TableReadRequest.class),
+          Map.entry("X", TableValues.class),
+          Map.entry("o", OwnedReadRequest.class),
+          Map.entry("O", OwnedReadRequest.OwnedValues.class),
+          Map.entry("e", OwnedReadRequest.OwnedEntries.class),
+          Map.entry("b", ValueHost.ReadBlock.class),
+          Map.entry("B", ValueHost.BlockRead.class),
+          Map.entry("k", ValueHost.Check.class),
+          Map.entry("K", ValueHost.Checked.class),
+          Map.entry("v", ValueHost.Pull.class),
+          Map.entry("V", ValueHost.Pulled.class));
+
+  private static final Map<Class<?>, String> MANIFESTS =
+      TYPES.entrySet().stream().collect(toUnmodifiableMap(Map.Entry::getValue, Map.Entry::getKey));
+
+  /** A buffer for each thread that most messages fit into, so that they are copied only once. */
+  private static final ThreadLocal<ByteBuffer> ROOM =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(16 * 1024));
+
+  private final References references;
+
+  public DataSerializer(ExtendedActorSystem system) {
+    this.references = new ActorReferences(system);
+  }
+
+  @Override
+  public int identifier() {
+    return 7464;
+  }
+
+  @Override
+  public String manifest(Object message) {
+    return known(MANIFESTS.get(message.getClass()), message.getClass().getName());
+  }
+
+  private static <T> T known(T found, String what) {
+    if (found == null) {
+      throw new IllegalArgumentException("not a data message: " + what);
+    }
+    return found;
+  }
+
+  @Override
+  public byte[] toBinary(Object message) {
+    return WireWriter.written(
+        buffer -> new WireWriter(buffer, references), out -> write(message, out), ROOM.get());
+  }
+
+  @Override
+  public void toBinary(Object message, ByteBuffer buffer) {
+    write(message, new WireWriter(buffer, references));
+  }
+
+  @SuppressWarnings("unchecked")
+  private static void write(Object message, WireWriter out) {
+    Form.of((Class<Object>) message.getClass()).write(out, message);
+  }
+
+  @Override
+  public Object fromBinary(byte[] bytes, String manifest) {
+    return fromBinary(ByteBuffer.wrap(bytes), manifest);
+  }
+
+  @Override
+  public Object fromBinary(ByteBuffer buffer, String manifest) {
+    return Form.of(known(TYPES.get(manifest), manifest)).read(new WireReader(buffer, references));
+  }
+}

@@ -1,0 +1,2 @@
+/** The Akka serializer for data messages. */
+package dev.ringo.rpc.serialization;

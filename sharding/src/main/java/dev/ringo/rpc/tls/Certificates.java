@@ -1,0 +1,145 @@
+package dev.ringo.rpc.tls;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The key and the certificates of a directory, for all ports of a node. New connections use changed
+ * files; open ones continue. Invalid files are refused, and the last valid ones stay in force.
+ * Thread-safe.
+ */
+public final class Certificates {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+  private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The instances by directory, shared by all ports of a process. */
+  private static final Map<Path, Certificates> BY_DIRECTORY = new ConcurrentHashMap<>();
+
+  /**
+   * The key with which this node signs.
+   *
+   * @param chain the node's certificate and the intermediate ones, in PEM
+   */
+  public record Signer(String chain, PrivateKey key) {
+
+    public byte[] sign(byte[] text) {
+      try {
+        return Signatures.sign(key, text);
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("the key of this node cannot sign", e);
+      }
+    }
+  }
+
+  private final Path directory;
+  private volatile KeyFiles.Loaded loaded;
+  private volatile long lookedNanos = System.nanoTime();
+
+  /** The problem at the last check. Logged only if it lasts: a file may have been half written. */
+  private String problem = "";
+
+  private String loggedProblem = "";
+
+  private Certificates(Path directory) {
+    this.directory = directory;
+    try {
+      this.loaded = KeyFiles.read(directory).load();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the certificates in {@code ringo.tls.directory}; empty without encryption. */
+  public static Optional<Certificates> of(Config config) {
+    String directory = config.getString("ringo.tls.directory");
+    return directory.isEmpty() ? Optional.empty() : Optional.of(in(Path.of(directory)));
+  }
+
+  /**
+   * Returns the certificates of a directory.
+   *
+   * @throws IllegalArgumentException if a file is missing or wrong; the message names it
+   */
+  public static Certificates in(Path directory) {
+    return BY_DIRECTORY.computeIfAbsent(directory.toAbsolutePath(), Certificates::new);
+  }
+
+  /** Returns an engine for a connection of a client that has no certificate. */
+  public SSLEngine forClients() {
+    SSLEngine engine = context().createSSLEngine();
+    engine.setUseClientMode(false);
+    return engine;
+  }
+
+  /** Returns an engine for a connection from another node, which has to have a certificate. */
+  public SSLEngine fromNode() {
+    SSLEngine engine = forClients();
+    engine.setNeedClientAuth(true);
+    return engine;
+  }
+
+  /** Returns an engine for a connection to another node, which can resume an earlier session. */
+  public SSLEngine toNode(String host, int port) {
+    SSLEngine engine = context().createSSLEngine(host, port);
+    engine.setUseClientMode(true);
+    return engine;
+  }
+
+  /** Returns the certificate in force. */
+  public X509Certificate certificate() {
+    return current().certificate();
+  }
+
+  public Signer signer() {
+    KeyFiles.Loaded now = current();
+    return new Signer(now.files().certificate(), now.key());
+  }
+
+  /** Returns the key and the trusted authorities in force. */
+  public SSLContext context() {
+    return current().context();
+  }
+
+  private KeyFiles.Loaded current() {
+    if (System.nanoTime() - lookedNanos > LOOK_NANOS) {
+      look();
+    }
+    return loaded;
+  }
+
+  private synchronized void look() {
+    lookedNanos = System.nanoTime();
+    try {
+      KeyFiles files = KeyFiles.read(directory);
+      if (!files.equals(loaded.files())) {
+        loaded = files.load();
+        LOG.info(
+            "New certificates from {}, valid until {}",
+            directory,
+            loaded.certificate().getNotAfter().toInstant());
+      }
+      problem = "";
+      loggedProblem = "";
+    } catch (IOException e) {
+      boolean lasts = e.getMessage().equals(problem);
+      problem = e.getMessage();
+      if (lasts && !problem.equals(loggedProblem)) {
+        loggedProblem = problem;
+        LOG.error("Rejected the new certificates; still using the previous ones: {}", problem);
+      }
+    }
+  }
+}

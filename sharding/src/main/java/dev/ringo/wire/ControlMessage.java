@@ -1,4 +1,0 @@
-package dev.ringo.wire;
-
-/** A rare message between nodes, which Jackson writes as CBOR. */
-public interface ControlMessage {}

@@ -1,8 +1,0 @@
-package dev.ringo.wire;
-
-/** The answer to a numbered request. */
-public interface Reply {
-
-  /** Returns the number of the request. */
-  long request();
-}

@@ -1,0 +1,151 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.AlreadyExists;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Failed;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.monitoring.HealthHost;
+import dev.ringo.monitoring.LoadHost;
+import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The list of domains, which includes domains whose copies are all lost. */
+@Tag("system")
+final class CatalogTest {
+
+  private static final Duration BRIEF = Duration.ofSeconds(2);
+  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE);
+  private static final DomainName DOMAIN = DomainName.of("events");
+
+  private static List<String> names(RingoClient client) throws Exception {
+    return await(client.domains(Optional.empty(), 100, PATIENCE)).stream()
+        .map(domain -> domain.domain().toString())
+        .toList();
+  }
+
+  private static void awaitList(RingoClient client, String... names) {
+    Awaitility.await().atMost(PATIENCE).until(() -> names(client).equals(List.of(names)));
+  }
+
+  @Test
+  void everyMemberListsTheDomainsAlsoOneThatJoinsLater() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
+      await(cluster.client(0).create(DomainName.of("b"), CREATE));
+      await(cluster.client(1).create(DomainName.of("a"), CREATE.withReplicas(1)));
+      for (int i = 0; i < 3; i++) {
+        awaitList(cluster.client(i), "a", "b");
+      }
+      int late = cluster.join();
+      awaitList(cluster.client(late), "a", "b");
+      CatalogEntry first =
+          await(cluster.client(late).domains(Optional.empty(), 1, PATIENCE)).get(0);
+      assertThat(first)
+          .isEqualTo(
+              new CatalogEntry(DomainName.of("a"), 0, false, false, first.creation(), 1, false));
+      await(cluster.client(late).create(DomainName.of("c"), CREATE));
+      awaitList(cluster.client(0), "a", "b", "c");
+      Optional<DomainName> after = Optional.of(DomainName.of("b"));
+      // The list on a node may be out of date for a moment.
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> await(cluster.client(late).domains(after, 100, PATIENCE)).size() == 1);
+    }
+  }
+
+  @Test
+  void aDomainWithoutCopiesIsUnavailableAndNeverCreatedAnew() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4, 1, Map.of())) {
+      await(cluster.client(0).create(DOMAIN, CREATE.withReplicas(1)));
+      for (int i = 0; i < 4; i++) {
+        Catalog catalog = Catalog.get(cluster.system(i));
+        Awaitility.await().atMost(PATIENCE).until(() -> catalog.find(DOMAIN).isPresent());
+      }
+      ChunkStatus copy = await(cluster.client(0).copiesOf(DOMAIN, PATIENCE)).get(0);
+      cluster.crash(cluster.indexOf(copy.node().id()));
+      for (int member : new int[] {0, 3}) {
+        RingoClient client = cluster.client(member);
+        assertThat(await(client.create(DOMAIN, CREATE))).isInstanceOf(AlreadyExists.class);
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> reasonOfPut(client).equals(Optional.of(Reason.UNAVAILABLE)));
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> reasonOfGet(client, GetOptions.within(BRIEF)) == Reason.UNAVAILABLE);
+        GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+        assertThat(reasonOfGet(client, any)).isEqualTo(Reason.UNAVAILABLE);
+        assertThat(await(client.create(DOMAIN, CREATE))).isInstanceOf(AlreadyExists.class);
+        assertThat(names(client)).containsExactly("events");
+        assertThat(await(client.copiesOf(DOMAIN, PATIENCE))).isEmpty();
+      }
+      GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+      DomainName missing = DomainName.of("missing");
+      Failed<Value> get = (Failed<Value>) await(cluster.client(3).get(missing, bytes("k"), any));
+      assertThat(get.failure().reason()).isEqualTo(Reason.NO_SUCH_DOMAIN);
+    }
+  }
+
+  /** Returns empty if the put was under way when its time was up. */
+  private static Optional<Reason> reasonOfPut(RingoClient client) throws Exception {
+    PutResult result = await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(BRIEF)));
+    return result instanceof NotStored not ? Optional.of(not.failure().reason()) : Optional.empty();
+  }
+
+  private static Reason reasonOfGet(RingoClient client, GetOptions options) throws Exception {
+    return ((Failed<Value>) await(client.get(DOMAIN, bytes("k"), options))).failure().reason();
+  }
+
+  @Test
+  void aDomainExistsRightAfterATakeover() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4, 0, Map.of())) {
+      Created created = (Created) await(cluster.client(0).create(DOMAIN, CREATE));
+      cluster.crash(cluster.indexOf(created.owner().id()));
+      for (int i = 0; i < 3; i++) {
+        assertThat(await(cluster.client(i).create(DOMAIN, CREATE)))
+            .isInstanceOf(AlreadyExists.class);
+      }
+      // The owner may have been on a node without a copy, and a lost copy is soon replaced.
+      assertThat(await(cluster.client(0).copiesOf(DOMAIN, PATIENCE))).hasSizeBetween(2, 3);
+    }
+  }
+
+  @Test
+  void aNodeStillAnswersAfterMessagesThatItCouldNotHandle() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      cluster.create("events", CREATE);
+      ClusterView node = ClusterView.get(cluster.system(0));
+      for (String actor : List.of(Catalog.NAME, HealthHost.NAME, LoadHost.NAME)) {
+        node.tell(node.self().orElseThrow().id(), actor, "no request");
+      }
+      RingoClient member = cluster.client(1);
+      assertThat(await(member.health(PATIENCE)).away()).isEmpty();
+      assertThat(await(member.load(LoadSpan.SHORT, 1, PATIENCE)).get(0).report()).isPresent();
+      assertThat(names(member)).containsExactly("events");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> member.domains(Optional.empty(), -1, PATIENCE));
+    }
+  }
+}

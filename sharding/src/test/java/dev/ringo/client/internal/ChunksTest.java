@@ -1,0 +1,397 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.ChunkCopies;
+import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.ErasureReport;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.entity.CreateChunk;
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.Owners;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult.Written;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The owners of many small chunks. The last member of the cluster holds no copies. */
+final class ChunksTest {
+
+  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE);
+  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final GetOptions GET = GetOptions.within(PATIENCE);
+  private static final int MEMBERS = 4;
+
+  @AutoClose private static LocalCluster cluster;
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        LocalCluster.start(
+            MEMBERS - 1,
+            1,
+            Map.of("ringo.domain.chunk-size", 20_000, "ringo.domain.passivate-after", "1 s"));
+  }
+
+  private static byte[] value(int number, int length) {
+    byte[] value = new byte[length];
+    Arrays.fill(value, (byte) '.');
+    byte[] start = bytes(number + ":");
+    System.arraycopy(start, 0, value, 0, start.length);
+    return value;
+  }
+
+  private static int numberOf(Value value) {
+    String text = new String(value.bytes(), StandardCharsets.UTF_8);
+    return Integer.parseInt(text.substring(0, text.indexOf(':')));
+  }
+
+  private static Stored put(int member, DomainName domain, String key, byte[] value)
+      throws Exception {
+    return (Stored) await(cluster.client(member).put(domain, bytes(key), value, PUT));
+  }
+
+  /** Returns the numbers in all values of a key, read page by page. */
+  private static List<Integer> numbers(
+      int member, DomainName domain, String key, GetOptions options) throws Exception {
+    RingoClient client = cluster.client(member);
+    List<Integer> numbers = new ArrayList<>();
+    Found<Value> page = (Found<Value>) await(client.get(domain, bytes(key), options));
+    page.values().forEach(value -> numbers.add(numberOf(value)));
+    while (page.more().isPresent()) {
+      page = (Found<Value>) await(client.next(page.more().get()));
+      page.values().forEach(value -> numbers.add(numberOf(value)));
+    }
+    return numbers;
+  }
+
+  @Test
+  void anErasedKeyIsInNoChunkAnyMoreAndALaterPutOfItIsNew() throws Exception {
+    DomainName domain = cluster.create("erased", CREATE);
+    for (int i = 0; i < 60; i++) {
+      put(i % MEMBERS, domain, "k", value(i, 1_000));
+      put(i % MEMBERS, domain, "other", value(i, 10));
+    }
+    EntryId ahead = EntryId.at(Instant.now().getEpochSecond() + 3_600);
+    await(cluster.client(0).put(domain, bytes("k"), value(60, 10), PUT.withId(ahead)));
+    Erased erased = (Erased) await(cluster.client(MEMBERS - 1).erase(domain, bytes("k"), PATIENCE));
+    assertThat(erased.values()).isEqualTo(61);
+    assertThat(erased.report().upTo().getEpochSecond()).isEqualTo(ahead.seconds());
+    assertThat(erased.report().done()).hasSize(MEMBERS - 1);
+    put(0, domain, "k", value(7, 10));
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(numbers(member, domain, "k", GET)).containsExactly(7);
+      assertThat(numbers(member, domain, "other", GET)).hasSize(60);
+    }
+    assertThat(await(cluster.client(0).erasures(PATIENCE)))
+        .filteredOn(report -> report.domain().equals(domain))
+        .extracting(ErasureReport::id)
+        .containsExactly(erased.report().id());
+  }
+
+  /** The catalog may then name the creation that is not the one of the domain's chunks. */
+  @Test
+  void aDomainThatWasCreatedTwiceGoesOnWithTheNextChunk() throws Exception {
+    DomainName domain = cluster.create("twice", CREATE);
+    ChunkInfo other = new ChunkInfo(domain, 0, 2, false, false, Long.MIN_VALUE);
+    for (int store = 0; store < MEMBERS - 1; store++) {
+      Catalog.get(cluster.system(store)).publish(other, 1);
+    }
+    for (int i = 0; i < 30; i++) {
+      put(i % MEMBERS, domain, "k", value(i, 1_000));
+    }
+    assertThat(put(0, domain, "k", value(30, 10)).chunk()).isNotEqualTo(other.id());
+    assertThat(numbers(MEMBERS - 1, domain, "k", GET)).hasSize(31);
+  }
+
+  private static PutReply putInto(ChunkId chunk, String key) {
+    EntryId id = EntryId.at(System.currentTimeMillis() / 1_000);
+    byte[] entry = Frame.encode(id, 0, bytes(key), value(0, 10));
+    TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
+    Owners.get(cluster.system(0))
+        .tell(new PutBatch(1, chunk, false, Origin.WRITER, entry, probe.ref()));
+    return probe.receiveMessage(PATIENCE);
+  }
+
+  /** The hash of an erased key depends on the creation that the copy of a chunk knows. */
+  @Test
+  void aKeyIsErasedFromAllChunksOfADomainThatWasCreatedTwice() throws Exception {
+    DomainName domain = cluster.create("mixed", CREATE);
+    ChunkInfo next = new ChunkInfo(domain, 1, 2, false, false, Long.MIN_VALUE);
+    put(0, domain, "k", value(0, 10));
+    TestProbe<CreateReply> made = TestProbe.create(cluster.system(0));
+    Owners.get(cluster.system(0)).tell(new CreateChunk(1, next, made.ref()));
+    assertThat(made.receiveMessage(PATIENCE).status()).isEqualTo(CreateStatus.CREATED);
+    Awaitility.await("the end of the first chunk")
+        .atMost(PATIENCE)
+        .until(() -> putInto(ChunkId.of(0, domain), "k").chunks() > 1);
+    put(0, domain, "k", value(1, 10));
+    assertThat(await(cluster.client(0).erase(domain, bytes("k"), PATIENCE)))
+        .isInstanceOf(Erased.class);
+    ValuesResult<Value> left = await(cluster.client(0).get(domain, bytes("k"), GET));
+    assertThat(left).isInstanceOf(Found.class);
+    assertThat(((Found<Value>) left).values()).isEmpty();
+  }
+
+  @Test
+  void aDomainGoesOnWithTheNextChunkAndGetsFindAllChunksInTheirOrder() throws Exception {
+    DomainName domain = cluster.create("long", CREATE);
+    List<Integer> expected = new ArrayList<>();
+    ChunkId last = null;
+    for (int i = 0; i < 120; i++) {
+      last = put(i % MEMBERS, domain, "k", value(i, 1_000)).chunk();
+      put(i % MEMBERS, domain, "k" + i, value(i, 10));
+      expected.add(i);
+    }
+    assertThat(last).isEqualTo(ChunkId.of(6, domain));
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(numbers(member, domain, "k", GET)).isEqualTo(expected);
+      assertThat(numbers(member, domain, "k77", GET)).containsExactly(77);
+      assertThat(numbers(member, domain, "none", GET)).isEmpty();
+      Found<Value> first =
+          (Found<Value>) await(cluster.client(member).getOne(domain, bytes("k"), GET));
+      assertThat(first.values()).extracting(ChunksTest::numberOf).containsExactly(0);
+      assertThat(first.more()).isEmpty();
+      Found<Value> single =
+          (Found<Value>) await(cluster.client(member).getOne(domain, bytes("k119"), GET));
+      assertThat(single.values()).extracting(ChunksTest::numberOf).containsExactly(119);
+    }
+    GetOptions any = GET.withRead(GetOptions.Read.ANY);
+    Awaitility.await().atMost(PATIENCE).until(() -> numbers(1, domain, "k", any).equals(expected));
+  }
+
+  @Test
+  void noPutFailsAndNoneIsDoubledWhileChunksFillUp() throws Exception {
+    DomainName domain = cluster.create("busy", CREATE);
+    List<CompletionStage<PutResult>> puts = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      puts.add(cluster.client(i % MEMBERS).put(domain, bytes("k" + i % 10), value(i, 300), PUT));
+    }
+    for (CompletionStage<PutResult> put : puts) {
+      assertThat(await(put)).isInstanceOf(Stored.class);
+    }
+    List<Integer> found = new ArrayList<>();
+    for (int key = 0; key < 10; key++) {
+      found.addAll(numbers(key % MEMBERS, domain, "k" + key, GET));
+    }
+    assertThat(found).hasSize(1_000).doesNotHaveDuplicates();
+    // A chunk can exceed its size by a batch of puts. This node may hear of the next one late.
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> Catalog.get(cluster.system(0)).find(domain),
+            listed -> listed.filter(entry -> entry.chunks() > 1).isPresent());
+    assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
+        .filteredOn(status -> status.domain().equals(domain))
+        .allSatisfy(status -> assertThat(status.chunks()).isGreaterThan(1));
+  }
+
+  @Test
+  void aValueThatIsLongerThanAChunkFillsOneAlone() throws Exception {
+    DomainName domain = cluster.create("wide", CREATE);
+    for (int i = 0; i < 4; i++) {
+      put(i, domain, "k", value(i, 50_000));
+    }
+    assertThat(numbers(3, domain, "k", GET)).containsExactly(0, 1, 2, 3);
+    Found<Value> first = (Found<Value>) await(cluster.client(3).getOne(domain, bytes("k"), GET));
+    assertThat(first.values()).extracting(ChunksTest::numberOf).containsExactly(0);
+  }
+
+  @Test
+  void aRepeatedPutIsKnownInASealedChunkToo() throws Exception {
+    DomainName domain = cluster.create("repeated", CREATE);
+    PutOptions keyed = PUT.withIdempotencyKey("once");
+    Stored first =
+        (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 25_000), keyed));
+    put(1, domain, "k", value(1, 25_000));
+    put(1, domain, "k", value(2, 100));
+    Stored again =
+        (Stored) await(cluster.client(2).put(domain, bytes("k"), value(0, 25_000), keyed));
+    assertThat(again.entry()).isEqualTo(first.entry());
+    NotStored other =
+        (NotStored) await(cluster.client(2).put(domain, bytes("k"), value(3, 25_000), keyed));
+    assertThat(other.failure().reason()).isEqualTo(Reason.IDEMPOTENCY_KEY_REUSED);
+    assertThat(numbers(3, domain, "k", GET)).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void aRepeatedPutIsKnownAfterManyChunks() throws Exception {
+    DomainName domain = cluster.create("many", CREATE);
+    PutOptions keyed = PUT.withIdempotencyKey("many");
+    Stored first = (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 10), keyed));
+    for (int i = 1; i < 20; i++) {
+      put(i % MEMBERS, domain, "k", value(i, 20_000));
+    }
+    Stored again = (Stored) await(cluster.client(1).put(domain, bytes("k"), value(0, 10), keyed));
+    assertThat(again.entry()).isEqualTo(first.entry());
+  }
+
+  /** The idempotency key may be known only from the copy whose entry is handed in. */
+  @Test
+  void whatACopyCameBackWithIsStoredThoughAnEarlierChunkHasItsKey() throws Exception {
+    DomainName domain = cluster.create("handed", CREATE);
+    PutOptions keyed = PUT.withIdempotencyKey("handed");
+    Stored first =
+        (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 25_000), keyed));
+    put(1, domain, "k", value(1, 25_000));
+    put(1, domain, "k", value(2, 100));
+    Stored again =
+        (Stored) await(cluster.client(2).put(domain, bytes("k"), value(0, 25_000), keyed));
+    assertThat(again.entry()).isEqualTo(first.entry());
+    byte[] note = IdempotencyKey.of(bytes("handed")).note();
+    byte[] frame = Frame.encode(first.entry(), 0, bytes("k"), value(3, 10));
+    byte[] entry = Arrays.copyOf(note, note.length + frame.length);
+    System.arraycopy(frame, 0, entry, note.length, frame.length);
+    TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
+    Owners.get(cluster.system(0))
+        .tell(new PutBatch(1, ChunkId.of(2, domain), false, Origin.COPY, entry, probe.ref()));
+    assertThat(probe.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.STORED);
+    assertThat(numbers(3, domain, "k", GET)).containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
+  void aDomainWithoutAnIndexTakesPutsAndFindsNothing() throws Exception {
+    DomainName domain = DomainName.of("unindexed");
+    CreateOptions options = new CreateOptions(OptionalInt.empty(), false, true, PATIENCE);
+    assertThat(await(cluster.client(0).create(domain, options))).isInstanceOf(Created.class);
+    PutOptions keyed = PUT.withIdempotencyKey("unindexed");
+    Stored first = (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 10), keyed));
+    for (int i = 1; i < 30; i++) {
+      put(i % MEMBERS, domain, "k", value(i, 1_000));
+    }
+    Stored again = (Stored) await(cluster.client(1).put(domain, bytes("k"), value(0, 10), keyed));
+    assertThat(again.entry()).isEqualTo(first.entry());
+    assertThat(numbers(0, domain, "k", GET)).isEmpty();
+  }
+
+  @Test
+  void sealedChunksAreReadWithoutTheirOwners() throws Exception {
+    DomainName domain = cluster.create("resting", CREATE);
+    for (int i = 0; i < 5; i++) {
+      put(i % MEMBERS, domain, "k", value(i, 15_000));
+    }
+    // A member without the list of domains asks an owner for the number of chunks.
+    assertThat(numbers(3, domain, "k", GET)).hasSize(5);
+    List<ChunkId> sealed = List.of(ChunkId.of(0, domain), ChunkId.of(1, domain));
+    Awaitility.await().atMost(PATIENCE).until(() -> !isAnyOwned(sealed));
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(numbers(member, domain, "k", GET)).containsExactly(0, 1, 2, 3, 4);
+    }
+    assertThat(isAnyOwned(sealed)).isFalse();
+  }
+
+  private static ChunkId tableWithOneKey(String name) throws Exception {
+    DomainName domain = DomainName.of(name);
+    TableOptions options = TableOptions.within(PATIENCE).withPartitions(1);
+    assertThat(await(cluster.client(0).table(domain).create(options)))
+        .isInstanceOf(TableCreated.class);
+    assertThat(await(cluster.table(0, domain).put(bytes("k"), bytes("v"))))
+        .isInstanceOf(Written.class);
+    return ChunkId.of(0, domain);
+  }
+
+  @Test
+  void theOwnerOfATableRestsWhenNobodyReadsItAnyMore() throws Exception {
+    ChunkId read = tableWithOneKey("only-read");
+    ChunkId other = tableWithOneKey("not-read");
+    Table<byte[], byte[]> table = cluster.table(3, DomainName.of("only-read"));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              assertThat(await(table.fetch(bytes("k")))).isInstanceOf(Present.class);
+              return !isAnyOwned(List.of(other));
+            });
+    assertThat(isAnyOwned(List.of(read))).isTrue();
+    Awaitility.await().atMost(PATIENCE).until(() -> !isAnyOwned(List.of(read)));
+  }
+
+  private static boolean isAnyOwned(List<ChunkId> chunks) {
+    return IntStream.range(0, MEMBERS - 1)
+        .mapToObj(member -> LocalCopies.get(cluster.system(member)).owned().chunks())
+        .anyMatch(owned -> chunks.stream().anyMatch(owned::contains));
+  }
+
+  @Test
+  void theCopiesOfAChunkAreFoundByItsId() throws Exception {
+    DomainName domain = cluster.create("described", CREATE);
+    ChunkId chunk = put(0, domain, "k", value(0, 10)).chunk();
+    for (int member = 0; member < MEMBERS; member++) {
+      RingoClient client = cluster.client(member);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () -> {
+                // Wakes the owner, which stops after a second without requests.
+                assertThat(numbers(0, domain, "k", GET)).containsExactly(0);
+                ChunkCopies copies = await(client.copiesOf(chunk, PATIENCE));
+                assertThat(copies.copies()).hasSize(3).allMatch(copy -> copy.chunk().equals(chunk));
+                assertThat(copies.copies()).filteredOn(ChunkStatus::owner).hasSize(1);
+                assertThat(copies.copies()).allMatch(copy -> copy.entries() == 1);
+                assertThat(copies.silent()).isEmpty();
+              });
+    }
+    ChunkId other = ChunkId.of(99, domain);
+    assertThat(await(cluster.client(3).copiesOf(other, PATIENCE)).copies()).isEmpty();
+  }
+
+  @Test
+  void aCachedKeyIsFoundInAllChunksAlsoInThoseThatFollow() throws Exception {
+    DomainName domain = DomainName.of("cached");
+    CreateOptions options = new CreateOptions(OptionalInt.empty(), true, false, PATIENCE);
+    assertThat(await(cluster.client(0).create(domain, options))).isInstanceOf(Created.class);
+    List<Integer> expected = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      put(0, domain, i % 3 == 0 ? "k" : "other", value(i, 12_000));
+      if (i % 3 == 0) {
+        expected.add(i);
+      }
+      assertThat(numbers(1, domain, "k", GET)).isEqualTo(expected);
+      assertThat(numbers(1, domain, "none", GET)).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.Codec;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The files of a table whose only copy is whole in memory. */
+final class DamagedTableTest {
+
+  private static final String VALUE = "a value of a table";
+
+  @Test
+  void theyAreWrittenAnewBeforeTheNextStartNeedsThem(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      TableOptions options = TableOptions.within(PATIENCE).withReplicas(1).withPartitions(1);
+      Table<String, String> table =
+          client
+              .table("t", Codec.utf8(), Codec.utf8())
+              .withWriteTimeout(PATIENCE)
+              .withGets(GetOptions.within(PATIENCE));
+      await(table.create(options));
+      await(table.put("k", VALUE));
+      // A start would mend the files from the commit log.
+      await(FileJournal.clearCommitLog(cluster.system(1)));
+      for (int times = 0; times < 2; times++) {
+        // The value is in the events at first, and then in a snapshot.
+        Path file = fileWithValue(node.path());
+        damage(file);
+        client.scrub();
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .ignoreExceptions()
+            .until(() -> fileWithValue(node.path()) != null);
+      }
+      await(FileJournal.clearCommitLog(cluster.system(1)));
+      cluster.crash(1);
+      cluster.join(node);
+      assertThat(await(table.fetch("k")))
+          .isInstanceOfSatisfying(
+              Present.class, found -> assertThat(found.value()).isEqualTo(VALUE));
+    }
+  }
+
+  private static void damage(Path file) throws IOException {
+    int place = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(VALUE);
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(place);
+      open.write(new byte[9]);
+    }
+  }
+
+  /** Returns the file of the table that has the value; null if none has. */
+  private static Path fileWithValue(Path node) throws IOException {
+    try (Stream<Path> files = Files.walk(node)) {
+      return files
+          .filter(file -> file.getParent().getFileName().toString().startsWith("rtable-"))
+          .filter(DamagedTableTest::hasValue)
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
+  private static boolean hasValue(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1).contains(VALUE);
+    } catch (IOException e) {
+      // The node has deleted it meanwhile.
+      return false;
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.DeleteResult.Deleted;
+import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.RulesResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.WriteResult.Written;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.retention.RuleChange;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Deleted domains and tables. The first member has no copies, and three others have theirs on disk.
+ */
+@Tag("system")
+final class DeletedTest {
+
+  /** Number of rounds, changed by {@code -Dringo.deleted.rounds=200}. */
+  private static final int ROUNDS = Integer.getInteger("ringo.deleted.rounds", 3);
+
+  private static final DomainName NAME = DomainName.of("letters");
+  private static final DomainName TABLE = DomainName.of("pairs");
+  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE).withReplicas(3);
+  private static final String OLD = "an old and secret value";
+
+  @TempDir private Path root;
+
+  @Test
+  void aDeletedDomainDoesNotComeBackWithANodeThatWasAway() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      List<NodeDirectory> directories = join(cluster);
+      for (int round = 0; round < ROUNDS; round++) {
+        NodeDirectory away = directories.get(round % directories.size());
+        RingoClient member = cluster.client(0);
+        assertThat(await(member.create(NAME, CREATE))).isInstanceOf(Created.class);
+        put(member, OLD);
+        awaitFilesWithOld(3);
+        cluster.crash(cluster.indexOf(away.node()));
+
+        assertRefused(member.deleteTable(NAME, PATIENCE), Reason.OTHER_KIND);
+        assertThat(await(member.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+        for (int i = 0; i < 3; i++) {
+          assertReason(get(cluster.client(i)), Reason.NO_SUCH_DOMAIN);
+          assertThat(await(cluster.client(i).domains(Optional.empty(), 10, PATIENCE))).isEmpty();
+        }
+        assertRefused(member.delete(NAME, PATIENCE), Reason.NO_SUCH_DOMAIN);
+        // Only the node that is away still has files with the old value.
+        awaitFilesWithOld(1);
+
+        assertThat(await(cluster.client(1).create(NAME, CREATE))).isInstanceOf(Created.class);
+        put(cluster.client(2), "new");
+        cluster.join(away);
+        awaitFilesWithOld(0);
+        for (int i = 0; i < 4; i++) {
+          assertOnlyValue(get(cluster.client(i)), "new");
+          assertThat(await(cluster.client(i).domains(Optional.empty(), 10, PATIENCE)))
+              .singleElement()
+              .satisfies(domain -> assertThat(domain.domain().given()).isEqualTo(NAME));
+        }
+        assertThat(await(cluster.client(3).delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+      }
+    }
+  }
+
+  /** Each step uses another member, as none of them may use the deleted domain any longer. */
+  @Test
+  void aNameIsFreeForAllMembersOnceItIsDeleted() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      join(cluster);
+      for (int round = 0; round < ROUNDS; round++) {
+        String value = OLD + round;
+        assertThat(await(cluster.client(round % 4).create(NAME, CREATE)))
+            .isInstanceOf(Created.class);
+        await(cluster.table(round % 4, TABLE).create(TableOptions.within(PATIENCE)));
+        for (int i = 1; i < 5; i++) {
+          int member = (round + i) % 4;
+          Table<byte[], byte[]> table = cluster.table(member, TABLE);
+          if (i == 1) {
+            assertThat(await(table.fetch(bytes("k")))).isInstanceOf(FetchResult.Absent.class);
+            assertThat(await(table.put(bytes("k"), bytes(value)))).isInstanceOf(Written.class);
+            put(cluster.client(member), value);
+          }
+          assertOnlyValue(get(cluster.client(member)), value);
+          assertThat(await(table.fetch(bytes("k"))))
+              .isInstanceOfSatisfying(
+                  FetchResult.Present.class,
+                  found -> assertThat(found.value()).isEqualTo(bytes(value)));
+        }
+        RingoClient last = cluster.client((round + 2) % 4);
+        assertThat(await(last.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+        assertThat(await(last.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
+      }
+      awaitFilesWithOld(0);
+    }
+  }
+
+  @Test
+  void aNameThatWasTakenAgainIsNotSaidToBeFreeWhileNoNodeTellsOfIt() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
+      RingoClient node = cluster.client(0);
+      await(node.create(NAME, CREATE));
+      await(cluster.table(0, TABLE).create());
+      assertThat(await(node.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+      assertThat(await(node.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
+      await(node.create(NAME, CREATE));
+      await(cluster.table(0, TABLE).create());
+      put(node, "new");
+
+      cluster.suspend(0, Catalog.NAME);
+      Runnable resume = cluster.suspend(1, Catalog.NAME);
+      RingoClient member = cluster.client(2);
+      GetOptions brief = GetOptions.within(Duration.ofSeconds(2));
+      List<CompletionStage<?>> reads =
+          List.of(
+              member.get(NAME, bytes("k"), brief),
+              member.table(TABLE).withGets(brief).fetch(bytes("k")));
+      for (CompletionStage<?> read : reads) {
+        assertThat(((FailedResult) await(read)).failure().reason())
+            .isIn(Reason.UNAVAILABLE, Reason.TIMEOUT);
+      }
+      resume.run();
+      assertOnlyValue(get(member), "new");
+    }
+  }
+
+  /** The end of a lock depends on the clocks of most nodes, which are read anew after a join. */
+  @Test
+  void aLockIsGivenAsTheReasonAlsoRightAfterAJoin() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient member = cluster.client(0);
+      assertThat(await(member.create(NAME, CREATE))).isInstanceOf(Created.class);
+      RuleChange lock = RuleChange.lock(Instant.now().plus(Duration.ofDays(1)));
+      await(member.changeRules(NAME, List.of(lock), PATIENCE));
+
+      RingoClient second = cluster.client(cluster.join());
+      assertThat(await(second.changeRules(NAME, List.of(), PATIENCE)))
+          .isInstanceOfSatisfying(
+              RulesResult.Found.class, found -> assertThat(found.now()).isPresent());
+      cluster.join();
+      assertRefused(member.delete(NAME, PATIENCE), Reason.LOCKED);
+    }
+  }
+
+  private List<NodeDirectory> join(LocalCluster cluster) throws IOException {
+    List<NodeDirectory> directories =
+        List.of(
+            NodeDirectory.create(root, NodeId.random()),
+            NodeDirectory.create(root, NodeId.random()),
+            NodeDirectory.create(root, NodeId.random()));
+    directories.forEach(cluster::join);
+    return directories;
+  }
+
+  private static void put(RingoClient client, String value) throws Exception {
+    assertThat(await(client.put(NAME, bytes("k"), bytes(value), PutOptions.within(PATIENCE))))
+        .isInstanceOf(Stored.class);
+  }
+
+  private static ValuesResult<Value> get(RingoClient client) throws Exception {
+    return await(client.get(NAME, bytes("k"), GetOptions.within(PATIENCE)));
+  }
+
+  private static void assertRefused(CompletionStage<DeleteResult> deletion, Reason reason)
+      throws Exception {
+    assertThat(await(deletion))
+        .isInstanceOfSatisfying(NotDeleted.class, refused -> assertReason(refused, reason));
+  }
+
+  private static void assertOnlyValue(ValuesResult<Value> result, String value) {
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            Found.class,
+            found ->
+                assertThat(((Found<Value>) result).values())
+                    .extracting(Value::bytes)
+                    .containsExactly(bytes(value)));
+  }
+
+  private static void assertReason(Object result, Reason reason) {
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            FailedResult.class, failed -> assertThat(failed.failure().reason()).isEqualTo(reason));
+  }
+
+  /** Waits until exactly this number of nodes have a file with the old value. */
+  private void awaitFilesWithOld(int nodes) {
+    Awaitility.await()
+        .atMost(PATIENCE)
+        // Files may be deleted while the test reads them.
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        .until(() -> nodesWithOld() == nodes);
+  }
+
+  private long nodesWithOld() throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files
+          .filter(
+              file ->
+                  file.toString().contains("/" + ChunkId.DIRECTORY_PREFIX)
+                      || file.toString().contains("/" + ChunkId.TABLE_PREFIX))
+          .filter(DeletedTest::hasOld)
+          .map(file -> root.relativize(file).getName(0))
+          .distinct()
+          .count();
+    }
+  }
+
+  private static boolean hasOld(Path file) {
+    try {
+      return Files.isRegularFile(file)
+          && Files.readString(file, StandardCharsets.ISO_8859_1).contains(OLD);
+    } catch (IOException e) {
+      // The file was deleted meanwhile.
+      return false;
+    }
+  }
+}

@@ -1,0 +1,314 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSelection;
+import akka.actor.InternalActorRef;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.ErasureReport;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.file.CheckedFile;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.StoreHealth;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
+final class ErasedValuesTest {
+
+  private static final DomainName NAME = DomainName.of("letters");
+  private static final GetOptions CONFIRMED = GetOptions.within(PATIENCE);
+
+  private static void assertNoValue(RingoClient client, GetOptions options) throws Exception {
+    ValuesResult<Value> result = await(client.get(NAME, bytes("k"), options));
+    assertThat(((Found<Value>) result).values()).as(options.toString()).isEmpty();
+  }
+
+  /** The copy keeps erased values until its node has erased them on the disk. */
+  @Test
+  void erasedValuesThatACopyStillHasAreNotReadInAnyWay() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      long later = Instant.now().plus(PATIENCE).getEpochSecond();
+      ErasedKeys.get(cluster.system(0))
+          .add(new Erasure(NAME, Erasure.hash(creation, bytes("k")), later, 1));
+
+      assertNoValue(client, CONFIRMED);
+      assertNoValue(client, CONFIRMED.since(Instant.EPOCH.plusSeconds(1)));
+      assertNoValue(client, CONFIRMED.withRead(GetOptions.Read.ANY));
+    }
+  }
+
+  @Test
+  @Tag("system")
+  void anErasureWaitsForANodeThatIsOnlySlow() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE)));
+      ActorSelection eraser =
+          cluster.system(1).classicSystem().actorSelection("/system/" + Eraser.NAME);
+      InternalActorRef slow = (InternalActorRef) await(eraser.resolveOne(PATIENCE));
+      slow.suspend();
+      CompletionStage<EraseResult> erasure = client.erase(NAME, bytes("k"), PATIENCE);
+      Awaitility.await("the slow node to miss a question")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  await(client.erasures(PATIENCE)).stream()
+                      .anyMatch(one -> one.done().size() == 1));
+      // Each list waits for the slow node as long as a question of the erasure does.
+      await(client.erasures(PATIENCE));
+      await(client.erasures(PATIENCE));
+      slow.resume(null);
+      assertThat(((Erased) await(erasure)).report().done()).hasSize(2);
+    }
+  }
+
+  @Test
+  void aKeyIsErasedThoughTheFirstChunkOfItsDomainHasExpired() throws Exception {
+    Map<String, Object> small = Map.of("ringo.domain.chunk-size", 20_000);
+    try (LocalCluster cluster = LocalCluster.start(1, 1, small)) {
+      await(cluster.client(0).create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      for (int i = 0; i < 10; i++) {
+        PutOptions options = PutOptions.within(PATIENCE);
+        assertThat(await(cluster.client(0).put(NAME, bytes("k"), new byte[5_000], options)))
+            .isInstanceOf(Stored.class);
+      }
+      Catalog catalog = Catalog.get(cluster.system(0));
+      catalog.expire(NAME, 0, false, Instant.now(), catalog.rules(NAME));
+      Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(NAME).first() == 1);
+      for (int member : new int[] {1, 0}) {
+        assertThat(await(cluster.client(member).erase(NAME, bytes("k"), PATIENCE)))
+            .isInstanceOf(Erased.class);
+        assertNoValue(cluster.client(member), CONFIRMED);
+      }
+    }
+  }
+
+  /** A copy is not published while it reads its events, as after the previous erasure. */
+  @Test
+  void aCopyInMemoryIsErasedAlsoWhileItIsNotPublished() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE)));
+      await(client.erase(NAME, bytes("j"), PATIENCE));
+      LocalCopies local = LocalCopies.get(cluster.system(0));
+      Object published =
+          ReflectionSupport.tryToReadFieldValue(
+                  LocalCopies.class.getDeclaredField("published"), local)
+              .get();
+      PublishedCopy copy = (PublishedCopy) ((Map<?, ?>) published).remove(ChunkId.of(0, NAME));
+      assertThat(copy.stored().entries()).isOne();
+
+      long later = Instant.now().plus(PATIENCE).getEpochSecond();
+      ErasedKeys.get(cluster.system(0))
+          .add(new Erasure(NAME, Erasure.hash(copy.info().creation(), bytes("k")), later, 1));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () -> local.ofDomains().values().stream().anyMatch(c -> c.stored().entries() == 0));
+    }
+  }
+
+  @Test
+  void aLongValueThatCannotBeMendedIsNoDamageAfterItsErasure(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      assertThat(
+              await(client.put(NAME, bytes("k"), new byte[300_000], PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      Path chunk = node.path().resolve(ChunkId.of(0, NAME).directoryName());
+      try (DirectoryStream<Path> values = Files.newDirectoryStream(chunk, "value-*")) {
+        Files.delete(values.iterator().next());
+      }
+      StoreHealth health = StoreHealth.get(cluster.system(0));
+      Callable<Long> damaged = () -> health.report(LocalCopies.get(cluster.system(0))).damaged();
+      client.scrub();
+      Awaitility.await().atMost(PATIENCE).until(damaged, count -> count == 1);
+
+      await(client.erase(NAME, bytes("k"), PATIENCE));
+      Awaitility.await().atMost(PATIENCE).until(damaged, count -> count == 0);
+    }
+  }
+
+  /** A changed digit of a time would erase later values, too, and that of a version no key. */
+  @Test
+  void aNodeWithADamagedListOfErasuresCarriesThemOutAgain(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2)));
+      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
+      cluster.crash(1);
+      Path list = node.path().resolve("erased");
+      String intact = Files.readString(list);
+      String damaged = intact.replaceFirst("^\\d+ \\d", "9 9");
+      Files.writeString(list, damaged);
+      cluster.join(node);
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      for (int member : new int[] {0, 1}) {
+        ValuesResult<Value> result = await(cluster.client(member).get(NAME, bytes("k"), CONFIRMED));
+        assertThat(((Found<Value>) result).values()).as(damaged).hasSize(1);
+      }
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(Files.readString(list)).isEqualTo(intact));
+    }
+  }
+
+  /** The versions in the next table begin anew, and the nodes have carried out higher ones. */
+  @Test
+  void aKeyIsErasedAlsoAfterTheTableOfErasuresWasLost(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      for (String key : new String[] {"a", "b", "c"}) {
+        assertThat(await(client.erase(NAME, bytes(key), PATIENCE))).isInstanceOf(Erased.class);
+      }
+      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, PATIENCE)))
+          .isInstanceOf(DeleteResult.Deleted.class);
+      assertThat(await(client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
+      Path data = node.path().resolve(Replica.persistenceIdOf(ChunkId.of(0, NAME)).id());
+      assertThat(Files.readString(data.resolve("data"), StandardCharsets.ISO_8859_1))
+          .doesNotContain("secret");
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(await(client.erasures(PATIENCE)))
+                      .hasSize(4)
+                      .allMatch(report -> report.working().isEmpty()));
+    }
+  }
+
+  /** The node was in a part of the cluster whose own table of erasures is not served any more. */
+  @Test
+  @Tag("system")
+  void theErasuresOfTwoPartsHoldOnAllNodes(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      for (long second : new long[] {100, 101}) {
+        PutOptions options = PutOptions.within(PATIENCE).withId(EntryId.at(second));
+        await(client.put(NAME, bytes("k"), bytes("v" + second), options));
+      }
+      Path list = node.path().resolve("erased");
+      String name = HexFormat.of().formatHex(NAME.bytes());
+      CheckedFile.replace(list, "9 100 " + Erasure.hash(creation, bytes("k")) + " " + name + "\n");
+      cluster.join(node);
+
+      ErasureReport report = ((Erased) await(client.erase(NAME, bytes("j"), PATIENCE))).report();
+      assertThat(report.done()).hasSize(2);
+      assertThat(Files.readString(list)).contains(Erasure.hash(creation, bytes("j")));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(await(client.erasures(PATIENCE)))
+                      .hasSize(2)
+                      .allMatch(erasure -> erasure.done().size() == 2));
+      assertThat(((Found<Value>) await(client.get(NAME, bytes("k"), CONFIRMED))).values())
+          .extracting(Value::bytes)
+          .containsExactly(bytes("v101"));
+    }
+  }
+
+  /** As a node leaves it that ends while it puts an unreadable copy aside. */
+  @Test
+  void anEmptyDirectoryOfADamagedCopyDoesNotHoldUpAnErasure(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    Files.createDirectory(node.path().resolve(FileJournal.ASIDE + ChunkId.of(0, NAME) + ".1"));
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE)))
+          .isInstanceOfSatisfying(
+              Erased.class, erased -> assertThat(erased.report().working()).isEmpty());
+    }
+  }
+
+  @Test
+  void aCopyThatCannotBeReadDoesNotKeepTheValuesOfOthersOnTheDisk(@TempDir Path root)
+      throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      Path data = node.path().resolve(ChunkId.of(0, NAME).directoryName()).resolve("data");
+      assertThat(Files.readString(data, StandardCharsets.ISO_8859_1)).contains("secret");
+      // The first directory of the pass. The system does not read a directory's bytes.
+      String first = ChunkId.DIRECTORY_PREFIX + "0".repeat(32);
+      Files.createDirectories(node.path().resolve(first).resolve("data"));
+
+      client.erase(NAME, bytes("k"), PATIENCE);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("secret"));
+      ErasedKeys erased = ErasedKeys.get(cluster.system(1));
+      assertThat(erased.done()).isLessThan(erased.newest());
+    }
+  }
+}

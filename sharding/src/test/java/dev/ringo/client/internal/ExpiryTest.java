@@ -1,0 +1,380 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorSystem;
+import akka.persistence.typed.PersistenceId;
+import akka.stream.javadsl.Sink;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.DeleteResult.Deleted;
+import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RulesResult;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.format.EntryId;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost.DropCopy;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RuleChange;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Domains with rules. The first member has no copies, and three others have theirs on disk. The
+ * tests mostly wait, so that they can run together, except for the one that ends a member.
+ */
+@Tag("system")
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
+final class ExpiryTest {
+
+  private static final String MEMBERS = "members";
+  private static final Duration SHORT = Duration.ofSeconds(6);
+
+  /** Number of times that a node is away. {@code -Dringo.expiry.rounds=10} changes it. */
+  private static final int ROUNDS = Integer.getInteger("ringo.expiry.rounds", 1);
+
+  private static final int DOMAINS = 10;
+
+  @TempDir private static Path root;
+
+  @AutoClose private static LocalCluster cluster;
+  private static final List<NodeDirectory> DIRECTORIES = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = LocalCluster.start(0, 1, Map.of("ringo.domain.chunk-size", 100_000));
+    for (int i = 0; i < 3; i++) {
+      DIRECTORIES.add(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(DIRECTORIES.get(i));
+    }
+  }
+
+  private static DomainName create(String name, RuleChange... rules) throws Exception {
+    DomainName domain = cluster.create(name, CreateOptions.within(PATIENCE).withReplicas(3));
+    change(domain, rules);
+    return domain;
+  }
+
+  private static DomainRules change(DomainName domain, RuleChange... changes) throws Exception {
+    RulesResult changed = await(cluster.client(0).changeRules(domain, List.of(changes), PATIENCE));
+    assertThat(changed).isInstanceOf(RulesResult.Found.class);
+    return ((RulesResult.Found) changed).rules();
+  }
+
+  private static void put(int member, DomainName domain, String key, String value)
+      throws Exception {
+    PutOptions options = PutOptions.within(PATIENCE);
+    assertThat(await(cluster.client(member).put(domain, bytes(key), bytes(value), options)))
+        .isInstanceOf(Stored.class);
+  }
+
+  private static int values(int member, DomainName domain, String key) throws Exception {
+    ValuesResult<Value> found =
+        await(cluster.client(member).get(domain, bytes(key), GetOptions.within(PATIENCE)));
+    assertThat(found).isInstanceOf(Found.class);
+    return ((Found<Value>) found).values().size();
+  }
+
+  private static void awaitGone(DomainName domain, String key) {
+    Awaitility.await().atMost(PATIENCE).until(() -> values(1, domain, key) == 0);
+  }
+
+  private static List<String> keys(int member, DomainName domain, ScanCursor from)
+      throws Exception {
+    return await(
+        cluster
+            .client(member)
+            .domain(domain)
+            .entries(from)
+            .map(entry -> new String(entry.key(), StandardCharsets.UTF_8))
+            .runWith(Sink.seq(), cluster.system(member)));
+  }
+
+  /** Waits until a member knows what has expired, and finds only one key. */
+  private static void awaitOnly(int member, DomainName domain, String key) {
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> keys(member, domain, ScanCursor.START), List.of(key)::equals);
+  }
+
+  private static boolean isInFiles(String text) {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files
+          .filter(file -> file.toString().contains("/rdomain-") && Files.isRegularFile(file))
+          .anyMatch(file -> read(file).contains(text));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      // The file was deleted meanwhile.
+      return "";
+    }
+  }
+
+  private static void awaitErased(String text) {
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        .until(() -> !isInFiles(text));
+  }
+
+  @Test
+  @ResourceLock(MEMBERS)
+  void oldValuesGoAlsoFromANodeThatWasAway() throws Exception {
+    for (int round = 0; round < ROUNDS; round++) {
+      List<DomainName> domains = new ArrayList<>();
+      for (int i = 0; i < DOMAINS; i++) {
+        domains.add(create("short" + round + "-" + i, RuleChange.keep(SHORT)));
+        put(1, domains.get(i), "old", "to be forgotten");
+      }
+      NodeDirectory away = DIRECTORIES.get((round + 2) % DIRECTORIES.size());
+      cluster.crash(cluster.indexOf(away.node()));
+      for (DomainName domain : domains) {
+        awaitGone(domain, "old");
+        change(domain, RuleChange.keep(Duration.ZERO));
+        put(0, domain, "new", "and kept for good");
+        awaitOnly(0, domain, "new");
+        awaitOnly(1, domain, "new");
+      }
+      cluster.join(away);
+      awaitErased("to be forgotten");
+      // The next start deletes what is left of erased copies.
+      cluster.crash(cluster.indexOf(away.node()));
+      cluster.join(away);
+      for (DomainName domain : domains) {
+        PersistenceId first = Replica.persistenceIdOf(ChunkId.of(0, domain));
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> Files.notExists(away.path().resolve(first.id())));
+      }
+      for (DomainName domain : domains) {
+        for (int member = 0; member < 4; member++) {
+          assertThat(values(member, domain, "old")).isZero();
+          assertThat(values(member, domain, "new")).isOne();
+        }
+      }
+    }
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aValueFromTheFutureHoldsNothingBack() throws Exception {
+    DomainName domain = create("ahead", RuleChange.keep(SHORT));
+    EntryId nextYear = EntryId.at(Instant.now().plus(Duration.ofDays(365)).getEpochSecond());
+    PutOptions options = PutOptions.within(PATIENCE).withId(nextYear);
+    await(cluster.client(1).put(domain, bytes("ahead"), bytes("too early"), options));
+    awaitGone(domain, "ahead");
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void oldValuesGoAlsoFromBehindManyErasedOnes() throws Exception {
+    DomainName domain = create("erased");
+    for (int i = 0; i < 64; i++) {
+      put(1, domain, "first", "v" + i);
+    }
+    put(1, domain, "last", "v");
+    assertThat(await(cluster.client(1).erase(domain, bytes("first"), PATIENCE)))
+        .isInstanceOf(EraseResult.Erased.class);
+    change(domain, RuleChange.keep(SHORT));
+    awaitGone(domain, "last");
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void theOldestValuesGoFromADomainThatIsTooLarge() throws Exception {
+    DomainName domain = create("small", RuleChange.keepSize(500_000));
+    String value = "x".repeat(10_000);
+    for (int i = 0; i < 150; i++) {
+      put(i % 4, domain, "key" + i, value);
+    }
+    for (int member = 0; member < 4; member++) {
+      int reader = member;
+      // Each entry has 10,007 bytes.
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> keys(reader, domain, new ScanCursor(1, 7)).size() <= 49);
+      assertThat(keys(member, domain, ScanCursor.START))
+          .hasSizeBetween(30, 49)
+          .endsWith("key148", "key149");
+    }
+    assertThat(values(0, domain, "key0")).isZero();
+    assertThat(values(0, domain, "key149")).isOne();
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aHeldKeyStaysUntilItIsReleased() throws Exception {
+    DomainName domain = create("held", RuleChange.hold(bytes("evidence"), true));
+    put(1, domain, "evidence", "exhibit A");
+    change(domain, RuleChange.keep(SHORT));
+    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 0);
+    put(1, domain, "later", "exhibit B");
+    awaitGone(domain, "later");
+    assertThat(values(0, domain, "evidence")).isOne();
+    awaitOnly(2, domain, "evidence");
+    assertRefused(domain);
+    change(domain, RuleChange.hold(bytes("evidence"), false));
+    awaitGone(domain, "evidence");
+    awaitErased("exhibit A");
+  }
+
+  /** Gets find nothing there, and those who read all of it do. */
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aHeldKeyStaysInADomainWithoutAnIndex() throws Exception {
+    CreateOptions withoutIndex = new CreateOptions(OptionalInt.of(3), false, true, PATIENCE);
+    DomainName domain = cluster.create("unindexed", withoutIndex);
+    change(domain, RuleChange.hold(bytes("evidence"), true), RuleChange.keep(SHORT));
+    put(1, domain, "evidence", "exhibit C");
+    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 0);
+    put(1, domain, "later", "exhibit D");
+    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 1);
+    awaitOnly(2, domain, "evidence");
+  }
+
+  /** The test decides as a part of the cluster does that went on alone with older rules. */
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aChunkThatExpiredByOlderRulesStaysUntilItIsDue() throws Exception {
+    Catalog catalog = Catalog.get(cluster.system(1));
+    List<DomainName> domains =
+        List.of(
+            create("relocked", RuleChange.lock(Instant.now().plus(Duration.ofDays(1)))),
+            create("longer", RuleChange.keep(Duration.ofDays(1))),
+            create("sized", RuleChange.keepSize(1_000_000)),
+            create("for-good", RuleChange.keep(Duration.ZERO)));
+    for (DomainName domain : domains) {
+      put(1, domain, "fresh", "v");
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                // The member without copies learns of the expiry here.
+                DomainRules seen = change(domain);
+                if (seen.first() == 0) {
+                  catalog.expire(domain, 0, false, Instant.now().minusSeconds(3600), seen);
+                }
+                return seen.first() == 1;
+              });
+    }
+    for (DomainName domain : domains) {
+      Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(domain).first() == 1);
+      Awaitility.await().atMost(PATIENCE).until(() -> !catalog.rules(domain).isExpired(0));
+      put(1, domain, "later", "v");
+      assertThat(keys(1, domain, ScanCursor.START)).containsExactly("fresh", "later");
+      Awaitility.await().atMost(PATIENCE).until(() -> values(0, domain, "fresh") == 1);
+      change(domain, RuleChange.lock(Instant.EPOCH), RuleChange.keep(Duration.ofSeconds(1)));
+    }
+    domains.forEach(domain -> awaitGone(domain, "fresh"));
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aChunkWithoutAnyCopyHoldsNothingBack() throws Exception {
+    DomainName domain = cluster.create("gap", CreateOptions.within(PATIENCE).withReplicas(1));
+    for (int i = 0; i < 5; i++) {
+      put(1, domain, "key" + i, "x".repeat(60_000));
+    }
+    ChunkId lost = ChunkId.of(0, domain);
+    ActorSystem<Void> holder = cluster.system(cluster.onlyHolderOf(lost));
+    NodeId node = ClusterView.get(holder).self().orElseThrow().id();
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              Optional<PublishedCopy> copy = LocalCopies.get(holder).copyOf(lost);
+              copy.map(left -> new DropCopy(left.replica(), lost, left.promised()))
+                  .ifPresent(drop -> ClusterView.get(holder).tell(node, ReplicaHost.NAME, drop));
+              return copy.isEmpty();
+            });
+    change(domain, RuleChange.keep(Duration.ofSeconds(1)));
+    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 1);
+  }
+
+  private static void assertRefused(DomainName domain) throws Exception {
+    assertThat(await(cluster.client(0).delete(domain, PATIENCE)))
+        .isInstanceOfSatisfying(
+            NotDeleted.class, not -> assertThat(not.failure().reason()).isEqualTo(Reason.LOCKED));
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void nothingLeavesALockedDomain() throws Exception {
+    Instant soon = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 25);
+    DomainName domain =
+        create("locked", RuleChange.lock(soon.plusSeconds(1000)), RuleChange.keep(SHORT));
+    put(1, domain, "k", "v");
+    assertRefused(domain);
+    Optional<byte[]> key = Optional.of(bytes("k"));
+    Catalog catalog = Catalog.get(cluster.system(1));
+    DomainName kept = await(catalog.askForName(domain));
+    assertThat(catalog.rules(kept).removal(key, Optional.of(Instant.now())))
+        .isEqualTo(Decision.LOCKED);
+
+    assertThat(change(domain, RuleChange.comply(soon)).complianceEnd()).isEqualTo(soon);
+    change(domain, RuleChange.lock(Instant.EPOCH));
+    assertThat(
+            await(
+                cluster
+                    .client(2)
+                    .changeRules(
+                        domain, List.of(RuleChange.comply(soon.minusSeconds(9))), PATIENCE)))
+        .isInstanceOf(RulesResult.NotFound.class);
+    if (Instant.now().isBefore(soon.minusSeconds(5))) {
+      assertRefused(domain);
+      assertThat(values(3, domain, "k")).isOne();
+    }
+    awaitGone(domain, "k");
+    assertThat(Instant.now()).isAfter(soon);
+    assertThat(await(cluster.client(0).delete(domain, PATIENCE))).isInstanceOf(Deleted.class);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Failed;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.entity.CreateChunk;
+import dev.ringo.entity.Owners;
+import dev.ringo.format.EntryId;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that end, and come back with their copies on disk. */
+@Tag("system")
+final class KilledOnDiskTest {
+
+  private static final DomainName DOMAIN = DomainName.of("killed");
+
+  @TempDir private Path root;
+
+  @Test
+  void aCopyOnDiskIsWaitedForThoughItsProcessHasEnded() throws Exception {
+    Map<String, Object> settings = Map.of("ringo.replication.forced-recovery-after", "10 minutes");
+    try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
+      List<NodeDirectory> directories =
+          List.of(
+              NodeDirectory.create(root, NodeId.random()),
+              NodeDirectory.create(root, NodeId.random()));
+      directories.forEach(cluster::join);
+      RingoClient client = cluster.client(0);
+      CreateOptions two = new CreateOptions(OptionalInt.of(2), false, false, PATIENCE);
+      Created created = (Created) await(client.create(DOMAIN, two));
+      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      cluster.crash(cluster.indexOf(created.owner().id()));
+      GetOptions soon = GetOptions.within(Duration.ofSeconds(10));
+      assertThat(await(client.get(DOMAIN, bytes("k"), soon))).isInstanceOf(Failed.class);
+      NodeDirectory gone =
+          directories.stream()
+              .filter(directory -> directory.node().equals(created.owner().id()))
+              .findFirst()
+              .orElseThrow();
+      cluster.join(gone);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  await(client.get(DOMAIN, bytes("k"), soon)) instanceof Found<Value> found
+                      && found.values().size() == 1);
+    }
+  }
+
+  /** No node has chunk 0. After a start, the ids tell how old the entries of chunk 1 are. */
+  @Test
+  void anOldChunkTakesIdempotencyKeysWithoutTheChunkBeforeIt() throws Exception {
+    NodeDirectory directory = NodeDirectory.create(root, NodeId.random());
+    PutOptions put = PutOptions.within(Duration.ofMinutes(1));
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(directory);
+      TestProbe<CreateChunk.CreateReply> made = TestProbe.create(cluster.system(0));
+      ChunkInfo second = new ChunkInfo(DOMAIN, 1, 0, false, false, 1);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                Owners.get(cluster.system(0)).tell(new CreateChunk(1, second, made.ref()));
+                return made.receiveMessage(PATIENCE).status()
+                    != CreateChunk.CreateStatus.UNAVAILABLE;
+              });
+      PutOptions old = put.withId(EntryId.at(1_000));
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), old)))
+          .isInstanceOf(Stored.class);
+    }
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(directory);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> !await(cluster.client(0).domains(Optional.empty(), 1, PATIENCE)).isEmpty());
+      PutOptions keyed = put.withIdempotencyKey("new");
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("w"), keyed)))
+          .isInstanceOf(Stored.class);
+    }
+  }
+}

@@ -1,0 +1,306 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.RingoStore;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.Address;
+import akka.actor.InternalActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
+import dev.ringo.client.GetOptions;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.client.Table;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
+import org.awaitility.Awaitility;
+
+/** A cluster in this JVM, with an actor system for each member. */
+public final class LocalCluster implements AutoCloseable {
+
+  /** The time that a step may take, on a machine that may be busy. */
+  public static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+  private final Map<String, Object> settings;
+
+  private LocalCluster(Map<String, Object> settings) {
+    this.settings = settings;
+  }
+
+  /** Starts members with copies, and then members without. */
+  public static LocalCluster start(int stores, int others, Map<String, Object> settings) {
+    ClusterTurns.begin();
+    LocalCluster cluster = new LocalCluster(settings);
+    try {
+      for (int i = 0; i < stores + others; i++) {
+        cluster.systems.add(system(i < stores, settings));
+      }
+      cluster.systems.forEach(cluster::join);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> cluster.systems.stream().allMatch(cluster::seesAllUp));
+      cluster.systems.subList(0, stores).forEach(RingoStore::start);
+      return cluster;
+    } catch (RuntimeException e) {
+      // Does not wait for the end, which could fail too and hide this failure.
+      cluster.systems.forEach(ActorSystem::terminate);
+      ClusterTurns.end();
+      throw e;
+    }
+  }
+
+  /** Starts another member with copies, and returns its number. */
+  public int join() {
+    return joinAndStart(system(true, settings));
+  }
+
+  /** Starts another member with copies and with settings of its own, and returns its number. */
+  public int join(Map<String, Object> own) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.putAll(own);
+    return joinAndStart(system(true, all));
+  }
+
+  /** Starts another member with copies on disk, and returns its number. */
+  public int join(NodeDirectory directory) {
+    return join(directory, Map.of());
+  }
+
+  public int join(NodeDirectory directory, Map<String, Object> own) {
+    Config onDisk =
+        ConfigFactory.parseMap(own)
+            .withFallback(ConfigFactory.parseMap(settings))
+            .withFallback(
+                ConfigFactory.parseMap(
+                    Map.of("ringo.journal.directory", directory.path().toString())))
+            .withFallback(ConfigFactory.parseResources("ringo-disk.conf"));
+    return joinAndStart(
+        system(Membership.roles(directory.node(), directory.store(), "localhost"), onDisk));
+  }
+
+  private int joinAndStart(ActorSystem<Void> late) {
+    systems.add(late);
+    join(late);
+    Awaitility.await().atMost(PATIENCE).until(() -> systems.stream().allMatch(this::seesAllUp));
+    RingoStore.start(late);
+    return systems.size() - 1;
+  }
+
+  private static ActorSystem<Void> system(boolean store, Map<String, Object> settings) {
+    return system(
+        store ? Membership.roles(NodeId.random(), "localhost") : Set.of(),
+        ConfigFactory.parseMap(settings));
+  }
+
+  private static ActorSystem<Void> system(Set<String> roles, Config settings) {
+    Config withRoles =
+        settings.withFallback(
+            ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.copyOf(roles))));
+    return ActorSystem.create(Behaviors.empty(), "ringo", config(withRoles));
+  }
+
+  /** Returns the configuration of a member in a test, with settings that override it. */
+  public static Config config(Config own) {
+    return own.withFallback(ConfigFactory.parseResources("cluster-test.conf"))
+        .withFallback(ConfigFactory.parseResources("ringo-cluster.conf"))
+        .withFallback(ConfigFactory.load())
+        .resolve();
+  }
+
+  private void join(ActorSystem<Void> system) {
+    Cluster cluster = Cluster.get(system);
+    cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
+  }
+
+  private boolean seesAllUp(ActorSystem<Void> system) {
+    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+                .filter(member -> member.status().equals(MemberStatus.up()))
+                .count()
+            == systems.size()
+        && ClusterView.get(system).membership().isStable();
+  }
+
+  /** Returns a table as seen by a member, with longer timeouts than the defaults. */
+  public Table<byte[], byte[]> table(int i, DomainName name) {
+    return client(i).table(name).withWriteTimeout(PATIENCE).withGets(GetOptions.within(PATIENCE));
+  }
+
+  /** Ends a member abruptly, and reports its end to the others. */
+  public void crash(int i) {
+    crash(i, 0);
+  }
+
+  /** Ends a member and some of the last ones abruptly, all at once. */
+  public void crash(int i, int others) {
+    List<ActorSystem<Void>> crashed = new ArrayList<>();
+    crashed.add(systems.remove(i));
+    for (int other = 0; other < others; other++) {
+      crashed.add(systems.remove(systems.size() - 1));
+    }
+    List<Address> addresses =
+        crashed.stream().map(system -> Cluster.get(system).selfMember().address()).toList();
+    crashed.forEach(ActorSystem::terminate);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                crashed.stream()
+                    .allMatch(system -> system.getWhenTerminated().toCompletableFuture().isDone()));
+    addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
+  }
+
+  /** Halts a system actor of a member and its children, and returns what lets them go on. */
+  Runnable suspend(int i, String name) throws Exception {
+    InternalActorRef actor =
+        (InternalActorRef)
+            await(system(i).classicSystem().actorSelection("/system/" + name).resolveOne(PATIENCE));
+    actor.suspend();
+    return () -> actor.resume(null);
+  }
+
+  /** Waits until a member that is leaving has ended. */
+  void awaitEndOf(int i) {
+    ActorSystem<Void> left = systems.remove(i);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> left.getWhenTerminated().toCompletableFuture().isDone());
+  }
+
+  /** Returns the number of the member with a node id. */
+  int indexOf(NodeId node) {
+    for (int i = 0; i < systems.size(); i++) {
+      if (ClusterView.get(systems.get(i))
+          .self()
+          .filter(name -> name.id().equals(node))
+          .isPresent()) {
+        return i;
+      }
+    }
+    throw new IllegalArgumentException("no member is " + node);
+  }
+
+  /** Returns the number of the member that owns a chunk. */
+  int ownerOf(ChunkId chunk) {
+    for (int i = 0; i < systems.size(); i++) {
+      if (LocalCopies.get(systems.get(i)).owned().chunks().contains(chunk)) {
+        return i;
+      }
+    }
+    throw new AssertionError("no owner of " + chunk);
+  }
+
+  /** Waits until a chunk's owner is where the ring wants it, so that it does not move any more. */
+  void awaitSettledOwner(ChunkId chunk, Runnable request) {
+    Awaitility.await("the owner to be where the ring wants it")
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              request.run();
+              assertThat(ownerOf(chunk)).isEqualTo(chosenFor(chunk));
+            });
+  }
+
+  private int chosenFor(ChunkId chunk) {
+    return indexOf(ClusterView.get(systems.get(0)).membership().ring().ownerOf(chunk.shard()));
+  }
+
+  /**
+   * Returns the member that the ring chooses for a chunk, once it has the only copy. In a new
+   * cluster, the copy may still have to move there.
+   */
+  int onlyHolderOf(ChunkId chunk) {
+    int holder = chosenFor(chunk);
+    Awaitility.await("the only copy to be where the ring wants it")
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                IntStream.range(0, systems.size())
+                    .filter(i -> LocalCopies.get(systems.get(i)).copyOf(chunk).isPresent())
+                    .boxed()
+                    .toList()
+                    .equals(List.of(holder)));
+    return holder;
+  }
+
+  int size() {
+    return systems.size();
+  }
+
+  public ActorSystem<Void> system(int i) {
+    return systems.get(i);
+  }
+
+  RingoClient client(int i) {
+    return RingoClient.get(systems.get(i));
+  }
+
+  /** Creates a domain. Fails if it exists. */
+  public DomainName create(String name, CreateOptions options) throws Exception {
+    DomainName domain = DomainName.of(name);
+    assertThat(await(client(0).create(domain, options))).isInstanceOf(Created.class);
+    return domain;
+  }
+
+  /** Returns the result of a stage, within four minutes. */
+  public static <T> T await(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(4, TimeUnit.MINUTES);
+  }
+
+  /**
+   * Repeats a put until it certainly stores nothing. On a busy machine, a client may send a put
+   * twice, and then does not know the outcome of the first message.
+   */
+  static NotStored awaitNotStored(Supplier<CompletionStage<PutResult>> put) {
+    return (NotStored)
+        Awaitility.await()
+            .atMost(4, TimeUnit.MINUTES)
+            .until(() -> await(put.get()), NotStored.class::isInstance);
+  }
+
+  public static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void close() {
+    systems.forEach(ActorSystem::terminate);
+    try {
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  systems.stream()
+                      .allMatch(
+                          system -> system.getWhenTerminated().toCompletableFuture().isDone()));
+    } finally {
+      ClusterTurns.end();
+    }
+  }
+}

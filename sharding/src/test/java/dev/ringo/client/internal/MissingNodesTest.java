@@ -1,0 +1,233 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.DeleteResult.Deleted;
+import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.EraseResult.NotErased;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Failed;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MissingNode;
+import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The loss of nodes whose values no other node has. */
+@Tag("system")
+@Order(3)
+final class MissingNodesTest {
+
+  private static final Duration ONE_GET = Duration.ofSeconds(3);
+  private static final DomainName DOMAIN = DomainName.of("single");
+  private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
+
+  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final Map<String, Object> SOON =
+      Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s");
+
+  @TempDir private Path root;
+
+  /**
+   * Lets a domain go on from one of its three copies, which lacks the key {@code two}. Member 1 has
+   * this copy. Returns the directory of a missing node that has the key.
+   */
+  private NodeDirectory loseMostCopies(LocalCluster cluster, CreateOptions options)
+      throws Exception {
+    List<NodeDirectory> directories = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      directories.add(NodeDirectory.create(root, NodeId.random()));
+    }
+    directories.forEach(cluster::join);
+    RingoClient client = cluster.client(0);
+    await(client.create(DOMAIN, options));
+    assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
+        .isInstanceOf(Stored.class);
+    cluster.crash(1);
+    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    cluster.crash(1, 1);
+    cluster.join(directories.get(0));
+    assertThat(await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    return directories.get(1);
+  }
+
+  private static ValuesResult<Value> get(RingoClient client, String key) throws Exception {
+    return await(client.get(DOMAIN, bytes(key), GetOptions.within(ONE_GET)));
+  }
+
+  @Test
+  void aValueThatOnlyMissingNodesHaveIsNotSaidToBeAbsent() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
+      NodeDirectory missing = loseMostCopies(cluster, CreateOptions.within(PATIENCE));
+      RingoClient client = cluster.client(0);
+      GetOptions get = GetOptions.within(PATIENCE);
+      assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("all"), get))).values()).hasSize(1);
+      Failed<Value> absent = (Failed<Value>) get(client, "two");
+      assertThat(absent.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
+      assertThat(absent.failure().message()).contains(missing.node().toString());
+      assertThat(await(client.health(PATIENCE)).doubtful()).isEqualTo(1);
+
+      for (MissingNode node : await(client.health(PATIENCE)).missingNodes()) {
+        if (!node.name().contains(missing.node().toString())) {
+          assertThat(await(client.forget(node.name(), PATIENCE))).isTrue();
+        }
+      }
+      // The node that is back cannot hand in its values while its copies cannot be read.
+      Runnable handIn = cluster.suspend(cluster.join(missing), CopyReader.NAME);
+      Awaitility.await("no node to be missing")
+          .atMost(PATIENCE)
+          .until(() -> await(client.health(PATIENCE)).missingNodes().isEmpty());
+      ValuesResult<Value> none = new Found<>(List.of(), Optional.empty());
+      assertThat(get(client, "two")).isNotEqualTo(none);
+      handIn.run();
+      ValuesResult<Value> first =
+          Awaitility.await("the value to be back")
+              .atMost(PATIENCE)
+              .until(() -> get(client, "two"), Found.class::isInstance);
+      assertThat(((Found<Value>) first).values()).hasSize(1);
+      Awaitility.await("a key that nobody has to be absent")
+          .atMost(PATIENCE)
+          .until(() -> get(client, "none"), none::equals);
+    }
+  }
+
+  @Test
+  void theKeyCacheDoesNotMakeSuchAValueAbsent() throws Exception {
+    Map<String, Object> small = new HashMap<>(SOON);
+    small.put("ringo.domain.chunk-size", 20_000);
+    try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {
+      loseMostCopies(cluster, new CreateOptions(OptionalInt.empty(), true, false, PATIENCE));
+      // A node that restarts expects the members that it knew, as its directory lists them.
+      ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
+      RingoClient client = cluster.client(1);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> !await(client.health(PATIENCE)).missingNodes().isEmpty());
+      Awaitility.await("the chunk to be sealed")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  await(client.put(DOMAIN, bytes("filler"), new byte[15_000], PUT))
+                          instanceof Stored stored
+                      && !stored.chunk().equals(CHUNK));
+      for (int i = 0; i < 3; i++) {
+        assertThat(await(client.get(DOMAIN, bytes("two"), GetOptions.within(PATIENCE))))
+            .as("get " + i)
+            .isInstanceOf(Failed.class);
+      }
+    }
+  }
+
+  @Test
+  void aProofDoesNotSayThatSuchAValueIsAbsent() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
+      NodeDirectory missing = loseMostCopies(cluster, CreateOptions.within(PATIENCE));
+      Proofs proofs = Proofs.get(cluster.system(0));
+      assertThat(await(proofs.ofKey(DOMAIN, bytes("all"), PATIENCE))).hasSize(1);
+      assertThatThrownBy(() -> await(proofs.ofKey(DOMAIN, bytes("two"), PATIENCE)))
+          .hasCauseInstanceOf(ReadException.class)
+          .hasMessageContaining(missing.node().toString());
+    }
+  }
+
+  /** A table is never continued without most of its copies, as domains are. */
+  @Test
+  void keysAreErasedAgainOnceTheLostTableOfErasuresIsDeleted() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, SOON)) {
+      RingoClient client = cluster.client(0);
+      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
+      assertThat(await(client.erase(DOMAIN, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
+      cluster.crash(1, 1);
+      cluster.join();
+      cluster.join();
+      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      assertThat(await(client.erase(DOMAIN, bytes("k"), Duration.ofSeconds(10))))
+          .isInstanceOf(NotErased.class);
+      assertThat(await(client.health(PATIENCE)).unavailable()).isPositive();
+      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, PATIENCE)))
+          .isInstanceOf(Deleted.class);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(await(client.erasures(PATIENCE)))
+                      .singleElement()
+                      .satisfies(report -> assertThat(report.done()).hasSize(3)));
+      assertThat(await(client.erase(DOMAIN, bytes("k"), PATIENCE)))
+          .isInstanceOfSatisfying(
+              Erased.class, erased -> assertThat(erased.report().done()).hasSize(3));
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> await(client.health(PATIENCE)).unavailable() == 0);
+    }
+  }
+
+  @Test
+  void aReadThatNobodyCanAnswerNamesTheMissingNode() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
+      CreateOptions single = new CreateOptions(OptionalInt.of(1), false, false, PATIENCE);
+      assertThat(await(cluster.client(0).create(DOMAIN, single))).isInstanceOf(Created.class);
+      assertThat(
+              await(
+                  cluster
+                      .client(0)
+                      .put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      for (int i = 0; i < 3; i++) {
+        Catalog catalog = Catalog.get(cluster.system(i));
+        Awaitility.await("every node to know of the domain")
+            .atMost(PATIENCE)
+            .until(() -> catalog.findByChunk(CHUNK).isPresent());
+      }
+      int holder = cluster.onlyHolderOf(CHUNK);
+      NodeName lost = ClusterView.get(cluster.system(holder)).self().orElseThrow();
+      cluster.crash(holder);
+
+      Awaitility.await("a refusal that names the node")
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () -> {
+                Failed<Value> failed =
+                    (Failed<Value>)
+                        await(
+                            cluster.client(0).get(DOMAIN, bytes("k"), GetOptions.within(ONE_GET)));
+                assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
+                assertThat(failed.failure().message()).contains(lost.toString());
+              });
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.ring.DomainName;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class NewDomainsTest {
+
+  @Test
+  void theNodeThatCreatedADomainListsItAtOnce() throws Exception {
+    Map<String, Object> late = Map.of("ringo.catalog.notify-interval", "1 minute");
+    try (LocalCluster cluster = LocalCluster.start(2, 0, late)) {
+      // The other node owns some of them.
+      for (int i = 0; i < 20; i++) {
+        DomainName name = cluster.create("d" + i, CreateOptions.within(PATIENCE).withReplicas(1));
+
+        assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
+            .extracting(CatalogEntry::domain)
+            .contains(name);
+      }
+    }
+  }
+}

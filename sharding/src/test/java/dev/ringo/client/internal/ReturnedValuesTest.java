@@ -1,0 +1,173 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.stream.javadsl.Sink;
+import akka.util.ByteString;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A copy that lacks a long value goes on alone after the loss of the two copies that have it. Then
+ * one of these returns. The first member of the cluster holds no copies.
+ */
+@Tag("system")
+final class ReturnedValuesTest {
+
+  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final GetOptions BRIEF_GET = GetOptions.within(Duration.ofSeconds(5));
+  private static final DomainName DOMAIN = DomainName.of("long");
+  private static final int SHORT = 200_000;
+
+  @TempDir private Path root;
+
+  @AutoClose
+  private final LocalCluster cluster =
+      LocalCluster.start(
+          0,
+          1,
+          Map.of(
+              "ringo.domain.chunk-size",
+              5 * SHORT,
+              "ringo.replication.forced-recovery-after",
+              "3 s",
+              "ringo.ring.rebalance-delay",
+              "1 s",
+              "akka.actor.testkit.typed.filter-leeway",
+              "60 s"));
+
+  private final byte[] value = new byte[400_000];
+  private NodeDirectory returning;
+  private int left;
+
+  private void put(int member, String key, byte[] bytes) throws Exception {
+    assertThat(await(cluster.client(member).put(DOMAIN, bytes(key), bytes, PUT)))
+        .isInstanceOf(Stored.class);
+  }
+
+  @BeforeEach
+  void loseMostCopies() throws Exception {
+    new Random(1).nextBytes(value);
+    returning = NodeDirectory.create(root, NodeId.random());
+    NodeDirectory second = NodeDirectory.create(root, NodeId.random());
+    NodeDirectory third = NodeDirectory.create(root, NodeId.random());
+    for (NodeDirectory directory : List.of(returning, second, third)) {
+      cluster.join(directory);
+    }
+    assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE))))
+        .isInstanceOf(Created.class);
+    put(0, "before", bytes("v"));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                await(cluster.client(0).copiesOf(DOMAIN, PATIENCE)).stream()
+                        .filter(copy -> copy.entries() == 1)
+                        .count()
+                    == 3);
+    cluster.crash(3);
+    put(1, "long", value);
+    cluster.crash(1, 1);
+    left = cluster.join(third);
+    put(left, "after", bytes("w"));
+  }
+
+  private List<Value> got(String key) throws Exception {
+    return got(key, GetOptions.within(PATIENCE));
+  }
+
+  private List<Value> got(String key, GetOptions options) throws Exception {
+    return await(cluster.client(left).get(DOMAIN, bytes(key), options))
+            instanceof Found<Value> found
+        ? found.values()
+        : List.of();
+  }
+
+  private void awaitValue() throws Exception {
+    Awaitility.await("the value").atMost(PATIENCE).until(() -> !got("long", BRIEF_GET).isEmpty());
+    assertThat(got("before")).hasSize(1);
+    assertThat(got("after")).hasSize(1);
+    Value found = got("long").get(0);
+    ByteString read =
+        await(
+            cluster.client(left).stream(found, 0, found.length())
+                .runWith(
+                    Sink.fold(ByteString.emptyByteString(), ByteString::concat),
+                    cluster.system(left)));
+    assertThat(Arrays.equals(read.toArray(), value)).isTrue();
+    assertThat(got("long")).hasSize(1);
+  }
+
+  @Test
+  void itsLongValueGoesIntoTheOpenChunk() throws Exception {
+    cluster.join(returning);
+    awaitValue();
+  }
+
+  @Test
+  void itsLongValueGoesOutOfASealedChunkIntoTheNewestOne() throws Exception {
+    for (int i = 0; i < 6; i++) {
+      put(left, "k" + i, new byte[SHORT]);
+    }
+    cluster.join(returning);
+    awaitValue();
+    assertThat(got("long").get(0).elsewhere().orElseThrow().chunk())
+        .isEqualTo(ChunkId.of(1, DOMAIN));
+    for (int i = 0; i < 6; i++) {
+      assertThat(got("k" + i)).hasSize(1);
+    }
+    put(left, "more", bytes("x"));
+  }
+
+  @Test
+  void anEntryWhoseValueIsLostIsLeftAndHoldsUpNothing() throws Exception {
+    try (Stream<Path> files = Files.walk(returning.path())) {
+      for (Path file : files.filter(ReturnedValuesTest::isValue).toList()) {
+        Files.delete(file);
+      }
+    }
+    LoggingTestKit.error("cannot be transferred to a majority of the replicas")
+        .expect(
+            cluster.system(left),
+            () -> {
+              cluster.join(returning);
+              return null;
+            });
+    long start = System.nanoTime();
+    put(left, "more", bytes("x"));
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
+    assertThat(got("more")).hasSize(1);
+    assertThat(got("long", BRIEF_GET)).isEmpty();
+  }
+
+  private static boolean isValue(Path file) {
+    return file.getFileName().toString().startsWith("value-");
+  }
+}

@@ -1,0 +1,397 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.stream.javadsl.Sink;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.client.Codec;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.client.GetOptions;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.Absent;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableCursor;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.UpdateResult;
+import dev.ringo.client.UpdateResult.UnknownUpdate;
+import dev.ringo.client.UpdateResult.Updated;
+import dev.ringo.client.WriteResult;
+import dev.ringo.client.WriteResult.Conflict;
+import dev.ringo.client.WriteResult.Written;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tables whose nodes crash, return and join. Each test has its own cluster, and mostly waits. */
+@Tag("system")
+@Order(2)
+@Execution(ExecutionMode.CONCURRENT)
+final class TablesThroughFailuresTest {
+
+  private static final DomainName NAME = DomainName.of("map");
+  private static final Map<String, Object> SETTINGS =
+      Map.of("ringo.table.compaction-threshold", "4 KiB", "ringo.replication.replace-after", "1 s");
+
+  private static final String LONG = " and more".repeat(111);
+
+  @TempDir private Path root;
+
+  private static Table<byte[], byte[]> create(LocalCluster cluster, TableOptions options)
+      throws Exception {
+    assertThat(await(cluster.client(0).table(NAME).create(options)))
+        .isInstanceOf(TableCreated.class);
+    return cluster.table(0, NAME);
+  }
+
+  private static TableOptions partitions(int number) {
+    return TableOptions.within(PATIENCE).withPartitions(number);
+  }
+
+  private static void overwrite(Table<byte[], byte[]> table, int rounds, int keys, String rest)
+      throws Exception {
+    for (int round = 0; round < rounds; round++) {
+      List<Map.Entry<byte[], byte[]>> entries = new ArrayList<>();
+      for (int key = 0; key < keys; key++) {
+        entries.add(Map.entry(bytes("k" + key), bytes("value " + round + " of " + key + rest)));
+      }
+      assertThat(await(table.putAll(entries))).allMatch(Written.class::isInstance);
+    }
+  }
+
+  private static String valueOf(FetchResult<byte[]> fetched) {
+    return fetched instanceof Present<byte[]> present
+        ? new String(present.value(), StandardCharsets.UTF_8)
+        : fetched.toString();
+  }
+
+  private static ChunkId idOf(LocalCluster cluster, int partition) {
+    Catalog catalog = Catalog.get(cluster.system(0));
+    CatalogEntry table =
+        Awaitility.await("the member to know of the table")
+            .atMost(PATIENCE)
+            .until(() -> catalog.find(NAME), Optional::isPresent)
+            .orElseThrow();
+    return table.firstChunk().at(partition).id();
+  }
+
+  private static PublishedCopy copy(LocalCluster cluster, int member, int partition) {
+    return LocalCopies.get(cluster.system(member)).copyOf(idOf(cluster, partition)).orElseThrow();
+  }
+
+  @Test
+  void updatesAddUpThoughTheOwnerCrashes() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4, 1, SETTINGS)) {
+      create(cluster, partitions(1));
+      int owner = ownerOf(cluster, 0);
+      List<Table<byte[], byte[]>> tables = new ArrayList<>();
+      for (int i = 0; i < cluster.size(); i++) {
+        if (i != owner) {
+          tables.add(cluster.table(i, NAME));
+        }
+      }
+      List<CompletionStage<UpdateResult<byte[]>>> updates = new ArrayList<>();
+      for (int i = 0; i < 400; i++) {
+        updates.add(
+            tables.get(i % tables.size()).update(bytes("sum"), bytes("0"), TablesTest::plusOne));
+        if (i == 200) {
+          await(updates.get(120));
+          cluster.crash(owner);
+        }
+      }
+      int done = 0;
+      int unknown = 0;
+      for (CompletionStage<UpdateResult<byte[]>> update : updates) {
+        UpdateResult<byte[]> result = await(update);
+        done += result instanceof Updated ? 1 : 0;
+        unknown += result instanceof UnknownUpdate ? 1 : 0;
+      }
+      assertThat(done).isGreaterThan(300);
+      assertThat(done + unknown).isEqualTo(400);
+      Table<byte[], byte[]> left = tables.get(0);
+      int sum = Integer.parseInt(valueOf(await(left.fetch(bytes("sum")))));
+      assertThat(sum).isBetween(done, done + unknown);
+    }
+  }
+
+  @Test
+  void conditionsHoldAfterATakeover() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 1, SETTINGS)) {
+      create(cluster, partitions(1));
+      Table<byte[], byte[]> table = cluster.table(3, NAME);
+      byte[] key = bytes("k");
+      long first = ((Written) await(table.put(key, bytes("1")))).version();
+      await(table.put(bytes("gone"), bytes("1")));
+      await(table.delete(bytes("gone")));
+      cluster.crash(ownerOf(cluster, 0));
+      // The outcome of a write that was sent twice may be unknown.
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> await(table.putIfAbsent(key, bytes("2"))).equals(new Conflict(first)));
+      assertThat(await(table.compareAndSet(key, first, bytes("3")))).isInstanceOf(Written.class);
+      assertThat(await(table.compareAndSet(key, first, bytes("4")))).isInstanceOf(Conflict.class);
+      assertThat(await(table.putIfAbsent(bytes("gone"), bytes("2")))).isInstanceOf(Written.class);
+      assertThat(valueOf(await(table.fetch(key)))).isEqualTo("3");
+    }
+  }
+
+  @Test
+  void aNewCopyGetsWhatIsLeftOfManyOverwrites() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 0, SETTINGS)) {
+      Table<byte[], byte[]> table = create(cluster, partitions(2).onAllNodes());
+      overwrite(table, 60, 30, "");
+      for (int key = 20; key < 30; key++) {
+        await(table.delete(bytes("k" + key)));
+      }
+      overwrite(table, 20, 10, "");
+      int late = cluster.join();
+      NodeId node = ClusterView.get(cluster.system(late)).self().orElseThrow().id();
+      for (int partition = 0; partition < 2; partition++) {
+        int number = partition;
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(
+                () ->
+                    LocalCopies.get(cluster.system(late))
+                        .copyOf(idOf(cluster, number))
+                        .filter(PublishedCopy::answersAlone)
+                        .isPresent());
+        PublishedCopy filled = copy(cluster, late, partition);
+        PublishedCopy old = copy(cluster, 0, partition);
+        assertThat(filled.replica().node()).isEqualTo(node);
+        assertThat(old.table().compactedTo()).isPositive();
+        assertThat(filled.entries().entries()).isEqualTo(old.entries().entries());
+        assertThat(filled.entries().entryBytes()).isEqualTo(old.entries().entryBytes());
+      }
+      GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+      Table<byte[], byte[]> there = cluster.table(late, NAME).withGets(any);
+      for (int key = 0; key < 30; key++) {
+        FetchResult<byte[]> found = await(there.fetch(bytes("k" + key)));
+        if (key < 10) {
+          assertThat(valueOf(found)).isEqualTo("value 19 of " + key);
+        } else if (key < 20) {
+          assertThat(valueOf(found)).isEqualTo("value 59 of " + key);
+        } else {
+          assertThat(found).isInstanceOf(Absent.class);
+        }
+      }
+    }
+  }
+
+  @Test
+  void copiesAgreeAndAWatcherMissesNothingThoughNodesCrashAndJoinWhileKeysAreSetAndDeleted()
+      throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4, 1, SETTINGS)) {
+      create(cluster, partitions(2));
+      TableCache cache = new TableCache();
+      CompletionStage<?> watch =
+          cluster
+              .client(4)
+              .table(NAME, Codec.utf8(), Codec.utf8())
+              .watch(TableCursor.START)
+              .runForeach(cache::take, cluster.system(4));
+      Random random = new Random(7);
+      Map<String, String> expected = new HashMap<>();
+      for (int round = 0; round < 3; round++) {
+        // Tables do not survive a second loss before the first copy is replaced.
+        awaitThreeEqualCopies(cluster);
+        setAndDelete(cluster.table(0, NAME), random, expected);
+        cluster.crash(ownerOf(cluster, round % 2));
+        setAndDelete(cluster.table(0, NAME), random, expected);
+        cluster.join();
+      }
+      setAndDelete(cluster.table(0, NAME), random, expected);
+      Table<byte[], byte[]> table = cluster.table(0, NAME);
+      for (int key = 0; key < KEYS; key++) {
+        FetchResult<byte[]> found = await(table.fetch(bytes("k" + key)));
+        String value = found instanceof Absent ? null : valueOf(found);
+        assertThat(value).as("k" + key).isEqualTo(expected.get("k" + key));
+      }
+      awaitThreeEqualCopies(cluster);
+      Awaitility.await().atMost(PATIENCE).until(() -> cache.values().equals(expected));
+      assertThat(watch.toCompletableFuture()).isNotDone();
+    }
+  }
+
+  private static final int KEYS = 40;
+
+  private static void awaitThreeEqualCopies(LocalCluster cluster) {
+    for (ChunkId chunk : List.of(idOf(cluster, 0), idOf(cluster, 1))) {
+      Awaitility.await().atMost(PATIENCE).until(() -> statesOf(cluster, chunk).size() == 1);
+    }
+  }
+
+  /** Returns the member with a partition's owner. A read wakes an owner that is moving. */
+  private static int ownerOf(LocalCluster cluster, int partition) {
+    return Awaitility.await()
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .ignoreException(AssertionError.class)
+        .until(
+            () -> {
+              await(cluster.table(0, NAME).entries().runWith(Sink.ignore(), cluster.system(0)));
+              return cluster.ownerOf(idOf(cluster, partition));
+            },
+            member -> true);
+  }
+
+  /** Changes each key once in each round, so that its last value is certain. */
+  private static void setAndDelete(
+      Table<byte[], byte[]> table, Random random, Map<String, String> expected) throws Exception {
+    for (int round = 0; round < 25; round++) {
+      List<CompletionStage<WriteResult>> writes = new ArrayList<>();
+      for (int key = 0; key < KEYS; key++) {
+        boolean isDelete = random.nextInt(3) == 0;
+        String value = "v" + random.nextInt();
+        byte[] name = bytes("k" + key);
+        writes.add(isDelete ? table.delete(name) : table.put(name, bytes(value)));
+        expected.compute("k" + key, (same, before) -> isDelete ? null : value);
+      }
+      for (CompletionStage<WriteResult> write : writes) {
+        assertThat(await(write)).isInstanceOf(Written.class);
+      }
+    }
+  }
+
+  /** Returns the different contents of the copies that vote: one if they agree. */
+  private static Set<Map<String, Long>> statesOf(LocalCluster cluster, ChunkId chunk) {
+    Set<Map<String, Long>> states = new HashSet<>();
+    int copies = 0;
+    for (int i = 0; i < cluster.size(); i++) {
+      Optional<PublishedCopy> copy = LocalCopies.get(cluster.system(i)).copyOf(chunk);
+      if (copy.filter(PublishedCopy::answersAlone).isPresent()) {
+        Map<String, Long> state = new HashMap<>();
+        copy.get()
+            .table()
+            .forEachAt(
+                Long.MAX_VALUE,
+                (key, entry) -> {
+                  if (!entry.isTombstone()) {
+                    state.put(new String(key, StandardCharsets.UTF_8), entry.version());
+                  }
+                });
+        states.add(state);
+        copies++;
+      }
+    }
+    return copies == 3 ? states : Set.of();
+  }
+
+  @Test
+  void onDiskAllIsThereAfterARestartAndTheFilesAreSmall() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SETTINGS)) {
+      List<NodeDirectory> directories = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        directories.add(NodeDirectory.create(root, NodeId.random()));
+        cluster.join(directories.get(i));
+      }
+      Table<byte[], byte[]> table = create(cluster, partitions(2));
+      overwrite(table, 300, 20, LONG);
+      await(table.delete(bytes("k0")));
+      // There were 300 rounds of 20 entries with more than 1,000 bytes.
+      for (NodeDirectory directory : directories) {
+        whileFilesChange().until(() -> bytesOfTables(directory) < 3_000_000);
+      }
+      for (NodeDirectory directory : directories) {
+        cluster.crash(cluster.indexOf(directory.node()));
+        cluster.join(directory);
+      }
+      assertThat(await(table.fetch(bytes("k0")))).isInstanceOf(Absent.class);
+      for (int key = 1; key < 20; key++) {
+        assertThat(valueOf(await(table.fetch(bytes("k" + key)))))
+            .isEqualTo("value 299 of " + key + LONG);
+      }
+      assertThat(await(table.put(bytes("k0"), bytes("new")))).isInstanceOf(Written.class);
+    }
+  }
+
+  @Test
+  void aCopyThatCannotBeReadIsPutAsideAndFilledAnew() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SETTINGS)) {
+      List<NodeDirectory> directories = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        directories.add(NodeDirectory.create(root, NodeId.random()));
+        cluster.join(directories.get(i));
+      }
+      Table<byte[], byte[]> table = create(cluster, partitions(1));
+      overwrite(table, 30, 20, LONG);
+      NodeDirectory damaged = directories.get(1);
+      whileFilesChange().until(() -> !snapshotsIn(damaged).isEmpty());
+      cluster.crash(cluster.indexOf(damaged.node()));
+      for (Path snapshot : snapshotsIn(damaged)) {
+        byte[] bytes = Files.readAllBytes(snapshot);
+        bytes[bytes.length / 2] ^= 1;
+        bytes[bytes.length / 2 + 1] ^= 1;
+        Files.write(snapshot, bytes);
+      }
+      int back = cluster.join(damaged);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  LocalCopies.get(cluster.system(back))
+                      .copyOf(ChunkId.of(0, NAME))
+                      .filter(PublishedCopy::answersAlone)
+                      .filter(copy -> copy.entries().entries() == 20)
+                      .isPresent());
+      try (Stream<Path> aside = Files.list(damaged.path())) {
+        assertThat(aside).anyMatch(file -> file.getFileName().toString().startsWith("damaged."));
+      }
+    }
+  }
+
+  private static ConditionFactory whileFilesChange() {
+    return Awaitility.await().atMost(PATIENCE).ignoreException(UncheckedIOException.class);
+  }
+
+  private static List<Path> snapshotsIn(NodeDirectory directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory.path())) {
+      return files
+          .filter(file -> file.getParent().getFileName().toString().startsWith("rtable-"))
+          .filter(file -> file.getFileName().toString().matches("snapshot-[0-9-]+"))
+          .toList();
+    }
+  }
+
+  private static long bytesOfTables(NodeDirectory directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory.path())) {
+      return files
+          .filter(Files::isRegularFile)
+          .filter(file -> file.getParent().getFileName().toString().startsWith("rtable-"))
+          .mapToLong(file -> file.toFile().length())
+          .sum();
+    }
+  }
+}

@@ -1,0 +1,256 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorRef;
+import akka.actor.Kill;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorSystem;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.entity.ChunkOwner;
+import dev.ringo.entity.Owners;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("system")
+final class TakeoverTest {
+
+  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final GetOptions GET = GetOptions.within(PATIENCE);
+  private static final DomainName DOMAIN = DomainName.of("events");
+
+  @Test
+  void whatAnOwnerAcknowledgedIsThereAfterItsNodeCrashed() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
+      Created created =
+          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+      RingoClient client = cluster.client((cluster.indexOf(created.owner().id()) + 1) % 3);
+      PutOptions once = PUT.withIdempotencyKey("once");
+      Stored first = (Stored) await(client.put(DOMAIN, bytes("once"), bytes("v"), once));
+      List<CompletionStage<PutResult>> puts = new ArrayList<>();
+      for (int i = 0; i < 1_000; i++) {
+        puts.add(client.put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT));
+        if (i == 500) {
+          await(puts.get(0));
+          cluster.crash(cluster.indexOf(created.owner().id()));
+        }
+      }
+      for (CompletionStage<PutResult> put : puts) {
+        assertThat(await(put)).isInstanceOf(Stored.class);
+      }
+      for (int i = 0; i < 1_000; i++) {
+        Found<Value> found = (Found<Value>) await(client.get(DOMAIN, bytes("k" + i), GET));
+        assertThat(found.values()).hasSize(1);
+        assertThat(found.values().get(0).bytes()).isEqualTo(bytes("v" + i));
+      }
+      Stored again = (Stored) await(client.put(DOMAIN, bytes("once"), bytes("v"), once));
+      assertThat(again.entry()).isEqualTo(first.entry());
+      assertThat(again.owner()).isNotEqualTo(first.owner());
+      NotStored other = (NotStored) await(client.put(DOMAIN, bytes("once"), bytes("w"), once));
+      assertThat(other.failure().reason()).isEqualTo(Reason.IDEMPOTENCY_KEY_REUSED);
+    }
+  }
+
+  /** The clock is wrong in this way if it stepped by an hour after the put. */
+  @Test
+  void anIdempotencyKeyCountsAfterATakeoverThoughItsWritersClockWasWrong() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
+      Created created =
+          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+      int owner = cluster.indexOf(created.owner().id());
+      ActorSystem<Void> other = cluster.system((owner + 1) % 3);
+      EntryId id = EntryId.at(Instant.now().getEpochSecond() - 3_600);
+      byte[] note = IdempotencyKey.of(bytes("once")).note();
+      byte[] frame = Frame.encode(id, 0, bytes("k"), bytes("v"));
+      byte[] entry = ByteBuffer.allocate(note.length + frame.length).put(note).put(frame).array();
+      TestProbe<PutReply> probe = TestProbe.create(other);
+      Owners.get(other)
+          .tell(new PutBatch(1, ChunkId.of(0, DOMAIN), true, Origin.WRITER, entry, probe.ref()));
+      assertThat(probe.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.STORED);
+      cluster.crash(owner);
+      PutOptions once = PUT.withIdempotencyKey("once");
+      Stored again =
+          (Stored) await(RingoClient.get(other).put(DOMAIN, bytes("k"), bytes("v"), once));
+      assertThat(again.entry()).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void anOwnerWhoseLinkFailedGoesOn() throws Exception {
+    // Rules out the other remedy, which ends an owner that commits nothing for a time.
+    Map<String, Object> settings = Map.of("ringo.replication.stall-timeout", "10 minutes");
+    try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
+      RingoClient client = cluster.client(0);
+      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
+      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+      cluster
+          .system(0)
+          .classicSystem()
+          .actorSelection("/system/sharding/domain/*/*/*")
+          .tell(Kill.getInstance(), ActorRef.noSender());
+      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("w"), PUT))).isInstanceOf(Stored.class);
+      assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("k"), GET))).values()).hasSize(2);
+    }
+  }
+
+  @Test
+  void whatIsLeftOfThreeCopiesGoesOnWithAllThatWasAcknowledged() throws Exception {
+    // On a busy machine, the copy that is left would otherwise count as lagging behind.
+    Map<String, Object> settings = Map.of("ringo.replication.max-replica-lag", "20 s");
+    try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
+      Created created =
+          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+      for (int i = 0; i < 200; i++) {
+        assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT)))
+            .isInstanceOf(Stored.class);
+      }
+      // Both nodes crash at once: the second one is gone before the first is missed.
+      cluster.crash(cluster.indexOf(created.owner().id()), 1);
+      RingoClient left = cluster.client(0);
+      assertThat(await(left.put(DOMAIN, bytes("more"), bytes("w"), PUT)))
+          .isInstanceOf(Stored.class);
+      for (int i = 0; i < 200; i++) {
+        Found<Value> found = (Found<Value>) await(left.get(DOMAIN, bytes("k" + i), GET));
+        assertThat(found.values()).hasSize(1);
+      }
+      GetOptions any = GET.withRead(GetOptions.Read.ANY);
+      assertThat(((Found<Value>) await(left.get(DOMAIN, bytes("k0"), any))).values()).hasSize(1);
+    }
+  }
+
+  @Test
+  void aFullStoreTakesNoMorePutsAndGoesOnWithGets() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(1, 0, Map.of("ringo.memory.max-bytes", "200 kB"))) {
+      RingoClient client = cluster.client(0);
+      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
+      PutResult result = null;
+      int stored = 0;
+      for (int i = 0; i < 100; i++) {
+        result = await(client.put(DOMAIN, bytes("k" + i), new byte[10_000], PUT));
+        stored += result instanceof Stored ? 1 : 0;
+      }
+      assertThat(((NotStored) result).failure().reason()).isEqualTo(Reason.FULL);
+      assertThat(stored).isBetween(15, 25);
+      assertThat(await(client.health(PATIENCE)).sentence())
+          .startsWith("1 node rejects writes: ")
+          .contains("ringo.memory.max-bytes");
+      for (int i = 0; i < stored; i++) {
+        Found<Value> found = (Found<Value>) await(client.get(DOMAIN, bytes("k" + i), GET));
+        assertThat(found.values()).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void anOwnerWaitsForRoomInACopyThatItNeedsAndGoesOnWithGets() throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "ringo.replication.stall-timeout", "1 s", "ringo.replication.takeover-timeout", "1 s");
+    try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
+      putOnOneOfTwoCopies(cluster, 110_000);
+      assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
+
+      // The next owner cannot serve. Each further claim would add a barrier to the log.
+      endOwner(cluster);
+      GetOptions longerThanATakeover = GetOptions.within(Duration.ofSeconds(3));
+      Awaitility.await("the claims to end")
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                Epoch before = firstCopy(cluster).promised();
+                await(cluster.client(0).get(DOMAIN, bytes("k"), longerThanATakeover));
+                return firstCopy(cluster).promised().equals(before);
+              });
+    }
+  }
+
+  @Test
+  void aFullCopyTakesTheEntriesThatANewOwnerNeedsToServe() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      putOnOneOfTwoCopies(cluster, 91_000);
+      endOwner(cluster);
+      assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
+    }
+  }
+
+  /** Adds a node that has room for 90 kB, and for 100 kB in a takeover, and puts more than fits. */
+  private static void putOnOneOfTwoCopies(LocalCluster cluster, int bytes) throws Exception {
+    cluster.join(Map.of("ringo.memory.max-bytes", "80 kB"));
+    RingoClient client = cluster.client(0);
+    await(client.create(DOMAIN, CreateOptions.within(PATIENCE).withReplicas(2)));
+    Awaitility.await("two copies")
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> firstCopy(cluster).copies().members().size() == 2);
+    assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    cluster.awaitSettledOwner(ChunkId.of(0, DOMAIN), () -> client.get(DOMAIN, bytes("k"), GET));
+    PutOptions longerThanAStall = PutOptions.within(Duration.ofSeconds(2));
+    Awaitility.await("the first copy to have the value")
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              assertThat(
+                      await(client.put(DOMAIN, bytes("long"), new byte[bytes], longerThanAStall)))
+                  .isNotInstanceOf(Stored.class);
+              return firstCopy(cluster).entries().entries() > 1;
+            });
+  }
+
+  private static PublishedCopy firstCopy(LocalCluster cluster) {
+    return LocalCopies.get(cluster.system(0)).copyOf(ChunkId.of(0, DOMAIN)).orElseThrow();
+  }
+
+  /** Ends the owner, and waits until the next one has claimed the chunk. */
+  private static void endOwner(LocalCluster cluster) {
+    Epoch before = firstCopy(cluster).promised();
+    for (int member = 0; member < cluster.size(); member++) {
+      cluster
+          .system(member)
+          .classicSystem()
+          .actorSelection("/system/sharding/domain/*/*")
+          .tell(ChunkOwner.Stop.INSTANCE, ActorRef.noSender());
+    }
+    GetOptions brief = GetOptions.within(Duration.ofMillis(500));
+    Awaitility.await("another owner")
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              await(cluster.client(0).get(DOMAIN, bytes("k"), brief));
+              return !firstCopy(cluster).promised().equals(before);
+            });
+  }
+}

@@ -1,0 +1,169 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.Value;
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.DispatcherSelector;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.monitoring.ClusterHealth.State;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.client.GetOptions;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.NodeDirectory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three copies each went on alone for a while. Two of them return to the third. The disk of the
+ * first stalls while the other hands in its entries, so that those of the first arrive late.
+ */
+@Tag("system")
+final class TwoReturnedTest {
+
+  private static final Duration ONE_QUERY = Duration.ofSeconds(5);
+  private static final DomainName DOMAIN = DomainName.of("twice");
+  private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
+  private static final int DISK_THREADS = 64;
+
+  /** The default of {@code ringo.ring.tokens}. */
+  private static final int RING_TOKENS = 64;
+
+  @TempDir private Path root;
+
+  private final LocalCluster cluster =
+      LocalCluster.start(
+          0,
+          1,
+          Map.of(
+              "ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s"));
+
+  private void put(String key) throws Exception {
+    PutOptions options = PutOptions.within(PATIENCE);
+    assertThat(await(cluster.client(0).put(DOMAIN, bytes(key), bytes("v"), options)))
+        .isInstanceOf(Stored.class);
+  }
+
+  private int count(String key) throws Exception {
+    GetOptions get = GetOptions.within(PATIENCE);
+    return await(cluster.client(0).get(DOMAIN, bytes(key), get)) instanceof Found<Value> found
+        ? found.values().size()
+        : 0;
+  }
+
+  private static NodeId ownersNode(List<NodeDirectory> nodes) {
+    Map<NodeId, String> hosts =
+        nodes.stream().collect(Collectors.toMap(NodeDirectory::node, node -> "localhost"));
+    return Ring.of(hosts, RING_TOKENS).placement(CHUNK, 1).get(0);
+  }
+
+  /** Blocks all reads of a member's disk until the latch is released. */
+  private CountDownLatch standStill(int member) {
+    CountDownLatch goOn = new CountDownLatch(1);
+    Executor store =
+        cluster
+            .system(member)
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+    for (int i = 0; i < DISK_THREADS; i++) {
+      store.execute(
+          () -> {
+            try {
+              goOn.await();
+            } catch (InterruptedException e) {
+              Thread.currentThread().interrupt();
+            }
+          });
+    }
+    return goOn;
+  }
+
+  /** Waits until the only copy goes on alone, and returns the position from which it does. */
+  private LogPosition goOnAlone(String key) throws Exception {
+    put(key);
+    LogPosition forced =
+        LocalCopies.get(cluster.system(1)).copyOf(CHUNK).orElseThrow().copiesAt().forced();
+    cluster.crash(1);
+    return forced;
+  }
+
+  @Test
+  void bothHandTheirEntriesInAndOnlyThenAllIsWell() throws Exception {
+    try (cluster) {
+      List<NodeDirectory> nodes = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        nodes.add(NodeDirectory.create(root, NodeId.random()));
+        cluster.join(nodes.get(i));
+      }
+      assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE))))
+          .isInstanceOf(Created.class);
+      put("all");
+      Awaitility.await("three copies of it")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  await(cluster.client(0).copiesOf(DOMAIN, ONE_QUERY)).stream()
+                          .filter(copy -> copy.entries() == 1)
+                          .count()
+                      == 3);
+      cluster.crash(2, 1);
+      Map<LogPosition, Integer> alone = new TreeMap<>();
+      alone.put(goOnAlone("0"), 0);
+      for (int i = 1; i < 3; i++) {
+        cluster.join(nodes.get(i));
+        alone.put(goOnAlone("" + i), i);
+      }
+
+      // The copy with the highest epoch returns first, and its log is continued.
+      List<Integer> returning = new ArrayList<>(alone.values());
+      cluster.join(nodes.get(returning.remove(2)));
+      put("more");
+      // The owner moves to the node that the ring chooses, whose disk must not stall.
+      returning.sort(
+          Comparator.comparing(node -> nodes.get(node).node().equals(ownersNode(nodes))));
+      int late = cluster.join(nodes.get(returning.get(0)));
+      Awaitility.await("its copy")
+          .atMost(PATIENCE)
+          .until(() -> LocalCopies.get(cluster.system(late)).copyOf(CHUNK).isPresent());
+      CountDownLatch goOn = standStill(late);
+      try {
+        cluster.join(nodes.get(returning.get(1)));
+        Awaitility.await("entries of the other one")
+            .atMost(PATIENCE)
+            .until(() -> count("" + returning.get(1)) == 1);
+        assertThat(await(cluster.client(0).health(ONE_QUERY)).state())
+            .isEqualTo(State.COPIES_MISSING);
+      } finally {
+        goOn.countDown();
+      }
+      Awaitility.await("health")
+          .atMost(PATIENCE)
+          .until(() -> await(cluster.client(0).health(ONE_QUERY)).state() == State.OK);
+      for (String key : List.of("all", "0", "1", "2", "more")) {
+        assertThat(count(key)).as(key).isEqualTo(1);
+      }
+    }
+  }
+}

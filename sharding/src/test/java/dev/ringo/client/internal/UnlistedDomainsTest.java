@@ -1,0 +1,147 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.CreateFailed;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
+import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.Replica;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Domains that exist, and that the nodes have not listed since they were started. */
+@Order(4)
+@Execution(ExecutionMode.CONCURRENT)
+final class UnlistedDomainsTest {
+
+  private static final Duration BRIEF = Duration.ofSeconds(2);
+  private static final DomainName NAME = DomainName.of("letters");
+
+  @Test
+  void aKeyIsErasedRightAfterAStart(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+          .isInstanceOf(Stored.class);
+      cluster.crash(1);
+      cluster.join(node);
+      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE)))
+          .isInstanceOfSatisfying(Erased.class, erased -> assertThat(erased.values()).isOne());
+    }
+  }
+
+  @Test
+  void theClusterIsNotWellIfTheOnlyCopyOfADomainCannotBeRead(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      for (int i = 0; i < 50; i++) {
+        await(client.put(NAME, bytes("k"), new byte[100], PutOptions.within(PATIENCE)));
+      }
+      // A start would mend the file from the commit log.
+      await(FileJournal.clearCommitLog(cluster.system(1)));
+      cluster.crash(1);
+      Path copy = node.path().resolve(Replica.persistenceIdOf(ChunkId.of(0, NAME)).id());
+      try (RandomAccessFile data = new RandomAccessFile(copy.resolve("data").toFile(), "rw")) {
+        data.seek(1_000);
+        data.write(new byte[4_096]);
+      }
+      cluster.join(node);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(await(client.health(PATIENCE)).sentence())
+                      .isEqualTo("1 chunk is under-replicated; 1 is catching up."));
+    }
+  }
+
+  @Test
+  void aDomainThatOnlyAMissingNodeMayHaveIsNotSaidToBeAbsent() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
+      RingoClient client = cluster.client(0);
+      assertMayExist(await(client.delete(NAME, BRIEF)));
+      assertMayExist(await(client.changeRules(NAME, List.of(), BRIEF)));
+      assertMayExist(await(client.erase(NAME, bytes("k"), BRIEF)));
+      assertThatThrownBy(() -> await(client.erasures(BRIEF))).hasMessageContaining("127.0.0.1:1");
+    }
+  }
+
+  /** Each backup asks for the erasures. */
+  @Test
+  void mostNodesKnowThatNothingWasErased() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
+      ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1"));
+      ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
+      assertThat(await(cluster.client(0).erasures(PATIENCE))).isEmpty();
+    }
+  }
+
+  /** A second domain of the name would hide the values of the first one. */
+  @Test
+  void nothingIsCreatedWhileMissingNodesMayHaveAllItsCopies() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      ClusterView view = ClusterView.get(cluster.system(0));
+      view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
+      RingoClient client = cluster.client(0);
+      assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(2))))
+          .isInstanceOf(CreateFailed.class)
+          .asString()
+          .contains("missing nodes: 127.0.0.1:1");
+      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(3))))
+          .isInstanceOf(Created.class);
+      Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
+      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(3))))
+          .isInstanceOf(TableNotCreated.class)
+          .asString()
+          .contains("missing nodes: 127.0.0.1:1");
+      assertThat(await(table.create(TableOptions.within(PATIENCE).onAllNodes())))
+          .isInstanceOf(TableCreated.class);
+    }
+  }
+
+  private static void assertMayExist(Object result) {
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            FailedResult.class,
+            failed -> {
+              assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
+              assertThat(failed.failure().message()).contains("127.0.0.1:1");
+            });
+  }
+}

@@ -1,0 +1,116 @@
+package dev.ringo.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSystem;
+import akka.actor.Address;
+import akka.testkit.javadsl.TestKit;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.membership.Change;
+import dev.ringo.membership.MembershipVote.Ballot;
+import dev.ringo.membership.MembershipVote.State;
+import dev.ringo.membership.MembershipVote.Vote;
+import dev.ringo.membership.Roster;
+import dev.ringo.membership.Voter;
+import dev.ringo.ring.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class VoteMemoryTest {
+
+  private static final Voter VOTER = new Voter(NodeId.random(), -7);
+  private static final Voter STRANGER = new Voter(NodeId.random(), -7);
+  private static final TreeSet<Voter> VOTERS = new TreeSet<>(Set.of(VOTER));
+  private static final Ballot BALLOT = new Ballot(3, VOTER);
+  private static final State STATE =
+      new State(
+          new Roster(5, VOTERS, List.of(8L)),
+          Optional.of(BALLOT),
+          Optional.of(new Vote(BALLOT, new Change(VOTERS, Set.of(9L)))));
+
+  private static final Address ELSEWHERE = new Address("akka", "ringo", "127.0.0.1", 1);
+
+  @TempDir private Path directory;
+  private ActorSystem system;
+
+  @BeforeEach
+  void start() {
+    system =
+        ActorSystem.create(
+            "votes",
+            ConfigFactory.parseMap(
+                    Map.of(
+                        "ringo.store.on-disk",
+                        "on",
+                        "ringo.journal.directory",
+                        directory.toString()))
+                .withFallback(ConfigFactory.load()));
+  }
+
+  @AfterEach
+  void stop() {
+    TestKit.shutdownActorSystem(system);
+  }
+
+  @Test
+  void votesOutliveTheProcess() {
+    assertThat(new VoteMemory().read(system)).isEqualTo(State.NEW);
+    new VoteMemory().write(system, STATE);
+    VoteMemory later = new VoteMemory();
+    assertThat(later.read(system)).isEqualTo(STATE);
+    assertThat(later.knows(VOTER, ELSEWHERE)).isTrue();
+    assertThat(later.knows(STRANGER, ELSEWHERE)).isFalse();
+    later.join(List.of(ELSEWHERE));
+    assertThat(later.knows(STRANGER, ELSEWHERE)).isTrue();
+  }
+
+  @Test
+  void aFormerVoterStaysKnownAfterRestarts() {
+    new VoteMemory().write(system, STATE);
+    for (long number = 6; number < 8; number++) {
+      VoteMemory restarted = new VoteMemory();
+      restarted.read(system);
+      restarted.write(system, withAnotherVoter(number));
+      assertThat(restarted.knows(VOTER, ELSEWHERE)).isTrue();
+    }
+    VoteMemory later = new VoteMemory();
+    later.read(system);
+    assertThat(later.knows(VOTER, ELSEWHERE)).isTrue();
+  }
+
+  /** The machine of a forgotten node may serve another cluster, with the same id and address. */
+  @Test
+  void aFormerVoterWithAnEmptiedDirectoryIsAStranger() {
+    VoteMemory memory = new VoteMemory();
+    memory.write(system, STATE);
+    memory.write(system, withAnotherVoter(6));
+    VoteMemory later = new VoteMemory();
+    later.read(system);
+    later.know(List.of(ELSEWHERE));
+    assertThat(later.knows(new Voter(VOTER.node(), 1), ELSEWHERE)).isFalse();
+  }
+
+  private static State withAnotherVoter(long number) {
+    TreeSet<Voter> voters = new TreeSet<>(Set.of(new Voter(NodeId.random(), 1)));
+    return new State(new Roster(number, voters, List.of()), Optional.empty(), Optional.empty());
+  }
+
+  @Test
+  void aDamagedFileIsWrittenAnew() throws Exception {
+    new VoteMemory().write(system, STATE);
+    Files.write(directory.resolve("votes"), new byte[] {1, 2, 3});
+    VoteMemory later = new VoteMemory();
+    assertThat(later.read(system)).isEqualTo(State.NEW);
+    later.write(system, STATE);
+    assertThat(new VoteMemory().read(system)).isEqualTo(STATE);
+  }
+}

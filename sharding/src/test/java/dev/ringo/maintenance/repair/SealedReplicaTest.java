@@ -1,0 +1,275 @@
+package dev.ringo.maintenance.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.Replica.AppendReply;
+import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.journal.ErasedPlace;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.format.file.IndexHead;
+import dev.ringo.storage.log.StoredLog;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.Protocol.Accepted;
+import dev.ringo.replication.Protocol.Append;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replica.ReplicaHost.DropCopy;
+import dev.ringo.replica.ReplicaHost.ForReplica;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/** A replica of a sealed chunk on disk, and its state after a restart. */
+@Order(4)
+final class SealedReplicaTest extends ReplicaOnDisk {
+
+  private static final byte[] SEAL = mark(Frame.SEAL);
+  private static final byte[] NEXT = mark(Frame.NEXT);
+
+  private static byte[] mark(int flag) {
+    return Frame.encode(new EntryId(0), Frame.SKIP | flag, new byte[0], new byte[0]);
+  }
+
+  private Path file(String name) {
+    return directory.resolve("rdomain-" + CHUNK.id()).resolve(name);
+  }
+
+  private PublishedCopy copy() {
+    return published.get(CHUNK.id());
+  }
+
+  private void await(BooleanSupplier condition) {
+    testKit
+        .createTestProbe()
+        .awaitAssert(
+            LIMIT,
+            () -> {
+              assertThat(condition.getAsBoolean()).isTrue();
+              return null;
+            });
+  }
+
+  /** Appends some entries and the seal, and then reports that all are committed. */
+  private void seal() {
+    append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("a", "the third"));
+    TestProbe<AppendReply> replies = testKit.createTestProbe();
+    var replica = claim(COPY, EPOCH).replica();
+    Batch seal = new Batch(EPOCH, 4, 1, Batch.Kind.SEAL, SEAL);
+    LogPosition third = new LogPosition(EPOCH, 3);
+    Batch next = new Batch(EPOCH, 5, 1, Batch.Kind.NEXT, NEXT);
+    replica.tell(
+        new Replica.Append(new Append(EPOCH, third, List.of(seal, next), 4), replies.ref()));
+    assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
+    assertThat(copy().isClosed()).isFalse();
+    LogPosition fifth = new LogPosition(EPOCH, 5);
+    replica.tell(new Replica.Append(new Append(EPOCH, fifth, List.of(), 5), replies.ref()));
+    await(() -> copy().isClosed() && isInFile());
+    await(() -> Files.exists(file("end")));
+  }
+
+  private boolean isInFile() {
+    return copy().stored().indexInMemory().isEmpty();
+  }
+
+  private void checkContents() {
+    assertThat(valuesOf("a")).containsExactly("the first", "the third");
+    assertThat(valuesOf("b")).containsExactly("the second");
+    assertThat(valuesOf("none")).isEmpty();
+    assertThat(copy().stored().entries()).isEqualTo(3);
+    assertThat(copy().stored().read(1, 5, 10_000)).hasSize(3);
+    assertThat(copy().chunks()).isEqualTo(2);
+  }
+
+  @Test
+  void itsIndexIsInAFileAndAStartDoesNotReadItsEntries() throws IOException {
+    seal();
+    checkContents();
+    byte[] before = Files.readAllBytes(file("data"));
+    // A start would report this damage if it read the file.
+    damage("the first");
+    start();
+    ask(Optional.empty());
+    assertThat(copy().isClosed()).isTrue();
+    assertThat(isInFile()).isTrue();
+    assertThat(copy().stored().isDamaged()).isFalse();
+    assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
+    Files.write(file("data"), before);
+    checkContents();
+  }
+
+  @Test
+  void itTakesBarriersAfterTheSealAndHasThemAtTheNextStart() {
+    seal();
+    for (int i = 1; i <= 3; i++) {
+      Epoch later = new Epoch(3 + i, 7);
+      TestProbe<AppendReply> replies = testKit.createTestProbe();
+      var replica = claim(COPY, later).replica();
+      Batch entry = new Batch(later, 5 + i, 1, Batch.Kind.NEXT, NEXT);
+      Epoch before = i == 1 ? EPOCH : new Epoch(2 + i, 7);
+      LogPosition at = new LogPosition(before, 4 + i);
+      replica.tell(new Replica.Append(new Append(later, at, List.of(entry), 5), replies.ref()));
+      assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
+      restart();
+      assertThat(ask(Optional.empty()).found().orElseThrow().promised()).isEqualTo(later);
+      assertThat(copy().log().last()).isEqualTo(5 + i);
+      assertThat(copy().stored().read(5 + i, 5 + i, 1_000)).hasSize(1);
+      assertThat(valuesOf("a")).containsExactly("the first", "the third");
+    }
+  }
+
+  @Test
+  void aLostIndexIsMadeAnew() throws IOException {
+    seal();
+    stop();
+    Files.delete(file("index"));
+    start();
+    ask(Optional.empty());
+    await(() -> Files.exists(file("index")) && isInFile());
+    checkContents();
+  }
+
+  /** A node that returns erases in the files while their replicas still read them. */
+  @Test
+  void anEntryThatIsErasedBeforeItIsReadIsNotSubtracted() throws IOException {
+    append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"));
+    long began = System.nanoTime();
+    FileJournal.clearCommitLog(testKit.system()).toCompletableFuture().join();
+    ErasedPlace erased =
+        FileJournal.erase(
+                testKit.system(),
+                CHUNK.id().directoryName(),
+                frame -> frame.key()[0] == 'a',
+                places -> {})
+            .get(0);
+    restart();
+    ask(Optional.empty());
+    StoredLog before = copy().stored();
+    Map<Long, Long> bytes = Map.of(erased.place(), erased.storedBytes());
+    host.tell(new ForReplica(CHUNK.id(), new Replica.Erased(bytes, began)));
+    await(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));
+    assertThat(copy().stored().entries()).isOne();
+  }
+
+  /** After a start without an index, the next event brings a snapshot. */
+  @Test
+  void aSnapshotHasTheEntriesOfTheEventThatBroughtIt() throws IOException {
+    seal();
+    stop();
+    Files.delete(file("index"));
+    start();
+    TestProbe<AppendReply> replies = testKit.createTestProbe();
+    Batch entry = new Batch(EPOCH, 6, 1, Batch.Kind.NEXT, NEXT);
+    Append append = new Append(EPOCH, new LogPosition(EPOCH, 5), List.of(entry), 5);
+    claim(COPY, EPOCH).replica().tell(new Replica.Append(append, replies.ref()));
+    assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
+    await(() -> Files.exists(file("index")) && isInFile());
+    restart();
+    ask(Optional.empty());
+    assertThat(isInFile()).isTrue();
+    assertThat(copy().stored().read(6, 6, 1_000)).hasSize(1);
+  }
+
+  @Test
+  void aDamagedIndexIsFoundWhenItIsAskedAndMadeAnew() throws IOException {
+    seal();
+    stop();
+    byte[] index = Files.readAllBytes(file("index"));
+    index[index.length - 3] ^= 1;
+    Files.write(file("index"), index);
+    start();
+    ask(Optional.empty());
+    assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
+    await(() -> copy() != null && isInFile() && read("a").status() == ReadStatus.OK);
+    checkContents();
+  }
+
+  /** The CRC was right when the file was mapped. Later, only the scrub checks the whole index. */
+  @Test
+  void anIndexThatIsDamagedWhileItIsInUseIsFoundByTheScrubAndMadeAnew() throws IOException {
+    seal();
+    checkContents();
+    StoredLog before = copy().stored();
+    try (RandomAccessFile index = new RandomAccessFile(file("index").toFile(), "rw")) {
+      // This byte is in the newest second of the first entries, which no entry reveals.
+      long at = IndexHead.BYTES + 4 * Long.BYTES + 1;
+      index.seek(at);
+      int was = index.read();
+      index.seek(at);
+      index.write(was ^ 0x40);
+    }
+    CopyScrub.Resources resources =
+        new CopyScrub.Resources(
+            testKit.system(),
+            published,
+            Optional.empty(),
+            1_000_000,
+            new LongAdder(),
+            new HashMap<>(),
+            checked -> {});
+    new CopyScrub(copy(), resources).run();
+    await(() -> copy() != null && copy().stored() != before && isInFile());
+    checkContents();
+  }
+
+  @Test
+  void withoutItsSnapshotOrTheNoteOfItsEndItIsReadFromItsEvents() throws IOException {
+    seal();
+    for (String damaged : List.of("snapshot", "end")) {
+      stop();
+      try (var files = Files.list(file("data").getParent())) {
+        for (Path one : files.toList()) {
+          if (one.getFileName().toString().startsWith(damaged)) {
+            Files.write(one, new byte[] {1, 2, 3});
+          }
+        }
+      }
+      start();
+      ask(Optional.empty());
+      await(() -> copy().isClosed() && isInFile());
+      checkContents();
+    }
+  }
+
+  @Test
+  void anotherReplicaOfTheChunkStartsWithNothingOfTheDroppedOne() {
+    seal();
+    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    await(() -> published.isEmpty() && !Files.exists(file("index")));
+    restart();
+    claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1));
+    assertThat(copy().log().last()).isZero();
+    assertThat(copy().isClosed()).isFalse();
+    restart();
+    ask(Optional.empty());
+    assertThat(copy().log().last()).isZero();
+  }
+
+  /** The copy may be dropped while another thread writes its index. */
+  @Test
+  void anIndexThatIsWrittenAfterItsCopyWasErasedDoesNotStay() throws IOException {
+    seal();
+    byte[] index = Files.readAllBytes(file("index"));
+    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    String id = CHUNK.id().directoryName();
+    await(() -> published.isEmpty() && !FileJournal.mayHaveEvents(testKit.system(), id));
+    Files.write(file("index"), index);
+    restart();
+    await(() -> !Files.exists(file("index").getParent()));
+  }
+}

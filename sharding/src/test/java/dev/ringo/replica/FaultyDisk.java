@@ -1,0 +1,192 @@
+package dev.ringo.replica;
+
+import dev.ringo.format.file.FileAccess;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A disk with faults. An unreadable byte can be read again after it was overwritten. */
+final class FaultyDisk extends FileAccess {
+
+  private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
+  private final Set<Path> forced = ConcurrentHashMap.newKeySet();
+  private volatile boolean opensNothing;
+  private volatile boolean forcesNothing;
+  private volatile boolean linksNothing;
+  private final AtomicLong usable = new AtomicLong(Long.MAX_VALUE);
+  private volatile int writers = 1;
+
+  /** Makes all reads fail that include this byte of a file. */
+  void refuseToRead(long place) {
+    unreadable.add(place);
+  }
+
+  boolean isUnreadable(long place) {
+    return unreadable.contains(place);
+  }
+
+  void refuseToOpen(boolean refuse) {
+    opensNothing = refuse;
+  }
+
+  void leave(long bytes) {
+    usable.set(bytes);
+  }
+
+  /** Sets how many writers there are: each write takes the room of as many. */
+  void shareWith(int all) {
+    writers = all;
+  }
+
+  @Override
+  public long usableBytes(Path directory) {
+    return usable.get();
+  }
+
+  /** Sets whether the sync of directories fails from now on. */
+  void refuseToForce(boolean refuse) {
+    forcesNothing = refuse;
+  }
+
+  void refuseToLink() {
+    linksNothing = true;
+  }
+
+  Set<Path> forced() {
+    return forced;
+  }
+
+  @Override
+  public boolean link(Path file, Path existing) {
+    return !linksNothing && super.link(file, existing);
+  }
+
+  @Override
+  public void forceDirectory(Path directory) throws IOException {
+    if (forcesNothing) {
+      throw new IOException("Input/output error");
+    }
+    super.forceDirectory(directory);
+    forced.add(directory);
+  }
+
+  @Override
+  public FileChannel open(Path file, OpenOption... options) throws IOException {
+    if (opensNothing) {
+      throw new FileSystemException(file.toString(), null, "Too many open files");
+    }
+    return new Channel(FileChannel.open(file, options));
+  }
+
+  private final class Channel extends FileChannel {
+    private final FileChannel file;
+
+    Channel(FileChannel file) {
+      this.file = file;
+    }
+
+    @Override
+    public int read(ByteBuffer bytes, long position) throws IOException {
+      for (long place : unreadable) {
+        if (place >= position && place < position + bytes.remaining()) {
+          throw new IOException("Input/output error");
+        }
+      }
+      return file.read(bytes, position);
+    }
+
+    @Override
+    public int write(ByteBuffer bytes, long position) throws IOException {
+      int written = file.write(bytes, position);
+      unreadable.removeIf(place -> place >= position && place < position + written);
+      usable.addAndGet(-(long) written * writers);
+      return written;
+    }
+
+    @Override
+    public long size() throws IOException {
+      return file.size();
+    }
+
+    @Override
+    public FileChannel truncate(long size) throws IOException {
+      file.truncate(size);
+      return this;
+    }
+
+    @Override
+    public void force(boolean metaData) throws IOException {
+      file.force(metaData);
+    }
+
+    @Override
+    protected void implCloseChannel() throws IOException {
+      file.close();
+    }
+
+    @Override
+    public int read(ByteBuffer bytes) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long read(ByteBuffer[] bytes, int offset, int length) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int write(ByteBuffer bytes) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long write(ByteBuffer[] bytes, int offset, int length) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long position() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public FileChannel position(long position) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long transferTo(long position, long count, WritableByteChannel target) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long transferFrom(ReadableByteChannel source, long position, long count) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MappedByteBuffer map(MapMode mode, long position, long size) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public FileLock lock(long position, long size, boolean shared) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public FileLock tryLock(long position, long size, boolean shared) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}

@@ -1,0 +1,258 @@
+package dev.ringo.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.replica.Replica.AppendReply;
+import dev.ringo.replica.Replica.ClaimReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.replica.CopyReader.ReadReply;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Copies;
+import dev.ringo.replication.CopiesAt;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.Protocol.Accepted;
+import dev.ringo.replication.Protocol.Append;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Survey;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
+import dev.ringo.replica.ReplicaHost.AskForCopy;
+import dev.ringo.replica.ReplicaHost.ClaimCopy;
+import dev.ringo.storage.blob.ValueFiles;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The replicas of a node on disk, which a test can stop, damage and restart. */
+public abstract class ReplicaOnDisk {
+
+  public static final Duration LIMIT = Duration.ofMinutes(3);
+  public static final NodeId NODE = new NodeId(new RingPosition(1, 0));
+  public static final NodeStore STORE = new NodeStore(NODE, 1, true);
+  public static final ReplicaId COPY = new ReplicaId(NODE, 1, 1);
+  public static final ChunkInfo CHUNK = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
+  public static final Epoch EPOCH = new Epoch(3, 7);
+
+  @TempDir public Path directory;
+
+  public ActorTestKit testKit;
+  public NavigableMap<ChunkId, PublishedCopy> published;
+  public ActorRef<ReplicaHost.Command> host;
+  public ValueFiles files;
+  public StorageLimit limit;
+  public TestProbe<ValueHost.Command> valueHost;
+
+  @BeforeEach
+  public void start() {
+    testKit = systemOn(directory, settings());
+    published = new ConcurrentSkipListMap<>();
+    Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
+    files = new ValueFiles(directory);
+    valueHost = testKit.createTestProbe();
+    Optional<LocalValues> values = Optional.of(new LocalValues(files, valueHost.ref()));
+    limit = new StorageLimit(1_000_000, true);
+    host =
+        testKit.spawn(
+            ReplicaHost.create(
+                new NodeResources(STORE, published, limit, values),
+                Set.of(),
+                doubted,
+                this::hasEnded));
+  }
+
+  /** Whether the catalog would say that a chunk has ended. */
+  public boolean hasEnded(ChunkInfo chunk) {
+    return false;
+  }
+
+  /** Creates an actor system without a cluster, whose journal is in a directory. */
+  public static ActorTestKit systemOn(Path directory) {
+    return systemOn(directory, Map.of());
+  }
+
+  private static ActorTestKit systemOn(Path directory, Map<String, String> settings) {
+    return ActorTestKit.create(
+        ConfigFactory.parseMap(
+                Map.of(
+                    "akka.actor.provider",
+                    "local",
+                    "ringo.journal.directory",
+                    directory.toString()))
+            .withFallback(ConfigFactory.parseMap(settings))
+            .withFallback(ConfigFactory.load()));
+  }
+
+  /** Returns the settings of the actor system. */
+  public Map<String, String> settings() {
+    return Map.of();
+  }
+
+  /** Returns the chunk for all claims and appends. */
+  public ChunkInfo chunk() {
+    return CHUNK;
+  }
+
+  @AfterEach
+  public void stop() {
+    testKit.shutdownTestKit();
+  }
+
+  public void restart() {
+    stop();
+    start();
+  }
+
+  public ClaimReply claim(ReplicaId copy, Epoch epoch) {
+    return claim(new Claim(copy, epoch, chunk(), CopiesAt.first(epoch, new Copies(List.of(copy)))));
+  }
+
+  public ClaimReply claim(Claim claim) {
+    TestProbe<ClaimReply> replies = testKit.createTestProbe();
+    // A host that has just started does not answer before it has read its promises.
+    return awaitAnswer(replies, () -> host.tell(new ClaimCopy(claim, replies.ref())));
+  }
+
+  public Survey.Answer ask(Optional<Epoch> creation) {
+    TestProbe<ReplicaHost.Answered> answers = testKit.createTestProbe();
+    return awaitAnswer(
+            answers, () -> host.tell(new AskForCopy(chunk().id(), 1, creation, answers.ref())))
+        .answer();
+  }
+
+  public static <T> T awaitAnswer(TestProbe<T> probe, Runnable ask) {
+    return probe.awaitAssert(
+        LIMIT,
+        () -> {
+          ask.run();
+          return probe.receiveMessage(Duration.ofMillis(500));
+        });
+  }
+
+  public static byte[] entry(String key, String value) {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    return Frame.encode(EntryId.at(1_000), 0, bytes, value.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Appends entries after an index, each as an event of its own. */
+  public void append(Epoch epoch, long previous, byte[]... entries) {
+    TestProbe<AppendReply> replies = testKit.createTestProbe();
+    ActorRef<Replica.Append> replica = claim(COPY, epoch).replica();
+    LogPosition at = new LogPosition(previous == 0 ? Epoch.NONE : EPOCH, previous);
+    for (byte[] entry : entries) {
+      Batch batch = new Batch(epoch, at.index() + 1, 1, Batch.Kind.DATA, entry);
+      replica.tell(new Replica.Append(new Append(epoch, at, List.of(batch), 0), replies.ref()));
+      assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
+      at = new LogPosition(epoch, at.index() + 1);
+    }
+  }
+
+  /** Reports the committed index to a copy whose log ends at an index. */
+  public void tellCommitted(Epoch epoch, long last, long committed) {
+    TestProbe<AppendReply> replies = testKit.createTestProbe();
+    Append append = new Append(epoch, new LogPosition(EPOCH, last), List.of(), committed);
+    claim(COPY, epoch).replica().tell(new Replica.Append(append, replies.ref()));
+    assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
+  }
+
+  public ReadReply read(String key) {
+    return read(Optional.of(COPY), key);
+  }
+
+  public ReadReply read(Optional<ReplicaId> replica, String key) {
+    PublishedCopy copy = published.get(CHUNK.id());
+    return CopyReader.answer(
+        copy,
+        new CopyReader.Read(
+            replica,
+            CHUNK.id(),
+            Selection.ofKey(key.getBytes(StandardCharsets.UTF_8), TimeSpan.ALWAYS),
+            1,
+            copy.log().last(),
+            100,
+            1_000_000,
+            0,
+            1,
+            null),
+        ErasedKeys.get(testKit.system()));
+  }
+
+  public List<String> valuesOf(String key) {
+    ReadReply reply = read(key);
+    assertThat(reply.status()).isEqualTo(ReadStatus.OK);
+    return reply.frames().stream()
+        .map(frame -> new String(Frame.at(frame, 0).value(), StandardCharsets.UTF_8))
+        .toList();
+  }
+
+  public void damage(String text) throws IOException {
+    damage(text, 2);
+  }
+
+  /** Stops the node, and flips bits in its data file. The commit log cannot repair them. */
+  public void damage(String text, int offset) throws IOException {
+    stop();
+    deleteCommitLog();
+    Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
+    byte[] bytes = Files.readAllBytes(data);
+    byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
+    int at = 0;
+    while (!Arrays.equals(bytes, at, at + wanted.length, wanted, 0, wanted.length)) {
+      at++;
+    }
+    bytes[at + offset] ^= 0x10;
+    Files.write(data, bytes);
+  }
+
+  public void deleteCommitLog() throws IOException {
+    for (String log : List.of("commit-0", "commit-1")) {
+      Files.deleteIfExists(directory.resolve(log));
+    }
+  }
+
+  /** Overwrites a part of a file with zeros, as far as the file goes. */
+  public static void zero(Path file, long from, long to) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(from);
+      open.write(new byte[(int) (Math.min(to, open.length()) - from)]);
+    }
+  }
+
+  /** Asserts that the node neither uses its only copy, nor takes it for an empty one. */
+  public void assertUnreadable() {
+    TestProbe<Boolean> answers = testKit.createTestProbe();
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllRead(answers.ref()))));
+    assertThat(published).isEmpty();
+    assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).hasSize(1);
+  }
+}

@@ -1,0 +1,366 @@
+package dev.ringo.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.Replica.ClaimReply;
+import dev.ringo.replica.ReplicaHost.ClaimCopy;
+import dev.ringo.replica.ReplicaHost.DropCopy;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Copies;
+import dev.ringo.replication.CopiesAt;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.Protocol.ClaimRefused;
+import dev.ringo.replication.Protocol.CopyGone;
+import dev.ringo.replication.Protocol.Granted;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Survey;
+import dev.ringo.storage.log.StoredLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The state of a node on disk after a restart. */
+@Order(3)
+final class ReplicaOnDiskTest extends ReplicaOnDisk {
+
+  @Override
+  public Map<String, String> settings() {
+    return Map.of("akka.actor.testkit.typed.filter-leeway", "60s");
+  }
+
+  @Test
+  void itHasWhatItHadAndGoesOn() {
+    append(EPOCH, 0, entry("a", "1"), entry("b", "2"), entry("a", "3"));
+    assertThat(valuesOf("a")).containsExactly("1", "3");
+
+    restart();
+    Survey.Answer answer = ask(Optional.empty());
+    assertThat(answer.replica()).isEqualTo(COPY);
+    assertThat(answer.found().orElseThrow().promised()).isEqualTo(EPOCH);
+    assertThat(valuesOf("a")).containsExactly("1", "3");
+    assertThat(claim(COPY, new Epoch(2, 9)).reply()).isInstanceOf(ClaimRefused.class);
+
+    append(new Epoch(4, 7), 3, entry("a", "4"));
+    restart();
+    ask(Optional.empty());
+    assertThat(valuesOf("a")).containsExactly("1", "3", "4");
+    assertThat(published.get(CHUNK.id()).stored().entries()).isEqualTo(4);
+  }
+
+  @Test
+  void itAnswersAloneOnceItIsToldWhatIsCommitted() {
+    append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
+    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_COPY);
+    tellCommitted(EPOCH, 2, 1);
+    assertThat(read(Optional.empty(), "a").frames()).hasSize(1);
+
+    restart();
+    ask(Optional.empty());
+    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_COPY);
+    tellCommitted(new Epoch(4, 7), 2, 2);
+    assertThat(read(Optional.empty(), "a").frames()).hasSize(2);
+  }
+
+  private ActorRef<ClaimReply> nobody() {
+    return testKit.<ClaimReply>createTestProbe().ref();
+  }
+
+  /** The owner can create the chunk only if the node says that it has no copy. */
+  @Test
+  void itCanHaveACopyAfterTheDiskDidNotTakeTheFirstOne() throws IOException {
+    Path inTheWay = Files.createFile(directory.resolve(CHUNK.id().directoryName()));
+    ReplicaId first = ask(Optional.of(EPOCH)).replica();
+    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(first)));
+    host.tell(new ClaimCopy(new Claim(first, EPOCH, CHUNK, copies), nobody()));
+    Awaitility.await().atMost(LIMIT).until(() -> FileJournal.trouble(testKit.system()).isPresent());
+    Files.delete(inTheWay);
+
+    Epoch next = new Epoch(4, 7);
+    Survey.Answer answer = ask(Optional.of(next));
+    assertThat(answer.found()).isEmpty();
+    assertThat(claim(answer.replica(), next).reply()).isInstanceOf(Granted.class);
+    assertThat(FileJournal.trouble(testKit.system())).isEmpty();
+  }
+
+  /** Otherwise the node would not compare its other copies with those of others. */
+  @Test
+  void aCopyThatTheDiskCannotReadIsNotWaitedForAfterAStart() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    stop();
+    Path data = directory.resolve(CHUNK.id().directoryName()).resolve("data");
+    Files.delete(data);
+    // The system does not read a directory's bytes.
+    Files.createDirectory(data);
+    start();
+    assertUnreadable();
+  }
+
+  @Test
+  void entriesThatWereCutOffStayCutOff() {
+    append(EPOCH, 0, entry("a", "1"), entry("a", "never committed"), entry("a", "nor this"));
+    append(new Epoch(4, 7), 1, entry("a", "2"));
+    assertThat(valuesOf("a")).containsExactly("1", "2");
+
+    restart();
+    ask(Optional.empty());
+    assertThat(valuesOf("a")).containsExactly("1", "2");
+    assertThat(published.get(CHUNK.id()).stored().entries()).isEqualTo(2);
+  }
+
+  @Test
+  void aDroppedReplicaIsNeverMadeAgainAndAnotherOneIs() {
+    append(EPOCH, 0, entry("a", "1"));
+    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    // This answer comes only after the drop is recorded on disk.
+    testKit
+        .createTestProbe()
+        .awaitAssert(
+            LIMIT,
+            () -> {
+              assertThat(claim(COPY, new Epoch(4, 1)).reply()).isInstanceOf(CopyGone.class);
+              return null;
+            });
+
+    restart();
+    assertThat(claim(COPY, new Epoch(5, 1)).reply()).isInstanceOf(CopyGone.class);
+    assertThat(ask(Optional.empty()).found()).isEmpty();
+    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(2, 1)).reply())
+        .isInstanceOf(ClaimRefused.class);
+    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1)).reply())
+        .isInstanceOf(Granted.class);
+    assertThat(published.get(CHUNK.id()).log().last()).isZero();
+  }
+
+  @Test
+  void aCopyThatCouldNotBeErasedIsErasedLaterAndMakesRoomForAnother() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    Path obstacle = directory.resolve("rdomain-" + CHUNK.id()).resolve("index");
+    Files.createDirectories(obstacle.resolve("any"));
+    LoggingTestKit.warn("is not erased")
+        .expect(
+            testKit.system(),
+            () -> {
+              host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+              return null;
+            });
+    Files.delete(obstacle.resolve("any"));
+    Files.delete(obstacle);
+
+    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1)).reply())
+        .isInstanceOf(Granted.class);
+    assertThat(published.get(CHUNK.id()).log().last()).isZero();
+  }
+
+  @Test
+  void aReplicaWhoseFilesWereLostIsNeverMadeAgainAndAnotherOneIs() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    stop();
+    Path lost = directory.resolve("rdomain-" + CHUNK.id());
+    Files.delete(lost.resolve("data"));
+    Files.delete(lost.resolve("info"));
+    Files.delete(lost);
+
+    start();
+    TestProbe<ClaimReply> replies = testKit.createTestProbe();
+    Claim claim =
+        new Claim(COPY, new Epoch(9, 1), CHUNK, CopiesAt.first(EPOCH, new Copies(List.of(COPY))));
+    // The first claims get no answer, until the node has recorded that the files are lost.
+    ClaimReply reply = awaitAnswer(replies, () -> host.tell(new ClaimCopy(claim, replies.ref())));
+    assertThat(reply.reply()).isInstanceOf(CopyGone.class);
+    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(9, 1)).reply())
+        .isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void aPromiseOfAChunkThatItDoesNotHaveStands() {
+    assertThat(ask(Optional.of(new Epoch(5, 1))).promised()).isEqualTo(new Epoch(5, 1));
+
+    restart();
+    assertThat(ask(Optional.empty()).promised()).isEqualTo(new Epoch(5, 1));
+    assertThat(claim(COPY, new Epoch(4, 1)).reply()).isInstanceOf(ClaimRefused.class);
+  }
+
+  /** Damages several bytes of the event's trailer, which is needed to read the event. */
+  @Test
+  void aCopyThatCannotBeReadIsLeftUntilItMayBePutAside() throws IOException {
+    append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
+    for (int at = 16; at < 40; at += 5) {
+      damage("the second", at);
+    }
+    start();
+    TestProbe<ReplicaHost.Answered> nothing = testKit.createTestProbe();
+    host.tell(new ReplicaHost.AskForCopy(CHUNK.id(), 1, Optional.empty(), nothing.ref()));
+    nothing.expectNoMessage(Duration.ofMillis(300));
+
+    Path copy = directory.resolve("rdomain-" + CHUNK.id());
+    Path value = Files.writeString(copy.resolve("value-1-00000002"), "may be the last there is");
+    host.tell(new ReplicaHost.PutAside(CHUNK.id()));
+    TestProbe<ClaimReply> replies = testKit.createTestProbe();
+    Claim claim =
+        new Claim(COPY, new Epoch(9, 1), CHUNK, CopiesAt.first(EPOCH, new Copies(List.of(COPY))));
+    ClaimReply reply = awaitAnswer(replies, () -> host.tell(new ClaimCopy(claim, replies.ref())));
+    assertThat(reply.reply()).isInstanceOf(CopyGone.class);
+    assertThat(directory.toFile().list()).anyMatch(name -> name.startsWith("damaged."));
+    assertThat(copy.toFile().list()).containsExactly("value-1-00000002");
+    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("quarantined");
+
+    // The disk does not take the next copy at once.
+    Path inTheWay = Files.createDirectories(copy.resolve("info").resolve("any"));
+    ReplicaId next = new ReplicaId(NODE, 1, 2);
+    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(next)));
+    host.tell(new ClaimCopy(new Claim(next, new Epoch(9, 1), CHUNK, copies), nobody()));
+    Awaitility.await().atMost(LIMIT).until(() -> FileJournal.trouble(testKit.system()).isPresent());
+    Files.delete(inTheWay);
+    Files.delete(inTheWay.getParent());
+    ReplicaId last = ask(Optional.empty()).replica();
+    assertThat(claim(last, new Epoch(9, 2)).reply()).isInstanceOf(Granted.class);
+
+    assertThat(value).hasContent("may be the last there is");
+    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("quarantined");
+    restart();
+    assertThat(ask(Optional.empty()).replica()).isEqualTo(last);
+  }
+
+  private Path data() {
+    return directory.resolve(CHUNK.id().directoryName()).resolve("data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 48})
+  void aCopyWithoutAnyReadableEventIsNotTakenForAnEmptyOne(int from) throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    Path value = Files.writeString(data().resolveSibling("value-1-00000002"), "the last one");
+    stop();
+    deleteCommitLog();
+    zero(data(), from, 4096);
+    start();
+    assertUnreadable();
+    assertThat(value).exists();
+  }
+
+  /** No other copy has to vouch for it, as it has nothing to lose. */
+  @Test
+  void theDamagedFileOfADroppedCopyIsNotInTheWayOfAnotherCopy() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    String id = CHUNK.id().directoryName();
+    Awaitility.await().atMost(LIMIT).until(() -> !FileJournal.mayHaveEvents(testKit.system(), id));
+    stop();
+    deleteCommitLog();
+    zero(data(), 0, 4096);
+    start();
+    assertThat(ask(Optional.empty()).found()).isEmpty();
+    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1)).reply())
+        .isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void aCopyThatCannotBeReadAfterAFailedWriteDoesNotCountUntilItCan() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    restart();
+    ask(Optional.empty());
+    StoreHealth health = StoreHealth.get(testKit.system());
+    assertThat(health.unread(published::containsKey)).isEmpty();
+    Path away = Files.move(data(), directory.resolve("away"));
+    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(COPY)));
+    host.tell(new ClaimCopy(new Claim(COPY, new Epoch(4, 7), CHUNK, copies), nobody()));
+    Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).size() == 1);
+    assertThat(published).isEmpty();
+
+    Files.move(away, data());
+    assertThat(ask(Optional.empty()).found()).isPresent();
+    assertThat(valuesOf("a")).containsExactly("1");
+    assertThat(health.unread(published::containsKey)).isEmpty();
+  }
+
+  @Test
+  void aWrongByteInATrailerIsMendedWhenARunningNodeReadsTheFileAgain() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    int first = (int) Files.size(data());
+    append(EPOCH, 1, entry("a", "2"), entry("a", "3"));
+    byte[] whole = Files.readAllBytes(data());
+    // The last bytes of two trailers.
+    zero(data(), first - 1, first);
+    zero(data(), whole.length - 1, whole.length);
+    StoredLog before = published.get(CHUNK.id()).stored();
+    host.tell(new ReplicaHost.Reload(CHUNK.id()));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));
+    assertThat(valuesOf("a")).containsExactly("1", "2", "3");
+    assertThat(data()).hasBinaryContent(whole);
+  }
+
+  @Test
+  void aDamagedValueIsNotReturnedAndTheOthersAre() throws IOException {
+    append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
+    damage("the second");
+
+    start();
+    ask(Optional.empty());
+    assertThat(valuesOf("a")).containsExactly("the first");
+    assertThat(read("b").status()).isEqualTo(ReadStatus.DAMAGED);
+    assertThat(valuesOf("c")).containsExactly("the third");
+    assertThat(published.get(CHUNK.id()).stored().isDamaged()).isTrue();
+    append(new Epoch(4, 7), 3, entry("c", "the fourth"));
+    assertThat(valuesOf("c")).containsExactly("the third", "the fourth");
+  }
+
+  @Test
+  void whoseKeyIsLostMayBeUnderAnyKey() throws IOException {
+    append(EPOCH, 0, entry("a", "the first"), entry("key of the second", "2"), entry("c", "3"));
+    // The damage is in the head, whose CRC covers the length of the key.
+    damage("key of the second", -5);
+
+    start();
+    assertThat(ask(Optional.empty()).found()).isPresent();
+    assertThat(published.get(CHUNK.id()).log().last()).isEqualTo(3);
+    assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
+    assertThat(read("c").status()).isEqualTo(ReadStatus.DAMAGED);
+    assertThat(published.get(CHUNK.id()).stored().read(3, 3, 1_000)).hasSize(1);
+  }
+
+  private List<Batch> fetch(long from) {
+    PublishedCopy copy = published.get(CHUNK.id());
+    return CopyReader.batches(copy, new CopyReader.Fetch(COPY, CHUNK.id(), from, 3, null));
+  }
+
+  /** The entry that blocks the filling of another copy is reported until it is repaired. */
+  @Test
+  void itSaysWhichEntryKeepsItFromBeingCopied() throws IOException {
+    append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
+    Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
+    byte[] before = Files.readAllBytes(data);
+    damage("the second");
+    start();
+    ask(Optional.empty());
+    StoredLog log = published.get(CHUNK.id()).stored();
+    assertThat(fetch(1)).extracting(Batch::last).containsExactly(1L);
+    assertThat(log.blockedAt()).isZero();
+    assertThat(fetch(2)).isEmpty();
+    assertThat(log.blockedAt()).isEqualTo(2);
+    assertThat(StoreHealth.blocked(published.values()))
+        .containsExactly("chunk 0 of d cannot be replicated past entry 2, which is damaged");
+    Files.write(data, before);
+    log.check(2, 2);
+    assertThat(log.blockedAt()).isZero();
+    assertThat(StoreHealth.blocked(published.values())).isEmpty();
+    assertThat(fetch(2)).extracting(Batch::last).containsExactly(3L);
+  }
+}

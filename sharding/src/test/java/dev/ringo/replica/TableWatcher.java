@@ -1,0 +1,116 @@
+package dev.ringo.replica;
+
+import dev.ringo.storage.log.TableChanges;
+import dev.ringo.storage.log.TableEntry;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.storage.log.TablePlace;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replication.EpochRuns;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A watcher of a table that keeps the values, like a cache. */
+final class TableWatcher {
+
+  private final Optional<String> only;
+  private final int pause;
+  private final Map<String, String> values = new HashMap<>();
+  private final Map<String, Long> versions = new HashMap<>();
+  private TablePlace place = TablePlace.START;
+
+  /**
+   * The highest committed index of an answer so far. The watcher may have missed values that were
+   * overwritten before it.
+   */
+  private long newest;
+
+  private int anew;
+  private int whole;
+
+  /**
+   * Creates a watcher that knows nothing yet.
+   *
+   * @param only the key to watch; empty for all keys
+   * @param pause average number of steps between two questions
+   */
+  TableWatcher(Optional<String> only, int pause) {
+    this.only = only;
+    this.pause = pause;
+  }
+
+  int pause() {
+    return pause;
+  }
+
+  int timesAnew() {
+    return anew;
+  }
+
+  int timesWhole() {
+    return whole;
+  }
+
+  /**
+   * Asks a copy for the next changes.
+   *
+   * @param most changes to apply; the watcher continues after the last of them
+   * @return the index up to which the watcher now has all changes, or 0 if there are more
+   */
+  long ask(TableLog log, EpochRuns runs, long committed, int maxBytes, int most) {
+    long end = Math.max(committed, log.settled());
+    if (!place.isBefore(end)) {
+      return 0;
+    }
+    TableChanges changes =
+        only.map(
+                key ->
+                    TableChanges.ofKey(log, runs, committed, place, key.getBytes(UTF_8), maxBytes))
+            .orElseGet(() -> TableChanges.of(log, runs, committed, place, maxBytes));
+    if (changes.isReset()) {
+      anew += place.equals(TablePlace.START) ? 0 : 1;
+      values.clear();
+      versions.clear();
+    } else {
+      assertThat(changes.place().next()).isGreaterThan(place.next());
+    }
+    newest = Math.max(newest, end);
+    if (most < changes.changes().size()) {
+      changes.changes().subList(0, most).forEach(this::take);
+      place = placeAfter(changes, changes.changes().get(most - 1));
+      return 0;
+    }
+    changes.changes().forEach(this::take);
+    place = changes.place();
+    return place.next() > end && end == newest ? end : 0;
+  }
+
+  private TablePlace placeAfter(TableChanges changes, TableEntry change) {
+    TableWatchReply news =
+        new TableWatchReply(
+            1, ReadStatus.OK, changes.isReset(), List.of(), changes.place(), changes.isWhole());
+    return news.placeAfter(place, new TableValue(change.version(), change.frames()));
+  }
+
+  private void take(TableEntry change) {
+    String key = new String(change.frame().key(), UTF_8);
+    assertThat(change.version()).isGreaterThan(versions.getOrDefault(key, 0L));
+    versions.put(key, change.version());
+    values.put(key, change.isTombstone() ? null : new String(change.frame().value(), UTF_8));
+  }
+
+  /** Checks the values of the watched keys. {@code null} stands for a deleted key. */
+  void check(long index, Map<String, String> expected) {
+    whole++;
+    expected.forEach(
+        (key, value) -> {
+          if (only.isEmpty() || only.get().equals(key)) {
+            assertThat(values.get(key)).as("%s at %s", key, index).isEqualTo(value);
+          }
+        });
+  }
+}
