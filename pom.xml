@@ -22,10 +22,10 @@
     <module>journal</module>
     <module>sharding</module>
     <module>http</module>
+    <module>clients/java</module>
     <module>node</module>
     <module>clients/reader</module>
     <module>testkit</module>
-    <module>clients/java</module>
     <module>clients/spark</module>
   </modules>
 
@@ -51,6 +51,7 @@
     <uplot.version>1.6.30</uplot.version>
 
     <jackson.version>2.22.4</jackson.version>
+    <httpcore.version>5.4.3</httpcore.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <prometheus.version>1.10.0</prometheus.version>
     <logback.version>1.6.6</logback.version>
@@ -154,6 +155,11 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
       </dependency>
       <dependency>
         <groupId>io.opentelemetry</groupId>

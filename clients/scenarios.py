@@ -19,8 +19,11 @@ from gateways import CLIENTS, LIMIT, Failed, Gateways, Node, Page
 WORK = Path(os.environ["RINGO_CLIENTS"])
 """The directory with the packaged clients."""
 
-JACKSON = next((CLIENTS.parent / "node/target/lib").glob("jackson-core-*.jar"))
-CLASSES = f"{CLIENTS}/java/target/classes:{CLIENTS}/java/target/test-classes:{JACKSON}"
+LIBRARIES = ":".join(
+    str(next((CLIENTS.parent / "node/target/lib").glob(f"{name}-[0-9]*.jar")))
+    for name in ("httpcore5", "jackson-annotations", "jackson-core", "jackson-databind")
+)
+CLASSES = f"{CLIENTS}/java/target/classes:{CLIENTS}/java/target/test-classes:{LIBRARIES}"
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-cp", CLASSES]
 
 DRIVERS = {

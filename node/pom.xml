@@ -31,6 +31,10 @@
       <artifactId>ringo-http</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.ringo</groupId>
+      <artifactId>ringo-http-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor_${scala.binary.version}</artifactId>
     </dependency>

@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>dev.ringo</groupId>
+      <artifactId>ringo-http-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.ringo</groupId>
       <artifactId>ringo-node</artifactId>
     </dependency>
     <dependency>

@@ -48,7 +48,7 @@
       <exclusions>
         <!-- Spark has Jackson. -->
         <exclusion>
-          <groupId>*</groupId>
+          <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -133,8 +133,15 @@
                 <includes>
                   <include>dev.ringo:ringo-reader</include>
                   <include>dev.ringo:ringo-http-client</include>
+                  <include>org.apache.httpcomponents.core5:httpcore5</include>
                 </includes>
               </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>org.apache.hc</pattern>
+                  <shadedPattern>dev.ringo.shaded.hc</shadedPattern>
+                </relocation>
+              </relocations>
             </configuration>
           </execution>
         </executions>

@@ -13,27 +13,25 @@ import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.Version;
 import dev.ringo.node.cli.files.DirectoryCommands;
 import dev.ringo.node.cli.files.VerifyCommand;
-import dev.ringo.node.server.local.StartNodesCommand;
 import dev.ringo.node.cli.proof.CheckProofCommand;
 import dev.ringo.node.cli.proof.ProveCommand;
 import dev.ringo.node.cli.remote.ClusterCommands;
-import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
 import dev.ringo.node.cli.remote.ErasureCommands;
 import dev.ringo.node.cli.remote.RuleCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
+import dev.ringo.node.cli.table.TableCommand;
 import dev.ringo.node.server.ConfigCommand;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.node.server.NodeLog;
 import dev.ringo.node.server.StartCommand;
-import dev.ringo.node.cli.table.TableCommand;
+import dev.ringo.node.server.local.StartNodesCommand;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ITypeConverter;
@@ -43,6 +41,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import picocli.CommandLine;
 
 /** The command line. A failed command prints one line, and ends with a code of {@link ExitCode}. */
 @Command(
@@ -75,7 +74,6 @@ public final class Main {
               .split(" ", -1));
 
   public static void main(String[] args) {
-    Connections.keepOpen();
     try {
       int code = ringo(args).execute(args);
       if (code == ExitCode.OK && StandardOutput.isCutOff()) {

@@ -8,7 +8,6 @@ import dev.ringo.httpclient.PutResult.Stored;
 import dev.ringo.httpclient.PutResult.Unknown;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -40,7 +39,7 @@ final class Batches {
   private record Item(byte[] bytes, Optional<String> ownKey) {}
 
   private final Gateways gateways;
-  private final Request request;
+  private final GatewayRequest request;
   private final Duration limit;
   private final List<PutResult> results = new ArrayList<>();
   private final List<Item> batch = new ArrayList<>();
@@ -56,7 +55,7 @@ final class Batches {
   Batches(Gateways gateways, String path, Duration limit) {
     this.gateways = gateways;
     this.limit = limit;
-    request = Request.of("POST", path).with("batch", "");
+    request = GatewayRequest.of("POST", path).with("batch", "");
   }
 
   void add(byte[] key, byte[] value) {
@@ -72,7 +71,7 @@ final class Batches {
     String line =
         "{\"path\":\"%s\",\"value\":\"%s\",\"idempotency_key\":\"%s\"}\n"
             .formatted(
-                Request.quote(key),
+                GatewayRequest.quote(key),
                 Base64.getEncoder().encodeToString(value),
                 String.valueOf(JsonStringEncoder.getInstance().quoteAsString(idempotencyKey)));
     add(new Item(line.getBytes(UTF_8), Optional.of(idempotencyKey)));
@@ -123,13 +122,13 @@ final class Batches {
     size = 0;
   }
 
-  private Request filled() {
+  private GatewayRequest filled() {
     ByteArrayOutputStream body = new ByteArrayOutputStream(size);
     batch.forEach(item -> body.writeBytes(item.bytes()));
     return request
         .withHeader("Content-Type", type)
         .withHeader("Idempotency-Key", once)
-        .withBody(BodyPublishers.ofByteArray(body.toByteArray()));
+        .withBody(RequestBody.of(body.toByteArray()));
   }
 
   private String keyOf(int item) {
@@ -140,7 +139,7 @@ final class Batches {
    * Reads the answers, and fails if an item may be stored by another attempt. Returns whether
    * earlier attempts surely did nothing.
    */
-  private boolean readAnswers(Reply reply) throws IOException {
+  private boolean readAnswers(GatewayResponse reply) throws IOException {
     List<PutResult> found = new ArrayList<>();
     ReadException passing = null;
     boolean isAtFailure = false;

@@ -1,7 +1,5 @@
 package dev.ringo.httpclient;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import dev.ringo.httpclient.CreateResult.AlreadyExists;
 import dev.ringo.httpclient.CreateResult.CreateFailed;
 import dev.ringo.httpclient.CreateResult.Created;
@@ -11,13 +9,12 @@ import dev.ringo.httpclient.DeleteResult.UnknownDeletion;
 import dev.ringo.httpclient.PutResult.NotStored;
 import dev.ringo.httpclient.PutResult.Stored;
 import dev.ringo.httpclient.PutResult.Unknown;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +50,7 @@ public final class Domain<K, V> {
   public record Item<K, V>(K key, V value) {}
 
   Domain(Gateways gateways, Settings settings, byte[] name, Codec<K> keys, Codec<V> values) {
-    this(gateways, settings, "/mon/data/" + Request.segment(name), keys, values, Map.of());
+    this(gateways, settings, "/mon/data/" + GatewayRequest.segment(name), keys, values, Map.of());
   }
 
   private Domain(
@@ -98,8 +95,8 @@ public final class Domain<K, V> {
     return new Domain<>(gateways, settings, path, keys, values, more);
   }
 
-  private Request read(String target) {
-    Request request = Request.of("GET", target);
+  private GatewayRequest read(String target) {
+    GatewayRequest request = GatewayRequest.of("GET", target);
     for (Map.Entry<String, String> parameter : reads.entrySet()) {
       request = request.with(parameter.getKey(), parameter.getValue());
     }
@@ -108,7 +105,7 @@ public final class Domain<K, V> {
 
   /** Creates the domain with the cluster's default number of replicas. */
   public CreateResult create() {
-    return create(Request.of("POST", path).with("create", ""));
+    return create(GatewayRequest.of("POST", path).with("create", ""));
   }
 
   /**
@@ -117,10 +114,10 @@ public final class Domain<K, V> {
    * @param replicas the total number of replicas, 1 to 100
    */
   public CreateResult create(int replicas) {
-    return create(Request.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
+    return create(GatewayRequest.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
   }
 
-  private CreateResult create(Request request) {
+  private CreateResult create(GatewayRequest request) {
     try {
       acknowledged(request, Duration.ZERO);
       return new Created();
@@ -138,7 +135,7 @@ public final class Domain<K, V> {
 
   static DeleteResult delete(Gateways gateways, String path, Duration limit) {
     try {
-      gateways.call(Request.of("DELETE", path).once(), limit, Reply::readAllBytes);
+      gateways.call(GatewayRequest.of("DELETE", path).once(), limit, GatewayResponse::readAllBytes);
       return new Deleted();
     } catch (ReadException failed) {
       return failed.isSurelyNotDone
@@ -156,7 +153,7 @@ public final class Domain<K, V> {
    * Adds a value, unless a put with the same idempotency key has added it in the last ten minutes.
    */
   public PutResult put(K key, V value, String idempotencyKey) {
-    return putBody(key, BodyPublishers.ofByteArray(values.encode(value)), idempotencyKey);
+    return putBody(key, RequestBody.of(values.encode(value)), idempotencyKey);
   }
 
   /**
@@ -166,17 +163,27 @@ public final class Domain<K, V> {
    */
   public PutResult putLarge(K key, BodyPublisher body) {
     // A pipe has the length 0 until it is read.
-    BodyPublisher whole = body.contentLength() == 0 ? BodyPublishers.fromPublisher(body) : body;
-    return putBody(key, whole, UUID.randomUUID().toString());
+    long length = body.contentLength() > 0 ? body.contentLength() : RequestBody.UNKNOWN_LENGTH;
+    Duration timeout = settings.writeTimeout().plus(uploadTime(length));
+    RequestBody content = new RequestBody(length, new PublisherWriter(body, timeout));
+    return putBody(key, content, UUID.randomUUID().toString());
   }
 
-  private PutResult putBody(K key, BodyPublisher body, String idempotencyKey) {
-    Request request =
-        Request.of("POST", pathOf(key))
+  private static Duration uploadTime(long length) {
+    return length < 0 ? UNKNOWN_LENGTH : Duration.ofSeconds(length / BYTES_A_SECOND);
+  }
+
+  private PutResult putBody(K key, RequestBody body, String idempotencyKey) {
+    // The clients in other languages cannot send such a key, so none of them accepts it.
+    if (idempotencyKey.chars().anyMatch(character -> character > '~')) {
+      throw new IllegalArgumentException(
+          "Idempotency-Key must contain only ASCII characters, not " + idempotencyKey);
+    }
+    GatewayRequest request =
+        GatewayRequest.of("POST", pathOf(key))
             .withHeader("Idempotency-Key", idempotencyKey)
             .withBody(body);
-    long length = body.contentLength();
-    Duration more = length < 0 ? UNKNOWN_LENGTH : Duration.ofSeconds(length / BYTES_A_SECOND);
+    Duration more = uploadTime(body.length());
     try {
       return new Stored((String) acknowledged(request, more).get(3));
     } catch (ReadException failed) {
@@ -218,7 +225,7 @@ public final class Domain<K, V> {
   /** All values of a key. */
   public ValuesResult<V> get(K key) {
     try {
-      Request request = read(pathOf(key));
+      GatewayRequest request = read(pathOf(key));
       return new ValuesResult.Found<>(
           gateways.call(request, settings.readTimeout(), this::valuesIn));
     } catch (ReadException failed) {
@@ -226,28 +233,21 @@ public final class Domain<K, V> {
     }
   }
 
-  private List<V> valuesIn(Reply reply) throws IOException {
-    List<V> found = new ArrayList<>();
-    // Each value is <length> ok <bytes>, with nothing in between.
-    for (byte[] length = reply.readUntil(' '); length.length > 0; length = reply.readUntil(' ')) {
-      String word = new String(reply.readUntil(' '), US_ASCII);
-      int size = Integer.parseInt(new String(length, US_ASCII));
-      byte[] value = reply.readNBytes(size);
-      if (!word.equals("ok") || value.length < size) {
-        throw ReadException.cutOff();
-      }
-      found.add(values.decode(value));
+  private List<V> valuesIn(GatewayResponse reply) throws IOException {
+    try {
+      return new ValueListDecoder(reply).readAll().stream().map(values::decode).toList();
+    } catch (EOFException e) {
+      throw ReadException.cutOff();
     }
-    return found;
   }
 
   /** The first value of a key, which never changes. */
   public ValueResult<V> getOne(K key) {
-    Request request = read(pathOf(key)).with("single", "");
+    GatewayRequest request = read(pathOf(key)).with("single", "");
     return valueOf(() -> gateways.call(request, settings.readTimeout(), this::single));
   }
 
-  private ValueResult<V> single(Reply reply) throws IOException {
+  private ValueResult<V> single(GatewayResponse reply) throws IOException {
     return new ValueResult.Found<>(values.decode(reply.readAllBytes()), 0);
   }
 
@@ -280,26 +280,26 @@ public final class Domain<K, V> {
 
   /** The keys that begin with a prefix. */
   public Stream<K> keys(K prefix) throws ReadException {
-    return keys(gateways, settings, path, Request.quote(keys.encode(prefix)), "", keys);
+    return keys(gateways, settings, path, GatewayRequest.quote(keys.encode(prefix)), "", keys);
   }
 
   /** The keys that begin with a prefix and come after a key. */
   public Stream<K> keys(K prefix, K after) throws ReadException {
-    String last = "after=" + Request.quote(keys.encode(after));
-    return keys(gateways, settings, path, Request.quote(keys.encode(prefix)), last, keys);
+    String last = "after=" + GatewayRequest.quote(keys.encode(after));
+    return keys(gateways, settings, path, GatewayRequest.quote(keys.encode(prefix)), last, keys);
   }
 
   static <K> Stream<K> keys(
       Gateways gateways, Settings settings, String path, String prefix, String after, Codec<K> keys)
       throws ReadException {
-    Request request = Request.of("GET", path).with("keys", "").withQuoted("prefix=" + prefix);
+    GatewayRequest request = GatewayRequest.of("GET", path).with("keys", "").withQuoted("prefix=" + prefix);
     Duration limit = settings.readTimeout();
     Listing.Place place = line -> "after=" + line.get("path");
     return Listing.open(gateways, request, after, limit, limit, place, line -> keyOf(line, keys));
   }
 
   static <K> K keyOf(Map<?, ?> line, Codec<K> keys) {
-    return keys.decode(Request.unquote(line.get("path")));
+    return keys.decode(GatewayRequest.unquote(line.get("path")));
   }
 
   /** All entries in the order of their puts. Close the stream if you do not read it to its end. */
@@ -318,8 +318,8 @@ public final class Domain<K, V> {
    * @param from a place before it: the nearer, the less there is to look through
    */
   public String end(String from) throws ReadException {
-    Request request =
-        Request.of("GET", path)
+    GatewayRequest request =
+        GatewayRequest.of("GET", path)
             .withQuoted("from=" + from)
             .with("since", AFTER_ALL)
             .withHeader("Accept", "application/x-ndjson");
@@ -347,7 +347,7 @@ public final class Domain<K, V> {
     return entries(from, read(path).with("follow", ""), SILENCE);
   }
 
-  private Stream<Entry<K, V>> entries(String from, Request request, Duration pause)
+  private Stream<Entry<K, V>> entries(String from, GatewayRequest request, Duration pause)
       throws ReadException {
     return Listing.open(
             gateways,
@@ -373,11 +373,11 @@ public final class Domain<K, V> {
   }
 
   private String pathOf(K key) {
-    return path + "/" + Request.segment(keys.encode(key));
+    return path + "/" + GatewayRequest.segment(keys.encode(key));
   }
 
   /** The answer to a write, {@code ["ok", …]}. */
-  private List<?> acknowledged(Request request, Duration more) throws ReadException {
+  private List<?> acknowledged(GatewayRequest request, Duration more) throws ReadException {
     return gateways.call(
         request,
         settings.writeTimeout().plus(more),

@@ -26,20 +26,20 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
   private static final long RESUME_PAUSE = 200;
 
   private final Gateways gateways;
-  private final Request request;
+  private final GatewayRequest request;
   private final Duration limit;
   private final Duration pause;
   private final Place place;
   private final boolean isWatch;
   private String next;
-  private Reply reply;
+  private GatewayResponse reply;
 
   /** The time of the first failure since the last item or sign of life. */
   private OptionalLong failingSince = OptionalLong.empty();
 
   private Listing(
       Gateways gateways,
-      Request request,
+      GatewayRequest request,
       String next,
       Duration limit,
       Duration pause,
@@ -63,7 +63,7 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
    */
   static <T> Stream<T> open(
       Gateways gateways,
-      Request request,
+      GatewayRequest request,
       String next,
       Duration limit,
       Duration pause,
@@ -76,8 +76,8 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
   }
 
   private void connect() throws ReadException {
-    UnaryOperator<Request> from = given -> next.isEmpty() ? given : given.withQuoted(next);
-    reply = gateways.call(from.apply(request), limit, opened -> opened.withPause(pause));
+    UnaryOperator<GatewayRequest> from = given -> next.isEmpty() ? given : given.withQuoted(next);
+    reply = gateways.call(from.apply(request), limit, opened -> opened.withIdleTimeout(pause));
   }
 
   @Override

@@ -67,7 +67,7 @@ public final class Ringo {
 
   private <T> T json(String path, Class<T> type) throws ReadException {
     return gateways.call(
-        Request.of("GET", path),
+        GatewayRequest.of("GET", path),
         settings.readTimeout(),
         reply -> type.cast(Json.parse(reply.readAllBytes())));
   }

@@ -12,7 +12,6 @@ import dev.ringo.httpclient.WriteResult.NotWritten;
 import dev.ringo.httpclient.WriteResult.UnknownWrite;
 import dev.ringo.httpclient.WriteResult.Written;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -37,12 +36,12 @@ public final class Table<K, V> {
     this.settings = settings;
     this.keys = keys;
     this.values = values;
-    path = "/mon/table/" + Request.segment(name);
+    path = "/mon/table/" + GatewayRequest.segment(name);
   }
 
   /** Creates the table with the cluster's default number of replicas. */
   public CreateResult create() {
-    return create(Request.of("POST", path).with("create", ""));
+    return create(GatewayRequest.of("POST", path).with("create", ""));
   }
 
   /**
@@ -51,12 +50,12 @@ public final class Table<K, V> {
    * @param replicas the total number of replicas, 1 to 100
    */
   public CreateResult create(int replicas) {
-    return create(Request.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
+    return create(GatewayRequest.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
   }
 
-  private CreateResult create(Request request) {
+  private CreateResult create(GatewayRequest request) {
     try {
-      gateways.call(request, settings.writeTimeout(), Reply::readAllBytes);
+      gateways.call(request, settings.writeTimeout(), GatewayResponse::readAllBytes);
       return new Created();
     } catch (ReadException failed) {
       return failed.failure().code().equals("table-exists")
@@ -72,26 +71,26 @@ public final class Table<K, V> {
 
   /** The value of a key with its version. */
   public ValueResult<V> get(K key) {
-    return get(Request.of("GET", pathOf(key)));
+    return get(GatewayRequest.of("GET", pathOf(key)));
   }
 
   /** The same from the nearest copy: quicker, but the value may be an older one. */
   public ValueResult<V> getFromAnyCopy(K key) {
-    return get(Request.of("GET", pathOf(key)).with("read", "any"));
+    return get(GatewayRequest.of("GET", pathOf(key)).with("read", "any"));
   }
 
-  private ValueResult<V> get(Request request) {
+  private ValueResult<V> get(GatewayRequest request) {
     return Domain.valueOf(() -> gateways.call(request, settings.readTimeout(), this::versioned));
   }
 
-  private ValueResult<V> versioned(Reply reply) throws IOException {
+  private ValueResult<V> versioned(GatewayResponse reply) throws IOException {
     String version = reply.headers.firstValue("ETag").orElse("").replace("\"", "");
     return new ValueResult.Found<>(values.decode(reply.readAllBytes()), Long.parseLong(version));
   }
 
   /** Sets a key, whatever it holds. */
   public WriteResult put(K key, V value) {
-    return write(withValue(Request.of("PUT", pathOf(key)), value));
+    return write(withValue(GatewayRequest.of("PUT", pathOf(key)), value));
   }
 
   /**
@@ -100,7 +99,7 @@ public final class Table<K, V> {
    * @param version 0 if the key must have no value
    */
   public WriteResult putIf(long version, K key, V value) {
-    Request request = withValue(Request.of("PUT", pathOf(key)), value);
+    GatewayRequest request = withValue(GatewayRequest.of("PUT", pathOf(key)), value);
     return write(
         version == 0
             ? request.withHeader("If-None-Match", "*")
@@ -108,20 +107,20 @@ public final class Table<K, V> {
   }
 
   public WriteResult delete(K key) {
-    return write(Request.of("DELETE", pathOf(key)));
+    return write(GatewayRequest.of("DELETE", pathOf(key)));
   }
 
   /** Deletes a key if it has a version. */
   public WriteResult deleteIf(long version, K key) {
-    return write(Request.of("DELETE", pathOf(key)).withHeader("If-Match", "\"" + version + "\""));
+    return write(GatewayRequest.of("DELETE", pathOf(key)).withHeader("If-Match", "\"" + version + "\""));
   }
 
-  private Request withValue(Request request, V value) {
-    return request.withBody(BodyPublishers.ofByteArray(values.encode(value)));
+  private GatewayRequest withValue(GatewayRequest request, V value) {
+    return request.withBody(RequestBody.of(values.encode(value)));
   }
 
   /** Repeats a write only if it was surely not done: somebody may have changed the key since. */
-  private WriteResult write(Request request) {
+  private WriteResult write(GatewayRequest request) {
     try {
       return new Written(
           gateways.call(
@@ -142,7 +141,7 @@ public final class Table<K, V> {
   public Stream<Item<K, V>> entries() throws ReadException {
     return Listing.open(
         gateways,
-        Request.of("GET", path),
+        GatewayRequest.of("GET", path),
         "",
         settings.readTimeout(),
         settings.readTimeout(),
@@ -156,7 +155,7 @@ public final class Table<K, V> {
 
   /** The keys that begin with a prefix, in the order of their bytes. */
   public Stream<K> keys(K prefix) throws ReadException {
-    String quoted = Request.quote(keys.encode(prefix));
+    String quoted = GatewayRequest.quote(keys.encode(prefix));
     return Domain.keys(gateways, settings, path, quoted, "", keys);
   }
 
@@ -177,7 +176,7 @@ public final class Table<K, V> {
   private Stream<TableChange<K, V>> watchAt(String watched, String from) throws ReadException {
     return Listing.open(
         gateways,
-        Request.of("GET", watched).with("watch", "").withHeader("Accept", "text/event-stream"),
+        GatewayRequest.of("GET", watched).with("watch", "").withHeader("Accept", "text/event-stream"),
         "from=" + from,
         settings.readTimeout(),
         Domain.SILENCE,
@@ -211,6 +210,6 @@ public final class Table<K, V> {
   }
 
   private String pathOf(K key) {
-    return path + "/" + Request.segment(keys.encode(key));
+    return path + "/" + GatewayRequest.segment(keys.encode(key));
   }
 }

@@ -7,19 +7,19 @@ import java.io.InputStream;
 final class ValueStream extends InputStream {
 
   private final Gateways gateways;
-  private final Request request;
+  private final GatewayRequest request;
   private final Settings settings;
-  private Reply reply;
+  private GatewayResponse reply;
   private long place;
   private long lastFailure = -1;
 
-  ValueStream(Gateways gateways, Request request, Settings settings) throws ReadException {
+  ValueStream(Gateways gateways, GatewayRequest request, Settings settings) throws ReadException {
     this.gateways = gateways;
     this.request = request;
     this.settings = settings;
     reply =
         gateways.call(
-            request, settings.readTimeout(), opened -> opened.withPause(settings.readTimeout()));
+            request, settings.readTimeout(), opened -> opened.withIdleTimeout(settings.readTimeout()));
   }
 
   @Override
@@ -47,10 +47,10 @@ final class ValueStream extends InputStream {
 
   private void goOn(ReadException failed) throws ReadException {
     String tag = reply.headers.firstValue("ETag").orElseThrow(() -> failed);
-    Request rest = request.withHeader("Range", "bytes=" + place + "-").withHeader("If-Range", tag);
+    GatewayRequest rest = request.withHeader("Range", "bytes=" + place + "-").withHeader("If-Range", tag);
     reply =
         gateways.call(
-            rest, settings.readTimeout(), opened -> opened.withPause(settings.readTimeout()));
+            rest, settings.readTimeout(), opened -> opened.withIdleTimeout(settings.readTimeout()));
     if (reply.status != 206) {
       reply.close();
       throw new ReadException(

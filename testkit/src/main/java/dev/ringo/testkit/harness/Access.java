@@ -1,6 +1,5 @@
 package dev.ringo.testkit.harness;
 
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -14,10 +13,5 @@ public record Access(SSLContext trust, String token) {
   /** Returns the value of the header {@code Authorization}. */
   public String authorization() {
     return "Bearer " + token;
-  }
-
-  void applyTo(HttpsURLConnection connection) {
-    connection.setSSLSocketFactory(trust.getSocketFactory());
-    connection.setRequestProperty("Authorization", authorization());
   }
 }

@@ -1,18 +1,20 @@
 package dev.ringo.testkit.harness;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.httpclient.GatewayRequest;
+import dev.ringo.httpclient.GatewayResponse;
+import dev.ringo.httpclient.GatewayTransport;
+import dev.ringo.httpclient.ReadException;
+import dev.ringo.httpclient.RequestBody;
+import dev.ringo.httpclient.TransportException;
+import dev.ringo.httpclient.ValueListDecoder;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +24,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -44,14 +45,14 @@ public final class GatewayClient {
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final Pattern OWNER = Pattern.compile("ringo-(\\p{XDigit}{32})@");
-  private static final HttpClient PLAIN = builder().build();
+  private static final GatewayTransport PLAIN = new GatewayTransport(Optional.empty(), CONNECT);
 
   private final Supplier<List<URI>> gateways;
   private final String domain;
   private final DomainHistory history;
   private final Duration limit;
   private final Optional<Access> access;
-  private final HttpClient http;
+  private final GatewayTransport transport;
   private int next = ThreadLocalRandom.current().nextInt(1_000);
 
   /** Creates a client. Each attempt asks for the gateways, and each operation has a time limit. */
@@ -67,7 +68,7 @@ public final class GatewayClient {
       Duration limit,
       Optional<Access> access) {
     this.access = access;
-    this.http = access.map(client -> builder().sslContext(client.trust()).build()).orElse(PLAIN);
+    this.transport = access.map(client -> new GatewayTransport(Optional.of(client.trust()), CONNECT)).orElse(PLAIN);
     this.gateways = gateways;
     this.domain = domain;
     this.history = history;
@@ -85,10 +86,6 @@ public final class GatewayClient {
         cluster.access());
   }
 
-  private static HttpClient.Builder builder() {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
-  }
-
   public Optional<NodeId> create() {
     return create("");
   }
@@ -101,15 +98,10 @@ public final class GatewayClient {
     long deadline = deadline();
     String last = "no gateway";
     while (System.nanoTime() < deadline) {
-      try {
-        HttpResponse<byte[]> response =
-            send(
-                "",
-                "create&" + parameters,
-                CREATE_AT_GATEWAY,
-                request -> request.POST(BodyPublishers.noBody()));
+      try (GatewayResponse response =
+          send(request("POST", "", "create&" + parameters), CREATE_AT_GATEWAY)) {
         last = text(response);
-        if (response.statusCode() == 200) {
+        if (response.status() == 200) {
           return OWNER
               .matcher(last)
               .results()
@@ -137,23 +129,22 @@ public final class GatewayClient {
   }
 
   private Outcome putWithin(long deadline, String key, String value) {
-    BodyPublisher body = BodyPublishers.ofByteArray(value.getBytes(StandardCharsets.ISO_8859_1));
-    String idempotencyKey = UUID.randomUUID().toString();
+    GatewayRequest request =
+        request("POST", "/" + encoded(key), "")
+            .withHeader("Idempotency-Key", UUID.randomUUID().toString())
+            .withBody(RequestBody.of(value.getBytes(StandardCharsets.ISO_8859_1)));
     boolean clear = true;
     while (System.nanoTime() < deadline) {
-      try {
-        HttpResponse<byte[]> response =
-            send(
-                "/" + encoded(key),
-                "",
-                ATTEMPT_AT_GATEWAY,
-                request -> request.POST(body).header("Idempotency-Key", idempotencyKey));
-        if (response.statusCode() == 200 && text(response).startsWith("[\"ok\"")) {
+      try (GatewayResponse response = send(request, ATTEMPT_AT_GATEWAY)) {
+        String body = text(response);
+        if (response.status() == 200 && body.startsWith("[\"ok\"")) {
           return Outcome.STORED;
         }
         clear &= isRefused(response);
       } catch (ConnectException e) {
         // The request was not sent.
+      } catch (TransportException e) {
+        clear &= !e.mayHaveBeenSent();
       } catch (IOException e) {
         clear = false;
       }
@@ -162,8 +153,8 @@ public final class GatewayClient {
     return clear ? Outcome.NOT_STORED : Outcome.UNKNOWN;
   }
 
-  private static boolean isRefused(HttpResponse<byte[]> response) {
-    String result = response.headers().firstValue("Ringo-Result").orElse("unknown");
+  private static boolean isRefused(GatewayResponse response) {
+    String result = response.header("Ringo-Result").orElse("unknown");
     return result.equals("not-stored") || result.equals("no-such-domain");
   }
 
@@ -196,12 +187,26 @@ public final class GatewayClient {
   }
 
   private Optional<List<String>> tryToGet(String key, String parameters) {
-    try {
-      HttpResponse<byte[]> response =
-          send("/" + encoded(key), parameters, ATTEMPT_AT_GATEWAY, request -> request);
-      return response.statusCode() == 200 ? ValueList.parse(text(response)) : Optional.empty();
+    try (GatewayResponse response =
+        send(request("GET", "/" + encoded(key), parameters), ATTEMPT_AT_GATEWAY)) {
+      return response.status() == 200 ? decodeValues(response.readAllBytes()) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Decodes a complete response body. Returns empty if the gateway could not read all values. A
+   * malformed body becomes a value that was never put, so that the history check reports it.
+   */
+  static Optional<List<String>> decodeValues(byte[] body) {
+    try {
+      List<byte[]> values = new ValueListDecoder(new ByteArrayInputStream(body)).readAll();
+      return Optional.of(values.stream().map(GatewayClient::latin1).toList());
+    } catch (ReadException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(List.of("malformed response: " + latin1(body)));
     }
   }
 
@@ -218,32 +223,35 @@ public final class GatewayClient {
     LockSupport.parkNanos(PAUSE);
   }
 
-  private HttpResponse<byte[]> send(
-      String key, String parameters, Duration atGateway, UnaryOperator<HttpRequest.Builder> method)
-      throws IOException {
+  private GatewayRequest request(String method, String key, String parameters) {
+    GatewayRequest request =
+        GatewayRequest.of(method, "/mon/data/" + encoded(domain) + key + "?" + parameters);
+    return access.map(Access::token).map(request::withToken).orElse(request);
+  }
+
+  /** Makes a single attempt at the current gateway. */
+  private GatewayResponse send(GatewayRequest request, Duration atGateway) throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new IllegalStateException("interrupted");
+    }
     List<URI> known = gateways.get();
     if (known.isEmpty()) {
       throw new ConnectException("there is no gateway");
     }
     URI gateway = known.get(next % known.size());
-    String path = "/mon/data/" + encoded(domain) + key;
-    String target = path + "?" + parameters + "&timeout=" + atGateway.toMillis();
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(gateway.resolve(target)).timeout(atGateway.plus(MORE));
-    access.ifPresent(client -> request.header("Authorization", client.authorization()));
-    try {
-      return http.send(method.apply(request).build(), BodyHandlers.ofByteArray());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
+    GatewayRequest timed = request.with("timeout", Long.toString(atGateway.toMillis()));
+    return transport.send(gateway, timed, atGateway.plus(MORE));
   }
 
   private static String encoded(String name) {
     return PercentEncoding.encode(name.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  private static String text(HttpResponse<byte[]> response) {
-    return new String(response.body(), StandardCharsets.ISO_8859_1);
+  private static String text(GatewayResponse response) throws IOException {
+    return latin1(response.readAllBytes());
+  }
+
+  private static String latin1(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 }

@@ -2,12 +2,13 @@ package dev.ringo.testkit.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.httpclient.GatewayRequest;
+import dev.ringo.httpclient.GatewayResponse;
+import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.HttpsURLConnection;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -30,12 +30,13 @@ public final class ProcessNode {
   /** Exceeds ringo.node.stop-timeout. */
   private static final Duration TERMINATE_LIMIT = Duration.ofMinutes(3);
 
-  private static final int ANSWER_MILLIS = 30_000;
+  private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(30);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final NodeId id;
   private final Place place;
   private final Optional<Access> access;
+  private final GatewayTransport transport;
   private final Process process;
   private final Path output;
   private final Path log;
@@ -45,6 +46,7 @@ public final class ProcessNode {
     this.id = id;
     this.place = place;
     this.access = access;
+    this.transport = new GatewayTransport(access.map(Access::trust), HTTP_TIMEOUT);
     this.process = process;
     this.output = output;
     this.log = log;
@@ -116,12 +118,13 @@ public final class ProcessNode {
 
   /** Sends a GET to the node's gateway, and returns the JSON in the answer. */
   public JsonNode get(String path) throws IOException {
-    URLConnection connection = gateway().resolve(path).toURL().openConnection();
-    connection.setConnectTimeout(ANSWER_MILLIS);
-    connection.setReadTimeout(ANSWER_MILLIS);
-    access.ifPresent(client -> client.applyTo((HttpsURLConnection) connection));
-    try (InputStream answer = connection.getInputStream()) {
-      return JSON.readTree(answer);
+    GatewayRequest anonymous = GatewayRequest.of("GET", path);
+    GatewayRequest request = access.map(Access::token).map(anonymous::withToken).orElse(anonymous);
+    try (GatewayResponse response = transport.send(gateway(), request, HTTP_TIMEOUT)) {
+      if (response.status() / 100 != 2) {
+        throw new IOException(request + " returned status " + response.status());
+      }
+      return JSON.readTree(response.readAllBytes());
     }
   }
 

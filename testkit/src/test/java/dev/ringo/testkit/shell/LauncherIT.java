@@ -150,7 +150,7 @@ final class LauncherIT {
     String[] put = {"put", "d", "ä", "v", "--url", "http://127.0.0.1:1"};
     try (Launcher client = Launcher.start(directory, put)) {
       assertThat(client.awaitEnd()).isEqualTo(1);
-      assertThat(client.err()).contains("no gateway answers").hasLineCount(1);
+      assertThat(client.err()).contains("cannot connect to").hasLineCount(1);
     }
   }
 

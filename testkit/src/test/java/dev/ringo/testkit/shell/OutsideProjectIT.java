@@ -67,6 +67,7 @@ final class OutsideProjectIT {
   static void installRingo() throws IOException {
     install("ringo-bom", "bom");
     install("ringo-parent", ".");
+    install("ringo-http-client", "clients/java");
     for (String module : List.of("core", "journal", "sharding", "http", "node", "testkit")) {
       install("ringo-" + module, module);
     }

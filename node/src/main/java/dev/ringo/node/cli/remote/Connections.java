@@ -28,11 +28,6 @@ public final class Connections<R> implements AutoCloseable {
   private final Deque<Future<R>> underWay = new ArrayDeque<>();
   private final Results<R> results;
 
-  /** Raises the number of connections that the JDK keeps open. Must precede the first request. */
-  public static void keepOpen() {
-    System.getProperties().putIfAbsent("http.maxConnections", String.valueOf(MOST));
-  }
-
   public Connections(Results<R> results) {
     this(MOST, results);
   }

@@ -8,6 +8,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -259,9 +260,10 @@ public final class DomainCommands {
     Request request = gateway.request("HEAD", Paths.item(domain, key) + "?single");
     request.text();
     String tag = request.header("ETag");
-    Instant time = Instant.ofEpochMilli(request.connection.getLastModified());
+    Instant time = Optional.ofNullable(request.header("Last-Modified")).map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from)).orElse(Instant.EPOCH);
+    long size = Optional.ofNullable(request.header("Content-Length")).map(Long::parseLong).orElse(-1L);
     Map<String, Object> fields =
-        Json.object("key", key, "size", request.connection.getContentLengthLong());
+        Json.object("key", key, "size", size);
     if (tag != null) {
       fields.put("id", tag.replace("\"", ""));
     }

@@ -1,28 +1,28 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.httpclient.GatewaySelector;
+import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.rpc.tls.Pem;
 import dev.ringo.rpc.tls.Trust;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine.Option;
 
 /** The gateway that a command uses. If the options name several, uses one until it fails. */
 public final class GatewayClient {
 
-  private static final int CONNECT_MILLIS = 2_000;
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final int LAST_PORT = 65_535;
 
   @Option(
@@ -49,15 +49,13 @@ public final class GatewayClient {
               + " those of the JDK).")
   private Optional<Path> authorities = Optional.empty();
 
-  /** Index of the gateway in use among the named ones. Grows past their number. */
-  private int current;
+  /** Null until the first request, as the options are set after construction. */
+  private GatewaySelector selector;
 
-  private boolean isConnected;
+  private GatewayTransport transport = Request.transport(Optional.empty());
 
-  /** The text of the authorities, and the factory that trusts them; null before the first use. */
+  /** The CA certificates that the transport trusts; null for those of the JDK. */
   private String trustedPem;
-
-  private SSLSocketFactory sockets;
 
   private final Map<Path, String> texts = new HashMap<>();
 
@@ -71,12 +69,18 @@ public final class GatewayClient {
 
   /** Creates a request. Reading its answer sends it. */
   public Request request(String method, String path) {
-    List<URI> all = Stream.of(url.split(",", -1)).map(this::gateway).toList();
-    URI base = all.size() == 1 ? all.get(0) : connected(all);
-    Request request = new Request(method, base, path, token()).whenBroken(() -> leave(base, all));
-    return authorities.isPresent() && base.getScheme().equals("https")
-        ? request.trusting(trusted(authorities.get()))
-        : request;
+    GatewaySelector gateways = selector();
+    URI base = gateways.reachable(PROBE_TIMEOUT);
+    Request request = new Request(transportFor(base), method, base, path);
+    token().ifPresent(token -> request.with("Authorization", "Bearer " + token));
+    return request.whenBroken(() -> gateways.reportFailure(base));
+  }
+
+  private synchronized GatewaySelector selector() {
+    if (selector == null) {
+      selector = new GatewaySelector(Stream.of(url.split(",", -1)).map(this::gateway).toList());
+    }
+    return selector;
   }
 
   /** Fails if the options name several gateways, for a command that is for one node. */
@@ -102,38 +106,19 @@ public final class GatewayClient {
     throw CommandFailure.usage("--url " + url + ": must be http://HOST:PORT or https://HOST:PORT");
   }
 
-  /** Returns the gateway in use, or the next one that accepts a connection. */
-  private synchronized URI connected(List<URI> all) {
-    for (int i = 0; i < all.size() && !isConnected; i++) {
-      URI next = all.get(current % all.size());
-      int port = next.getPort() < 0 ? next.getScheme().equals("https") ? 443 : 80 : next.getPort();
-      try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(next.getHost(), port), CONNECT_MILLIS);
-        isConnected = true;
-      } catch (IOException e) {
-        current++;
-      }
+  /** Reuses the transport, and thus its connections, until the CA file changes. */
+  private synchronized GatewayTransport transportFor(URI base) {
+    if (authorities.isEmpty() || !base.getScheme().equals("https")) {
+      return transport;
     }
-    return all.get(current % all.size());
-  }
-
-  /** Goes on to the next gateway, unless another request has done so. */
-  private synchronized void leave(URI base, List<URI> all) {
-    if (base.equals(all.get(current % all.size()))) {
-      isConnected = false;
-      current++;
-    }
-  }
-
-  /** Keeps the factory, and so its connections, until the authorities in the file change. */
-  private synchronized SSLSocketFactory trusted(Path file) {
+    Path file = authorities.get();
     try {
       String pem = textOf(file);
       if (!pem.equals(trustedPem)) {
-        sockets = ClosableTlsSockets.of(Trust.in(Pem.certificates(pem)).getSocketFactory());
+        transport = Request.transport(Optional.of(Trust.in(Pem.certificates(pem))));
         trustedPem = pem;
       }
-      return sockets;
+      return transport;
     } catch (FileSystemException e) {
       throw CommandFailure.usage("--ca " + CommandFailure.reason(e));
     } catch (IOException | GeneralSecurityException e) {

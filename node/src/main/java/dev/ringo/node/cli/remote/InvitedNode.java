@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.rpc.tls.Authority;
 import dev.ringo.rpc.tls.Invitation;
@@ -22,9 +23,10 @@ public final class InvitedNode {
   /** Fetches the certificate authority from the node that issued the invitation. */
   public static Authority fetch(Invitation invitation) {
     try {
+      GatewayTransport transport =
+          Request.transport(Optional.of(Trust.inFingerprint(invitation.fingerprint())));
       Map<?, ?> reply =
-          new Request("GET", gateway(invitation), "/mon/ring/invitation", Optional.empty())
-              .trusting(Trust.inFingerprint(invitation.fingerprint()).getSocketFactory())
+          new Request(transport, "GET", gateway(invitation), "/mon/ring/invitation")
               .with(Invitation.HEADER, invitation.pass())
               .map();
       return new Authority(

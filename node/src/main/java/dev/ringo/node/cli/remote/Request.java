@@ -1,92 +1,70 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.httpclient.GatewayRequest;
+import dev.ringo.httpclient.GatewayResponse;
+import dev.ringo.httpclient.GatewayTransport;
+import dev.ringo.httpclient.ReadException;
+import dev.ringo.httpclient.RequestBody;
+import dev.ringo.httpclient.TransportException.Kind;
+import dev.ringo.httpclient.TransportException;
 import dev.ringo.node.cli.CommandFailure;
-import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
-import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 
 /**
- * A request to a gateway, and its answer. Errors are {@link CommandFailure}s. Uses {@link
- * HttpURLConnection}, which loads in a fraction of the time of java.net.http.
+ * One request of a command, sent with the Java client's {@link GatewayTransport}. Translates
+ * network failures and error responses into {@link CommandFailure}s.
  */
 public final class Request {
 
-  private static final String BROKE_OFF = "its response was truncated";
-
-  /** Longest wait for an answer, above the longest timeout that a gateway accepts. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(70);
+  /** Exceeds the maximum timeout that a gateway accepts. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(70);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final int MOST_ERROR_BYTES = 4096;
-  private static final int CHUNK_BYTES = 1 << 16;
+  private static final int MAX_ERROR_BYTES = 4096;
 
+  private final GatewayTransport transport;
   private final URI base;
-  private final Optional<String> token;
-  final HttpURLConnection connection;
-  private boolean isSent;
+  private GatewayRequest request;
+  private Duration idleTimeout = IDLE_TIMEOUT;
   private Runnable onBroken = () -> {};
+  private Optional<GatewayResponse> response = Optional.empty();
+  private boolean sent;
+  private boolean unreachable;
+  private boolean outcomeUnknown;
 
-  Request(String method, URI base, String path, Optional<String> token) {
+  Request(GatewayTransport transport, String method, URI base, String path) {
+    this.transport = transport;
     this.base = base;
-    this.token = token;
-    try {
-      connection = (HttpURLConnection) URI.create(base + path).toURL().openConnection();
-      connection.setRequestMethod(method);
-      connection.setDoOutput(!method.equals("GET") && !method.equals("HEAD"));
-      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-      connection.setReadTimeout((int) TIMEOUT.toMillis());
-      if (connection instanceof HttpsURLConnection encrypted) {
-        encrypted.setSSLSocketFactory(ClosableTlsSockets.DEFAULT);
-      }
-      token.ifPresent(secret -> with("Authorization", "Bearer " + secret));
-    } catch (IOException e) {
-      throw explain(e);
-    }
+    request = GatewayRequest.of(method, path);
+  }
+
+  /** Creates a transport that trusts the given CAs, or else those of the JDK. */
+  static GatewayTransport transport(Optional<SSLContext> trust) {
+    return new GatewayTransport(trust, CONNECT_TIMEOUT);
   }
 
   public Request with(String header, String value) {
     try {
-      connection.setRequestProperty(header, value);
+      request = request.withHeader(header, value);
       return this;
     } catch (IllegalArgumentException e) {
-      // Its message has the value, which may be a token.
-      throw CommandFailure.usage(header + " must be a single line of text");
+      throw CommandFailure.usage(e.getMessage());
     }
-  }
-
-  /** Trusts the certificate authorities of a factory instead of those of the JDK. */
-  Request trusting(SSLSocketFactory connections) {
-    if (connection instanceof HttpsURLConnection encrypted) {
-      encrypted.setSSLSocketFactory(ClosableTlsSockets.of(connections));
-    }
-    return this;
   }
 
   /** Sets a function to call when the connection fails. */
@@ -95,13 +73,14 @@ public final class Request {
     return this;
   }
 
-  public Request within(Duration silence) {
-    connection.setReadTimeout((int) silence.toMillis());
+  /** Sets the maximum time without progress. */
+  public Request within(Duration timeout) {
+    idleTimeout = timeout;
     return this;
   }
 
   public Request send(byte[] body) {
-    return send(new ByteArrayInputStream(body), body.length);
+    return send(body.length, out -> out.write(body));
   }
 
   public Request send(Path file) {
@@ -126,41 +105,26 @@ public final class Request {
     }
   }
 
-  /** A function that writes a body while the body is sent. */
-  @FunctionalInterface
-  public interface Writer {
-    void writeTo(OutputStream out) throws IOException;
-  }
-
-  /** Sends a body. Its length is -1 if it is unknown. */
-  public Request send(long length, Writer body) {
-    isSent = true;
-    // The streaming mode also keeps the JDK from resending a request.
-    if (length >= 0) {
-      connection.setFixedLengthStreamingMode(length);
-    } else {
-      connection.setChunkedStreamingMode(CHUNK_BYTES);
-    }
+  /** Sends a body and waits for the response headers. The length is -1 if it is unknown. */
+  public Request send(long length, RequestBody.Writer body) {
+    sent = true;
     try {
-      OutputStream to = new BufferedOutputStream(new LimitedOutput(connection), CHUNK_BYTES);
-      try {
-        body.writeTo(to);
-        to.close();
-      } catch (SocketTimeoutException e) {
-        throw e;
-      } catch (IOException e) {
-        // A gateway may refuse a large value before all of it has arrived.
-        text();
-        throw e;
-      } catch (RuntimeException e) {
-        // The gateway would wait for the rest of the body.
-        connection.disconnect();
-        throw e;
-      }
+      GatewayResponse received =
+          transport.send(base, request.withBody(new RequestBody(length, body)), idleTimeout);
+      response = Optional.of(received);
+      outcomeUnknown = received.header("Ringo-Result").orElse("").equals("unknown");
       return this;
     } catch (IOException e) {
       throw explain(e);
     }
+  }
+
+  /** Returns the response, after sending the request without a body if it has not been sent. */
+  private GatewayResponse response() {
+    if (!sent) {
+      send(new byte[0]);
+    }
+    return response.orElseThrow(() -> new IllegalStateException(request + " has already failed"));
   }
 
   /** Sets a key of a table. An unknown outcome is a temporary failure, as a retry is safe. */
@@ -173,56 +137,36 @@ public final class Request {
     }
   }
 
+  /** Returns the body of a successful response. */
   public InputStream body() {
-    if (connection.getDoOutput() && !isSent) {
-      send(new byte[0]);
+    if (response().status() / 100 != 2) {
+      throw refused();
     }
-    try {
-      if (connection.getResponseCode() / 100 != 2) {
-        throw refused();
-      }
-      return new Body(connection.getInputStream());
-    } catch (IOException e) {
-      throw explain(e);
-    }
+    return new Body(response());
   }
 
-  /** The body of an answer, whose read errors are {@link CommandFailure}s. */
+  /** A response body whose read errors are {@link CommandFailure}s. */
   private final class Body extends FilterInputStream {
-
-    /** The number of bytes that are still to come; negative if the answer does not say it. */
-    private long left =
-        connection.getRequestMethod().equals("HEAD") ? 0 : connection.getContentLengthLong();
 
     Body(InputStream from) {
       super(from);
     }
 
-    /** Returns 0, as the JDK would copy all bytes that have arrived once more otherwise. */
-    @Override
-    public int available() {
-      return 0;
-    }
-
     @Override
     public int read() {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+      try {
+        return in.read();
+      } catch (IOException e) {
+        throw explain(e);
+      }
     }
 
     @Override
     public int read(byte[] to, int offset, int length) {
       try {
-        int read = in.read(to, offset, length);
-        left -= Math.max(0, read);
-        if (read < 0 && left > 0) {
-          // JDK 17 takes the end of a broken connection for that of the answer.
-          throw new EOFException(BROKE_OFF);
-        }
-        return read;
+        return in.read(to, offset, length);
       } catch (IOException e) {
-        // JDK 25 reports it, with a plain IOException.
-        throw explain("Premature EOF".equals(e.getMessage()) ? new EOFException(BROKE_OFF) : e);
+        throw explain(e);
       }
     }
   }
@@ -282,113 +226,96 @@ public final class Request {
 
   /** Returns a header of the answer, or null if it is missing. */
   public String header(String name) {
-    return connection.getHeaderField(name);
+    return response().header(name).orElse(null);
   }
 
+  /** Whether the status is not 404. Discards the body of a 404 response. */
   boolean isFound() {
-    try {
-      return connection.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND;
-    } catch (IOException e) {
-      throw explain(e);
+    boolean found = response().status() != 404;
+    if (!found) {
+      response().close();
     }
+    return found;
   }
 
-  /** Whether nothing listens at the gateway's address. */
+  /** Whether the request failed because nothing listens at the gateway's address. */
   boolean isRefused() {
-    try {
-      connection.getResponseCode();
-      return false;
-    } catch (IOException e) {
-      return e instanceof ConnectException
-          || e instanceof NoRouteToHostException
-          || e instanceof UnknownHostException;
-    }
+    return unreachable;
   }
 
-  /** Whether the gateway may have carried out the request although no answer confirms that. */
+  /** Whether the request may have taken effect although it failed. */
   public boolean isUnknown() {
-    try {
-      return isSent
-          && (connection.getResponseCode() < 0 || "unknown".equals(header("Ringo-Result")));
-    } catch (ConnectException e) {
-      return false;
-    } catch (IOException e) {
-      return true;
-    }
+    return outcomeUnknown;
   }
 
-  private CommandFailure refused() throws IOException {
-    int status = connection.getResponseCode();
-    if (status == HttpURLConnection.HTTP_UNAUTHORIZED && connection.getDoOutput()) {
-      // The JDK drops the body of this reply if the request had one. A GET returns the same error.
-      Request again = new Request("GET", base, "/mon/ring/leave", token);
-      if (connection instanceof HttpsURLConnection encrypted) {
-        again.trusting(encrypted.getSSLSocketFactory());
-      }
-      return again.refused();
-    }
+  private CommandFailure refused() {
+    int status = response().status();
     String text;
-    try (InputStream body = connection.getErrorStream()) {
-      byte[] read = body == null ? new byte[0] : body.readNBytes(MOST_ERROR_BYTES);
-      text = new String(read, StandardCharsets.UTF_8).strip();
+    try (InputStream body = response()) {
+      text = new String(body.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      return explain(e);
+    }
+    if (status / 100 == 3 && header("Location") != null) {
+      return CommandFailure.failed(
+          "%s redirects to %s; pass that gateway with --url".formatted(base, header("Location")));
     }
     String result = String.valueOf(header("Ringo-Result"));
     String code = result.startsWith(Reply.NO_SUCH) ? result : Reply.code(text);
     String words = Reply.message(text);
     String message = words.isEmpty() ? "the gateway answered with status " + status : words;
-    boolean mayPass =
-        status == HttpURLConnection.HTTP_CLIENT_TIMEOUT
-            || status == HttpURLConnection.HTTP_UNAVAILABLE;
-    return Reply.failure(code, message, mayPass);
+    return Reply.failure(code, message, status == 408 || status == 503);
   }
 
-  /** Returns the failure for an error of the connection. */
-  private CommandFailure explain(IOException failure) {
-    onBroken.run();
-    if (failure instanceof ConnectException) {
-      return CommandFailure.temporary(
-          ("no gateway answers at %s (%s); 'ringo start-nodes --in-memory 3' starts three nodes,"
-                  + " --url names another gateway")
-              .formatted(base, failure.getMessage()));
+  /** Records an I/O error, and returns the failure to report. */
+  private CommandFailure explain(IOException error) {
+    if (error instanceof TransportException failure) {
+      onBroken.run();
+      outcomeUnknown = failure.mayHaveBeenSent();
+      unreachable = failure.kind() == Kind.UNREACHABLE || failure.kind() == Kind.UNKNOWN_HOST;
+      return describe(failure.kind(), failure.getMessage());
     }
-    if (failure instanceof UnknownHostException) {
-      return CommandFailure.failed("--url " + base + ": there is no such host");
+    outcomeUnknown = true;
+    if (error instanceof ReadException failure) {
+      onBroken.run();
+      Kind kind =
+          switch (failure.failure().code()) {
+            case "timeout" -> Kind.TIMEOUT;
+            case "interrupted" -> Kind.INTERRUPTED;
+            default -> Kind.CONNECTION_LOST;
+          };
+      return describe(kind, "its response was truncated");
     }
-    if (failure instanceof SSLException) {
-      return explainTls(failure);
-    }
-    return CommandFailure.temporary(
-        failure instanceof SocketTimeoutException
-            ? base + " did not answer in time"
-            : "the connection to %s broke: %s%s"
-                .formatted(
-                    base,
-                    failure.getMessage(),
-                    isEndAtOnce(failure) ? ". Does it encrypt? Then use https://" : ""));
+    return CommandFailure.temporary("the upload was aborted: " + CommandFailure.reason(error));
   }
 
-  /** Whether the connection ended before any answer, as at a gateway that uses TLS. */
-  private boolean isEndAtOnce(IOException failure) {
-    return "http".equals(base.getScheme())
-        && String.valueOf(failure.getMessage()).startsWith("Unexpected end of file");
-  }
-
-  /** A failure of TLS may pass, as when a node stops, unless a certificate was refused. */
-  private CommandFailure explainTls(IOException failure) {
-    String why = String.valueOf(failure.getMessage());
-    if (why.contains("Unsupported or unrecognized SSL message")) {
-      return CommandFailure.failed(base + " does not encrypt: use http:// instead of https://");
-    }
-    if (why.contains("PKIX path") || why.contains("another authority")) {
-      return CommandFailure.failed(
-          ("the certificate of %s is not trusted: name the file with the certificate authority of"
-                  + " the nodes, ca.crt, with --ca FILE or RINGO_CA")
-              .formatted(base));
-    }
-    String message = "no encrypted connection to %s: %s".formatted(base, why);
-    boolean isRefused =
-        Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-            .anyMatch(CertificateException.class::isInstance);
-    return isRefused ? CommandFailure.failed(message) : CommandFailure.temporary(message);
+  private CommandFailure describe(Kind kind, String reason) {
+    String lost = "the connection to %s was lost: %s".formatted(base, reason);
+    String noTls = "TLS handshake failed with %s: %s".formatted(base, reason);
+    return switch (kind) {
+      case UNREACHABLE ->
+          CommandFailure.temporary(
+              ("cannot connect to %s (%s); start a cluster with 'ringo start-nodes --in-memory 3',"
+                      + " or select another gateway with --url")
+                  .formatted(base, reason));
+      case UNKNOWN_HOST -> CommandFailure.failed("--url " + base + ": unknown host");
+      case PLAINTEXT ->
+          CommandFailure.failed(base + " does not use TLS: use http:// instead of https://");
+      case UNTRUSTED ->
+          CommandFailure.failed(
+              reason.contains("PKIX path") || reason.contains("another authority")
+                  ? ("the certificate of %s is not trusted: pass the cluster's CA certificate,"
+                          + " ca.crt, with --ca FILE or RINGO_CA")
+                      .formatted(base)
+                  : noTls);
+      case TLS -> CommandFailure.temporary(noTls);
+      case TIMEOUT -> CommandFailure.temporary(base + " did not respond in time");
+      // A gateway that uses TLS closes plaintext connections without a response.
+      case NO_RESPONSE ->
+          CommandFailure.temporary(
+              lost + (base.getScheme().equals("http") ? ". If the gateway uses TLS, use https://" : ""));
+      case CONNECTION_LOST -> CommandFailure.temporary(lost);
+      case INTERRUPTED -> CommandFailure.failed("interrupted");
+    };
   }
 }

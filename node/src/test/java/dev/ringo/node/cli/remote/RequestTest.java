@@ -26,7 +26,7 @@ final class RequestTest {
   private static CommandFailure failure(String code) {
     try (FakeGateway gateway = new FakeGateway()) {
       gateway.on("GET /a", 503, "{\"code\":\"" + code + "\",\"message\":\"Not now.\"}");
-      Request request = new Request("GET", URI.create(gateway.url()), "/a", Optional.empty());
+      Request request = new Request(Request.transport(Optional.empty()), "GET", URI.create(gateway.url()), "/a");
       return catchThrowableOfType(CommandFailure.class, request::text);
     }
   }
@@ -58,13 +58,13 @@ final class RequestTest {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       node.setSoTimeout(60_000);
       URI base = URI.create("https://127.0.0.1:" + node.getLocalPort());
-      Request request = new Request("GET", base, "/a", Optional.empty());
+      Request request = new Request(Request.transport(Optional.empty()), "GET", base, "/a");
       CompletableFuture<CommandFailure> failure =
           CompletableFuture.supplyAsync(
               () -> catchThrowableOfType(CommandFailure.class, request::text));
       try (Socket client = node.accept()) {
         client.shutdownOutput();
-        assertThat(failure.join()).hasMessageContaining("no encrypted connection");
+        assertThat(failure.join()).hasMessageContaining("TLS handshake failed");
         assertThat(failure.join().isTemporary()).isTrue();
       }
     }
@@ -77,8 +77,7 @@ final class RequestTest {
     OwnCertificates.renew(directory, authority, "192.0.2.1");
     SSLContext certificates = Certificates.in(directory).context();
     try (FakeGateway gateway = new FakeGateway(Optional.of(certificates))) {
-      Request request = new Request("GET", URI.create(gateway.url()), "/a", Optional.empty());
-      request.trusting(certificates.getSocketFactory());
+      Request request = new Request(Request.transport(Optional.of(certificates)), "GET", URI.create(gateway.url()), "/a");
       assertThat(catchThrowableOfType(CommandFailure.class, request::text).isTemporary()).isFalse();
     }
   }
@@ -86,12 +85,11 @@ final class RequestTest {
   private static void leaves(Optional<SSLContext> certificates) {
     try (FakeGateway gateway = new FakeGateway(certificates)) {
       gateway.on("POST /a", exchange -> awaitInterrupt());
-      Request request = new Request("POST", URI.create(gateway.url()), "/a", Optional.empty());
-      certificates.ifPresent(trusted -> request.trusting(trusted.getSocketFactory()));
+      Request request = new Request(Request.transport(certificates), "POST", URI.create(gateway.url()), "/a");
       request.within(Duration.ofSeconds(2));
       CommandFailure failure =
           catchThrowableOfType(CommandFailure.class, () -> request.send(new byte[64 << 20]));
-      assertThat(failure).hasMessageContaining("did not answer in time");
+      assertThat(failure).hasMessageContaining("did not respond in time");
       assertThat(failure.isTemporary()).isTrue();
       assertThat(request.isUnknown()).isTrue();
     }
