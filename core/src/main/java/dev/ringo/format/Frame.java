@@ -85,7 +85,8 @@ public final class Frame {
   private final byte[] bytes;
   private final int offset;
 
-  private Frame(byte[] bytes, int offset) {
+  /** Creates a view without validating the bytes. */
+  Frame(byte[] bytes, int offset) {
     this.bytes = bytes;
     this.offset = offset;
   }
@@ -182,7 +183,7 @@ public final class Frame {
 
   public boolean isIntact() {
     return crc(bytes, offset + BODY_AT, keyLength()) == keyCrc()
-        && crc(bytes, offset + BODY_AT + keyLength(), valueLength()) == word(HEAD_AT + 20);
+        && crc(bytes, offset + BODY_AT + keyLength(), valueLength()) == valueCrc();
   }
 
   static int crc(byte[] bytes, int from, int length) {
@@ -195,7 +196,11 @@ public final class Frame {
     return (int) INT.get(bytes, offset + at);
   }
 
-  private int keyLength() {
+  int valueCrc() {
+    return word(HEAD_AT + 20);
+  }
+
+  int keyLength() {
     return word(HEAD_AT + 16);
   }
 
@@ -227,7 +232,7 @@ public final class Frame {
 
   /** Returns a hash of key and value, which tells apart entries that got the same id by chance. */
   public int contentHash() {
-    return contentHash(keyCrc(), word(HEAD_AT + 20));
+    return contentHash(keyCrc(), valueCrc());
   }
 
   static int contentHash(int keyCrc, int valueCrc) {
@@ -251,7 +256,7 @@ public final class Frame {
 
   /** Returns the value. Fails if its CRC is wrong. */
   public byte[] value() {
-    return body(BODY_AT + keyLength(), valueLength(), word(HEAD_AT + 20), "value");
+    return body(BODY_AT + keyLength(), valueLength(), valueCrc(), "value");
   }
 
   /** Returns the bytes of the whole frame. Fails if the CRC of key or value is wrong. */

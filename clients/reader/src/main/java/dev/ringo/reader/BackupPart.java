@@ -1,5 +1,6 @@
 package dev.ringo.reader;
 
+import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.backup.Encryption;
@@ -13,7 +14,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +163,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
         if (in.isEmpty()) {
           in = Optional.of(open(Path.of(file), keyFile));
         }
-        for (Frame frame = frame(in.get()); !frame.has(Frame.SKIP); frame = frame(in.get())) {
+        for (Frame frame = FrameDecoder.read(in.get()); !frame.has(Frame.SKIP); frame = FrameDecoder.read(in.get())) {
           read++;
           if (!erased.has(frame)) {
             return Optional.of(new BackedUpEntry(frame));
@@ -175,22 +175,6 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
                 .formatted(file, count - read, count, e));
       }
       return Optional.empty();
-    }
-
-    private static Frame frame(InputStream in) throws IOException {
-      byte[] head = in.readNBytes(Frame.OVERHEAD);
-      long length = head.length < Frame.OVERHEAD ? -1 : Frame.lengthAt(head, 0);
-      if (length < 0 || length > Integer.MAX_VALUE - Byte.SIZE) {
-        throw new IOException("expected the start of an entry");
-      }
-      byte[] bytes = Arrays.copyOf(head, (int) length);
-      int rest = bytes.length - head.length;
-      in.readNBytes(bytes, head.length, rest);
-      Frame frame = Frame.at(bytes, 0);
-      if (!frame.isIntact()) {
-        throw new IOException("key or value CRC mismatch");
-      }
-      return frame;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package dev.ringo.format.file;
 
-import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.FrameDecoder.Corrupt;
+import dev.ringo.format.FrameDecoder.Incomplete;
+import dev.ringo.format.FrameDecoder.Intact;
+import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.Frame;
 import java.io.EOFException;
 import java.io.IOException;
@@ -47,18 +50,17 @@ public final class FrameReader {
     damaged = false;
     start = end;
     while (to - start >= Frame.OVERHEAD) {
-      long length = lengthAt(start);
-      if (length > 0 && length <= to - start) {
-        load(start, (int) length);
-        end = start + length;
-        if (isIntact((int) (start - windowAt))) {
-          frame = Frame.at(window, (int) (start - windowAt));
-          return true;
-        }
-        damaged = true;
+      FrameDecoder.Result result = decodeAt(start);
+      if (result instanceof Intact intact) {
+        frame = intact.frame();
+        end = start + frame.length();
+        return true;
+      }
+      damaged = true;
+      if (result instanceof Corrupt corrupt) {
+        end = start + corrupt.length();
         start = end;
       } else {
-        damaged = true;
         start = nextMagic(start + 1);
       }
     }
@@ -67,18 +69,16 @@ public final class FrameReader {
     return false;
   }
 
-  private boolean isIntact(int offset) {
-    try {
-      return Frame.at(window, offset).isIntact();
-    } catch (DamagedEntryException e) {
-      return false;
+  /** Decodes a frame, which remains incomplete if it would extend past the end of the range. */
+  private FrameDecoder.Result decodeAt(long offset) throws IOException {
+    long maxLength = Math.min(to - offset, Integer.MAX_VALUE - WINDOW);
+    FrameDecoder.Result result = new Incomplete(Frame.OVERHEAD);
+    while (result instanceof Incomplete more && more.required() <= maxLength) {
+      load(offset, (int) more.required());
+      int inWindow = (int) (offset - windowAt);
+      result = FrameDecoder.decode(window, inWindow, windowLength - inWindow);
     }
-  }
-
-  private long lengthAt(long place) throws IOException {
-    load(place, Frame.OVERHEAD);
-    long length = Frame.lengthAt(window, (int) (place - windowAt));
-    return length <= Integer.MAX_VALUE - WINDOW ? length : -1;
+    return result;
   }
 
   /** Returns the next place where a frame may begin, or the end. */

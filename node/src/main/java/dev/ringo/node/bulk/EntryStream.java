@@ -1,5 +1,7 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.FrameDecoder.Streamed;
+import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.node.cli.CommandFailure;
@@ -9,13 +11,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32;
 
 /**
  * The entries of a domain as frames (docs/disk-format.md) from a gateway. Frames without an entry
@@ -29,7 +28,6 @@ public final class EntryStream implements Closeable {
 
   private static final byte[] POSITION = "ringo-position".getBytes(StandardCharsets.US_ASCII);
 
-  private static final int HEAD_BYTES = 36;
   private static final int MOST_POSITION_BYTES = 1 << 16;
 
   private final InputStream stream;
@@ -51,26 +49,17 @@ public final class EntryStream implements Closeable {
   public Optional<Entry> next() throws IOException {
     lastValue.transferTo(OutputStream.nullOutputStream());
     while (true) {
-      byte[] bytes = take(HEAD_BYTES, "head");
-      ByteBuffer head = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-      int keyLength = head.getInt(24);
-      require(Frame.lengthAt(bytes, 0) >= 0 && keyLength <= Frame.MAX_KEY_BYTES, "head");
-      byte[] key = take(keyLength, "key");
-      require(Frame.crcOf(key) == head.getInt(20), "key");
-      int length = head.getInt(32);
-      boolean isEntry = (head.getInt(16) & Frame.SKIP) == 0;
-      Value value = new Value(length, head.getInt(28));
-      if (isEntry) {
-        lastValue = length <= MOST_IN_MEMORY ? new ByteArrayInputStream(value.inMemory()) : value;
-        byte[] before = Arrays.copyOf(bytes, HEAD_BYTES + keyLength);
-        System.arraycopy(key, 0, before, HEAD_BYTES, keyLength);
-        EntryId id =
-            new EntryId((long) head.getInt(8) << 32 | Integer.toUnsignedLong(head.getInt(12)));
-        return Optional.of(new Entry(before, id, key, length, lastValue));
+      Streamed frame = FrameDecoder.stream(stream, EntryStream::invalid);
+      int length = frame.valueLength();
+      if (frame.isUserData()) {
+        lastValue =
+            length <= MOST_IN_MEMORY ? new ByteArrayInputStream(readValue(frame)) : frame.value();
+        return Optional.of(new Entry(frame.prefix(), frame.id(), frame.key(), length, lastValue));
+      } else if (length > MOST_POSITION_BYTES) {
+        throw invalid("position");
       }
-      require(length <= MOST_POSITION_BYTES, "position");
-      String position = new String(value.readAllBytes(), StandardCharsets.UTF_8);
-      if (Arrays.equals(key, POSITION) && isEnd(Reply.map(position))) {
+      String position = new String(readValue(frame), StandardCharsets.UTF_8);
+      if (Arrays.equals(frame.key(), POSITION) && isEnd(Reply.map(position))) {
         return Optional.empty();
       }
     }
@@ -89,63 +78,15 @@ public final class EntryStream implements Closeable {
     return position.containsKey("end");
   }
 
-  /** A value, whose CRC is checked after its last byte. */
-  private final class Value extends InputStream {
-
-    private final CRC32 crc = new CRC32();
-    private final int expected;
-    private int left;
-
-    Value(int length, int expected) throws IOException {
-      this.left = length;
-      this.expected = expected;
-      checkEnd();
-    }
-
-    /** Reads the whole value, with fewer copies than readAllBytes makes. */
-    byte[] inMemory() throws IOException {
-      byte[] bytes = new byte[left];
-      readNBytes(bytes, 0, bytes.length);
-      return bytes;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] to, int offset, int length) throws IOException {
-      if (left == 0) {
-        return length == 0 ? 0 : -1;
-      }
-      int read = stream.read(to, offset, Math.min(left, length));
-      require(read >= 0, "value");
-      crc.update(to, offset, read);
-      left -= read;
-      checkEnd();
-      return read;
-    }
-
-    private void checkEnd() throws IOException {
-      if (left == 0) {
-        require((int) crc.getValue() == expected, "value");
-        require(Arrays.equals(take(Frame.MAGIC_BYTES, "end"), Frame.afterValue()), "end");
-      }
-    }
+  /** Reads a value with less copying than {@code readAllBytes}. */
+  private static byte[] readValue(Streamed frame) throws IOException {
+    byte[] value = new byte[frame.valueLength()];
+    frame.value().readNBytes(value, 0, value.length);
+    return value;
   }
 
-  private byte[] take(int length, String what) throws IOException {
-    byte[] bytes = stream.readNBytes(length);
-    require(bytes.length == length, what);
-    return bytes;
-  }
-
-  private static void require(boolean isRight, String what) {
-    if (!isRight) {
-      throw CommandFailure.temporary("an entry has an invalid or incomplete " + what);
-    }
+  private static CommandFailure invalid(String part) {
+    return CommandFailure.temporary("an entry has an invalid or incomplete " + part);
   }
 
   boolean hasPosition() {
