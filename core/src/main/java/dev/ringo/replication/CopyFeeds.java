@@ -1,169 +1,143 @@
 package dev.ringo.replication;
 
+import dev.ringo.replication.ChildProtocol.AdvanceCommit;
+import dev.ringo.replication.ChildProtocol.AppendBatch;
+import dev.ringo.replication.ChildProtocol.BeginReplication;
+import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.ChildProtocol.Command;
+import dev.ringo.replication.ChildProtocol.ConfirmRound;
+import dev.ringo.replication.ChildProtocol.FetchEntries;
+import dev.ringo.replication.ChildProtocol.Report;
 import dev.ringo.replication.Protocol.Claim;
-import dev.ringo.replication.Protocol.Granted;
-import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.TreeMap;
 
 /**
- * The feeds of an {@link Ownership}, one for each copy. The ownership calls the feeds at once.
- * Their reports wait for {@link #deliverReports}, as an effect must not call back into its cause.
+ * The owner's side of the {@link ChildProtocol}. Keeps one child per replica, sends the effects of
+ * an {@link Ownership} to the children as commands, and applies their reports. Messages from a
+ * child that was stopped or replaced are ignored.
  *
- * <p>Pure; one thread at a time. The sharded owner and the simulation extend this class.
+ * <p>Pure and not thread-safe. The sharded entity and the simulation both extend this class.
  */
 public abstract class CopyFeeds implements Ownership.Effects {
-  /** A feed and its way to the copy. A subclass sends the feed's requests. */
-  public abstract static class Link implements CopyFeed.Effects {
-    private final CopyFeeds feeds;
-    private final ReplicaId copy;
-    private final CopyFeed feed;
-    private boolean isClosed;
 
-    @SuppressWarnings("this-escape") // The feed has no effect before it starts.
-    protected Link(CopyFeeds feeds, Claim claim, CopyFeed.Limits limits) {
-      this.feeds = feeds;
-      this.copy = claim.copy();
-      this.feed = new CopyFeed(claim, limits, this);
+  /** The owner's handle to one child. The child has no access to it. */
+  public abstract static class Link {
+    private final ChildId childId;
+
+    protected Link(ChildId childId) {
+      this.childId = childId;
     }
 
-    protected final ReplicaId copy() {
-      return copy;
+    protected final ChildId childId() {
+      return childId;
     }
 
-    protected final CopyFeed feed() {
-      return feed;
+    protected final ReplicaId replica() {
+      return childId.replica();
     }
 
-    /** Returns a step that does nothing once the link is closed, for answers that may be late. */
-    protected final Runnable whileOpen(Runnable step) {
-      return () -> {
-        if (!isClosed) {
-          step.run();
-        }
-      };
+    /** Sends a command to the child asynchronously. */
+    protected abstract void send(Command command);
+
+    /** Stops the child. Reports that it has already sent may still arrive. */
+    protected abstract void stopChild();
+
+    /** Whether the child may fetch now. If not, the request is dropped and must be repeated. */
+    protected boolean admitFetch(long from) {
+      return true;
     }
 
-    protected void close() {
-      isClosed = true;
-    }
+    /** Called with the size of each reply to a fetch. */
+    protected void onFetched(long bytes) {}
 
-    /** Requests the entries from an index on from another copy. May use the ownership. */
-    protected abstract void fetchElsewhere(long from);
+    /** Called before the ownership learns of the replica's progress. */
+    protected void onMatched(long index, boolean full) {}
 
-    private void report(Runnable report) {
-      feeds.reports.add(whileOpen(report));
-    }
-
-    @Override
-    public final void fetch(long from) {
-      report(() -> fetchElsewhere(from));
-    }
-
-    @Override
-    public final void granted(Granted granted) {
-      report(() -> feeds.ownership().granted(copy, granted));
-    }
-
-    @Override
-    public final void gone() {
-      report(() -> feeds.ownership().gone(copy));
-    }
-
-    @Override
-    public final void refused(Epoch promised) {
-      report(() -> feeds.ownership().refused(promised));
-    }
-
-    @Override
-    public void matched(long index, boolean full) {
-      report(() -> feeds.ownership().matched(copy, index, full));
-    }
-
-    @Override
-    public final void confirmed(long round) {
-      report(() -> feeds.ownership().confirmed(copy, round));
+    final void onEntriesMissing(Ownership ownership, long from) {
+      // Sources are chosen round-robin, so only an admitted fetch may choose one.
+      if (ownership.hasSource(replica(), from) && admitFetch(from)) {
+        Quorum.Source source = ownership.source(replica(), from).orElseThrow();
+        send(new FetchEntries(source, from, ownership.liveUpTo(replica())));
+      }
     }
   }
 
   /** Sorted, so that a simulation can be repeated. */
   private final Map<ReplicaId, Link> links = new TreeMap<>();
 
-  private final Queue<Runnable> reports = new ArrayDeque<>();
-
   protected abstract Ownership ownership();
 
-  /** Creates the link to the copy of a claim. */
-  protected abstract Link connect(Claim claim);
+  /** Starts a child that claims a replica. Its id must not have been used before. */
+  protected abstract Link startChild(Claim claim);
 
-  /** Passes the feeds' reports to the ownership. Must be called after each input. */
-  protected final void deliverReports() {
-    while (!reports.isEmpty() && ownership().phase() != Ownership.Phase.LOST) {
-      reports.remove().run();
+  /** Applies a child's report, unless it is stale. */
+  public final void onChildReport(ChildId sender, Report report) {
+    if (isCurrent(sender)) {
+      report.applyTo(ownership(), links.get(sender.replica()));
     }
   }
 
-  /** Returns the feed of a copy; empty if the copy is not fed. */
-  protected final Optional<CopyFeed> feedOf(ReplicaId copy) {
-    return Optional.ofNullable(links.get(copy)).map(Link::feed);
-  }
-
-  /** Whether {@link #tickFeeds} must be called. */
-  protected final boolean isAnyFeedWaiting() {
-    for (Link link : links.values()) {
-      if (link.feed.isWaiting()) {
-        return true;
-      }
+  /**
+   * Resigns the ownership if a current child has failed. The child may have held the only instance
+   * of uncommitted entries, so a replacement could not continue the log in the same epoch.
+   *
+   * @return whether the ownership was resigned
+   */
+  public final boolean onChildFailed(ChildId child) {
+    if (!isCurrent(child)) {
+      return false;
     }
-    return false;
+    ownership().resign();
+    return true;
   }
 
-  /** Resends requests without an answer. Must be called at a fixed period. */
-  protected final void tickFeeds() {
-    links.values().forEach(link -> link.feed.tick());
+  private boolean isCurrent(ChildId child) {
+    Link link = links.get(child.replica());
+    return link != null
+        && link.childId.equals(child)
+        && ownership().phase() != Ownership.Phase.LOST;
   }
 
-  protected final void closeFeeds() {
-    links.values().forEach(Link::close);
+  protected final void stopChildren() {
+    links.values().forEach(Link::stopChild);
     links.clear();
-    reports.clear();
   }
 
   @Override
   public final void open(ReplicaId copy, Claim claim) {
-    Link link = connect(claim);
-    links.put(copy, link);
-    link.feed.start();
+    links.put(copy, startChild(claim));
   }
 
   @Override
   public final void close(ReplicaId copy) {
-    Optional.ofNullable(links.remove(copy)).ifPresent(Link::close);
+    Optional.ofNullable(links.remove(copy)).ifPresent(Link::stopChild);
   }
 
   @Override
   public final void begin(ReplicaId copy, EpochRuns log) {
-    links.get(copy).feed.begin(log);
+    links.get(copy).send(new BeginReplication(log));
   }
 
   @Override
   public void offer(Batch batch) {
-    links.values().forEach(link -> link.feed.offer(batch));
+    broadcast(new AppendBatch(batch));
   }
 
   @Override
   public final void confirm(long round) {
-    links.values().forEach(link -> link.feed.confirm(round));
+    broadcast(new ConfirmRound(round));
   }
 
   @Override
   public void committed(long committed, long byAll) {
-    long heldByFed = ownership().heldByFed();
+    broadcast(new AdvanceCommit(committed, ownership().heldByFed()));
+  }
+
+  private void broadcast(Command command) {
     for (Link link : links.values()) {
-      link.feed.heldByAll(heldByFed);
-      link.feed.committed(committed);
+      link.send(command);
     }
   }
 }

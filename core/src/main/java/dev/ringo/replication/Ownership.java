@@ -73,7 +73,7 @@ public class Ownership extends OwnershipState {
 
     /**
      * Reports the end of the ownership: an owner with a higher epoch has the chunk or, if {@code
-     * by} is this epoch, most copies are gone and the chunk must be claimed again.
+     * by} is this epoch, the owner has resigned and the chunk must be claimed again.
      */
     void lost(Epoch by);
   }
@@ -164,11 +164,16 @@ public class Ownership extends OwnershipState {
     if (phase == Phase.CLAIMING) {
       elect();
     } else if (quorum.isStranded(copies())) {
-      phase = Phase.LOST;
-      effects.lost(epoch);
+      resign();
     } else {
       reconsider();
     }
+  }
+
+  /** Ends this ownership voluntarily, so that the chunk can be claimed in a new epoch. */
+  void resign() {
+    phase = Phase.LOST;
+    effects.lost(epoch);
   }
 
   private boolean elect() {

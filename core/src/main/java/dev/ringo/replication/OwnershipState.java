@@ -240,6 +240,11 @@ abstract class OwnershipState {
     return quorum.source(copy, Math.max(from, liveUpTo(copy)));
   }
 
+  /** Whether {@link #source} would return a replica. */
+  boolean hasSource(ReplicaId replica, long from) {
+    return !quorum.sources(replica, Math.max(from, liveUpTo(replica))).isEmpty();
+  }
+
   /**
    * Returns the index up to which a copy that started empty is fed only from logs that reach that
    * index, without overwritten entries: their deletions may be compacted away in shorter logs.

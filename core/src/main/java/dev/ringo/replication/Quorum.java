@@ -136,13 +136,17 @@ public class Quorum {
     return matched.getOrDefault(copy, 0L);
   }
 
+  /** Returns the other replicas that have the entry at an index. */
+  final List<Source> sources(ReplicaId replica, long index) {
+    return matched.entrySet().stream()
+        .filter(other -> !other.getKey().equals(replica) && other.getValue() >= index)
+        .map(other -> new Source(other.getKey(), other.getValue()))
+        .toList();
+  }
+
   /** See {@link Ownership#source}. */
   final Optional<Source> source(ReplicaId copy, long from) {
-    List<Source> sources =
-        matched.entrySet().stream()
-            .filter(other -> !other.getKey().equals(copy) && other.getValue() >= from)
-            .map(other -> new Source(other.getKey(), other.getValue()))
-            .toList();
+    List<Source> sources = sources(copy, from);
     return sources.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -14,8 +14,11 @@ import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -23,14 +26,12 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.ReplicaHost;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 
 /**
- * The owner of one chunk, a sharded entity: it orders the chunk's appends, sends them to each copy
- * through a {@link ReplicaLink}, and answers a writer when enough copies have persisted its
- * entries.
+ * The sharded entity that owns one chunk. It orders the chunk's appends, sends them to one {@link
+ * ReplicaChild} per replica, and acknowledges a write when enough replicas have persisted it.
  *
  * <pre>
  *   IDLE ──a request──> SURVEYING ──copies found, or created──> OWNING (claims, recovers, serves)
@@ -75,8 +76,12 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    */
   record Answered(Runnable step) implements OwnerMessage {}
 
-  /** An answer or a timer for the feeds of the copies; does nothing if its link is closed. */
-  record FeedStep(Runnable step) implements OwnerMessage, NotInfluenceReceiveTimeout {}
+  /** A report from a replica child. Reports do not keep an idle entity from passivating. */
+  record ChildReport(ChildId sender, ChildProtocol.Report report)
+      implements OwnerMessage, NotInfluenceReceiveTimeout {}
+
+  /** A replica child has terminated without being stopped by this entity. */
+  record ChildTerminated(ChildId child) implements OwnerMessage {}
 
   /** A create after its lookup; {@code sure} if a majority of the catalog has answered. */
   private record LookedUp(CreateChunk create, boolean sure) implements OwnerMessage {}
@@ -113,6 +118,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** The number of claims in a row that were too slow. */
   private int lateClaims;
 
+  private long childrenStarted;
+
   private ChunkOwner(
       ActorContext<OwnerMessage> context,
       TimerScheduler<OwnerMessage> timers,
@@ -148,12 +155,13 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   @Override
   public Receive<OwnerMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(FeedStep.class, this::onFeedStep)
+        .onMessage(ChildReport.class, this::onChildReport)
         .onMessage(Request.class, this::onRequest)
         .onMessage(LookAfter.class, this::onLookAfter)
         .onMessage(LookedUp.class, this::onLookedUp)
         .onMessage(SurveyAnswered.class, this::onSurveyAnswered)
         .onMessage(Answered.class, this::onAnswered)
+        .onMessage(ChildTerminated.class, this::onChildTerminated)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessageEquals(Idle.INSTANCE, this::onIdle)
         .onMessageEquals(Stop.INSTANCE, this::onStop)
@@ -245,7 +253,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
       passivate();
     } else if (finding instanceof Takeover.Claimable claimable) {
-      owned = new OwnedChunk(getContext(), claimable, settings, limits, lateClaims);
+      owned =
+          new OwnedChunk(
+              getContext(), claimable, settings, limits, lateClaims, () -> ++childrenStarted);
     } else if (finding instanceof Takeover.Nowhere) {
       waiting.refuseAsNowhere();
       // Clients may ask for any number of names that do not exist.
@@ -253,10 +263,26 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     }
   }
 
-  private Behavior<OwnerMessage> onFeedStep(FeedStep message) {
+  private Behavior<OwnerMessage> onChildReport(ChildReport message) {
     if (owned != null) {
-      owned.step(message.step());
+      owned.step(() -> owned.onChildReport(message.sender(), message.report()));
       advance();
+    }
+    return this;
+  }
+
+  /** Recovers from a child's failure by claiming a new epoch, which replaces all children. */
+  private Behavior<OwnerMessage> onChildTerminated(ChildTerminated message) {
+    if (owned != null && owned.onChildFailed(message.child())) {
+      getContext()
+          .getLog()
+          .warn(
+              "Child {} of chunk {} terminated unexpectedly; claiming a new epoch",
+              ReplicaChild.actorName(message.child()),
+              owned.info().id());
+      waiting.lookAfter();
+      giveUp();
+      tickSoon();
     }
     return this;
   }

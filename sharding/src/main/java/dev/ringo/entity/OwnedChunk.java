@@ -9,6 +9,7 @@ import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.CopyFeeds;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 
 /**
  * The effects of an {@link Ownership}, which has the rules: the links to the copies, and the {@link
@@ -49,6 +51,7 @@ final class OwnedChunk extends CopyFeeds {
   private final ChunkContext chunk;
   private final CopyPlacement placement;
   private final ChunkService service;
+  private final LongSupplier childIncarnations;
 
   /** This chunk's share of the uncommitted bytes of all owners on the node. */
   private long uncommitted;
@@ -61,20 +64,20 @@ final class OwnedChunk extends CopyFeeds {
 
   private Epoch lostTo = Epoch.NONE;
 
-  /** Whether the timer of the feeds runs. Most feeds are idle. */
-  private boolean isResendScheduled;
-
   /**
    * Claims a chunk, with all copies that were found.
    *
    * @param lateClaims the number of claims before it that were {@link #wasTooSlow too slow}
+   * @param childIncarnations numbers the replica children across all ownerships of the entity
    */
   OwnedChunk(
       ActorContext<OwnerMessage> context,
       Takeover.Claimable found,
       OwnerSettings settings,
       NodeLimits limits,
-      int lateClaims) {
+      int lateClaims,
+      LongSupplier childIncarnations) {
+    this.childIncarnations = childIncarnations;
     this.info = found.info();
     this.id = info.id();
     this.ownership = new Ownership(found.epoch(), info, found.copies(), this);
@@ -162,25 +165,13 @@ final class OwnedChunk extends CopyFeeds {
         || !placement.isSettled();
   }
 
-  /** Takes a step of the ownership or its feeds, and all steps that follow from it. */
+  /** Runs a step of the ownership, and updates the count of uncommitted bytes. */
   void step(Runnable step) {
     if (ownership.uncommittedBytes() == 0) {
       progressNanos = System.nanoTime();
     }
     step.run();
-    deliverReports();
     countUncommitted(ownership.uncommittedBytes());
-    if (!isResendScheduled && isAnyFeedWaiting()) {
-      isResendScheduled = true;
-      ActorContext<OwnerMessage> actor = chunk.actor();
-      actor.scheduleOnce(
-          chunk.settings().resendAfter(), actor.getSelf(), new ChunkOwner.FeedStep(this::resend));
-    }
-  }
-
-  private void resend() {
-    isResendScheduled = false;
-    tickFeeds();
   }
 
   private void countUncommitted(long now) {
@@ -256,14 +247,15 @@ final class OwnedChunk extends CopyFeeds {
     }
     chunk.local().owned().hide(id);
     placement.movesEnd();
-    closeFeeds();
+    stopChildren();
     service.close();
     countUncommitted(0);
   }
 
   @Override
-  protected Link connect(Claim claim) {
-    return new ReplicaLink(this, chunk, claim);
+  protected Link startChild(Claim claim) {
+    ChildId child = new ChildId(claim.epoch(), claim.copy(), childIncarnations.getAsLong());
+    return new ReplicaLink(child, chunk, claim);
   }
 
   @Override

@@ -1,10 +1,8 @@
 package dev.ringo.replica;
 
-import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
-import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
@@ -72,13 +70,6 @@ abstract class CopyActor<S extends CopyState>
     this.node = node;
     this.chunk = chunk;
     this.onUnreadable = onUnreadable;
-  }
-
-  /** Keeps Akka from publishing each event on the event stream, where nothing needs it. */
-  @Override
-  @SuppressWarnings("unchecked")
-  public final Behavior<Command> apply(TypedActorContext<Command> start) {
-    return (Behavior<Command>) createEventSourcedBehavior().withEventPublishing(false);
   }
 
   @Override

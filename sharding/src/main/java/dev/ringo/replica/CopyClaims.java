@@ -40,7 +40,7 @@ record CopyClaims(
   void ask(AskForCopy ask) {
     ChunkId chunk = ask.chunk();
     boolean isLost = !replicas.has(chunk) && keeper.promises().madeFor(chunk).isPresent();
-    if (!keeper.canPromise() || replicas.isHeld(chunk)) {
+    if (!keeper.canPromise() || replicas.state(chunk).withholdsReplies()) {
       return;
     } else if (isLost) {
       replicas.loseIfMade(chunk);
@@ -90,7 +90,7 @@ record CopyClaims(
   void claim(ClaimCopy command) {
     Protocol.Claim claim = command.claim();
     ChunkId chunk = claim.info().id();
-    if (!keeper.canPromise() || replicas.isErasing(chunk) || replicas.isHeld(chunk)) {
+    if (!keeper.canPromise() || replicas.state(chunk).isPendingDeletion() || replicas.state(chunk).withholdsReplies()) {
       return;
     }
     boolean hasCopy = replicas.has(chunk);
@@ -107,7 +107,7 @@ record CopyClaims(
     } else if (keeper.promises().madeFor(chunk).isPresent()) {
       replicas.loseIfMade(chunk);
     } else {
-      replicas.hold(chunk);
+      replicas.beginCreation(chunk);
       keeper.promise(new Promises.Made(chunk, claim.copy()), () -> make(command));
     }
   }

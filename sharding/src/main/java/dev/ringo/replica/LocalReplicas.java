@@ -6,19 +6,16 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.replica.memory.Promises;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.storage.log.IndexKeeper;
+import dev.ringo.replica.ReplicaHost.Step;
+import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.ReplicaHost.Step;
+import dev.ringo.storage.log.IndexKeeper;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,15 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The replicas that run on a node, as children of its {@link ReplicaHost}. Starts them, and
- * restarts those that failed. For the host's thread.
- *
- * <pre>
- *   drop ──> the replica stops ──────────────────────┐
- *              └──> noted that the copy is gone ─────┴──both──> erased
- *
- *   unreadable, again and again ──Quarantine──> putAside, the replica stops ──> rename ──> renamed
- * </pre>
+ * Runs a node's replicas as children of its {@link ReplicaHost}, and performs the side effects of
+ * their {@link ReplicaLifecycle}: starts, restarts, deletes and quarantines them. Confined to the
+ * host's actor.
  */
 final class LocalReplicas {
 
@@ -57,37 +48,10 @@ final class LocalReplicas {
   private final ActorRef<Replica.Dropping> onDropping;
   private final TableSettings settings;
   private final StoreHealth health;
-  private final Map<ChunkId, ActorRef<Replica.Command>> replicas = new HashMap<>();
-
-  /** Chunks that are partitions of tables, until their copy here is dropped and erased. */
-  private final Set<ChunkId> tables = new HashSet<>();
-
-  /** Chunks whose replica stopped after it had published its copy, so that it has events. */
-  private final Set<ChunkId> failed = new HashSet<>();
-
-  /** Chunks whose replica found no events, as the copy was erased or never made. */
-  private final Set<ChunkId> empty = new HashSet<>();
-
-  /** Chunks whose replica still reads its events from before. */
-  private final Set<ChunkId> reading = new HashSet<>();
-
-  /** Chunks about which the node answers nothing: their replica is being made, or may be lost. */
-  private final Set<ChunkId> held = new HashSet<>();
-
-  /** Chunks whose copy was dropped, and is not erased yet. */
-  private final Set<ChunkId> erasing = new HashSet<>();
-
-  /** Chunks whose copy is noted as gone in the ledger. Only then may it be erased. */
-  private final Map<ChunkId, ChunkInfo> notedAsGone = new HashMap<>();
+  private final ReplicaInventory inventory = new ReplicaInventory();
 
   /** The end of the erasures so far. They take turns, as all writes of the node wait for each. */
   private CompletionStage<Void> erasures = CompletableFuture.completedFuture(null);
-
-  /** Number of times that a chunk's replica could not read its events. */
-  private final Map<ChunkId, Integer> unreadable = new HashMap<>();
-
-  /** Chunks whose files are about to be renamed. */
-  private final Set<ChunkId> puttingAside = new HashSet<>();
 
   /**
    * @param doubted receives the chunks whose copy here is lost
@@ -112,7 +76,9 @@ final class LocalReplicas {
 
   /** Sends a message to the replica of a chunk, if there is one. */
   void tell(ChunkId chunk, Replica.Command command) {
-    Optional.ofNullable(replicas.get(chunk)).ifPresent(replica -> replica.tell(command));
+    if (has(chunk)) {
+      inventory.row(chunk).actor.tell(command);
+    }
   }
 
   private boolean hasPublished(ChunkId chunk) {
@@ -120,52 +86,47 @@ final class LocalReplicas {
   }
 
   boolean has(ChunkId chunk) {
-    return replicas.containsKey(chunk);
+    return state(chunk).hasActor();
   }
 
-  /** Stops all answers about a chunk until its replica starts, or is known to be gone. */
-  void hold(ChunkId chunk) {
-    held.add(chunk);
+  ReplicaLifecycle state(ChunkId chunk) {
+    return inventory.state(chunk);
   }
 
-  boolean isHeld(ChunkId chunk) {
-    return held.contains(chunk);
-  }
-
-  boolean isErasing(ChunkId chunk) {
-    return erasing.contains(chunk);
+  /** Withholds all replies about a chunk until {@link #make} is called. */
+  void beginCreation(ChunkId chunk) {
+    inventory.transition(chunk, ReplicaLifecycle.CREATING);
   }
 
   /** Starts all replicas that have events. A replica that has not read them is not reported. */
   void startAll() {
     List<String> ids = node.store().persistenceIds(context.getSystem());
-    ids.stream().flatMap(id -> TableReplica.chunkOf(id).stream()).forEach(tables::add);
-    tables.forEach(this::startAgain);
-    ids.stream().flatMap(id -> ChunkId.ofDirectory(id).stream()).forEach(this::startAgain);
+    ids.forEach(id -> TableReplica.chunkOf(id).ifPresent(chunk -> recover(chunk, true)));
+    ids.forEach(id -> ChunkId.ofDirectory(id).ifPresent(chunk -> recover(chunk, false)));
     health.listed();
   }
 
+  private boolean isTable(ChunkId chunk) {
+    return inventory.row(chunk).isTable;
+  }
+
   private String persistenceIdOf(ChunkId chunk) {
-    return tables.contains(chunk)
+    return isTable(chunk)
         ? TableReplica.persistenceIdOf(chunk).id()
         : Replica.persistenceIdOf(chunk).id();
   }
 
-  /** Creates the replica of a chunk, and ends {@link #hold}. */
+  /** Starts a new replica whose creation is durable in the ledger. */
   void make(ChunkInfo info) {
-    held.remove(info.id());
-    if (info.isTable()) {
-      tables.add(info.id());
-    } else {
-      tables.remove(info.id());
-    }
+    inventory.transition(info.id(), ReplicaLifecycle.RUNNING);
+    inventory.row(info.id()).isTable = info.isTable();
     start(info.id());
   }
 
   /** Starts a replica that may have events from before. */
-  private void startAgain(ChunkId chunk) {
-    held.remove(chunk);
-    reading.add(chunk);
+  private void recover(ChunkId chunk, boolean isTable) {
+    inventory.transition(chunk, ReplicaLifecycle.RECOVERING);
+    inventory.row(chunk).isTable = isTable;
     restart(chunk);
     endIfEmpty(chunk);
   }
@@ -193,60 +154,70 @@ final class LocalReplicas {
     Consumer<Boolean> onUnreadable =
         isDamaged -> host.tell(new Step(() -> unreadable(chunk, isDamaged)));
     Behavior<Replica.Command> behavior =
-        tables.contains(chunk)
+        isTable(chunk)
             ? TableReplica.create(node, chunk, settings, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
-    Props threads = tables.contains(chunk) && node.store().onDisk() ? FOR_TABLES : Props.empty();
+    Props threads = isTable(chunk) && node.store().onDisk() ? FOR_TABLES : Props.empty();
     ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), threads);
     // The notice of the end may overtake earlier messages of the replica, so it is queued again.
     context.watchWith(replica, new Step(() -> host.tell(new Step(() -> ended(chunk)))));
-    replicas.put(chunk, replica);
+    inventory.row(chunk).actor = replica;
   }
 
   private void recovered(Replica.Recovered replica) {
-    reading.remove(replica.chunk());
+    ChunkId chunk = replica.chunk();
     if (replica.exists()) {
-      dropIfGone(replica.chunk());
-    } else {
-      // The replica is about to end.
-      empty.add(replica.chunk());
-      health.unread(replica.chunk(), false);
+      finishRecovery(chunk);
+      dropIfGone(chunk);
+    } else if (state(chunk) != ReplicaLifecycle.QUARANTINE_STOPPING) {
+      inventory.transition(chunk, ReplicaLifecycle.EMPTY);
+      health.unread(chunk, false);
+    }
+  }
+
+  private void finishRecovery(ChunkId chunk) {
+    if (state(chunk) == ReplicaLifecycle.RECOVERING) {
+      inventory.transition(chunk, ReplicaLifecycle.RUNNING);
     }
   }
 
   /** Whether all replicas have read their events from before this start, or failed to. */
   boolean areRead() {
-    return reading.isEmpty();
+    return !inventory.hasPendingRecoveries();
   }
 
   /** Goes on after a replica has stopped: erases it, renames its files, or starts it again. */
   private void ended(ChunkId chunk) {
-    replicas.remove(chunk);
-    if (node.published().remove(chunk) != null) {
-      failed.add(chunk);
-    }
-    if (puttingAside.contains(chunk) || erasing.contains(chunk)) {
-      failed.remove(chunk);
-      reading.remove(chunk);
-      health.unread(chunk, false);
-      if (puttingAside.contains(chunk)) {
+    ReplicaLifecycle previous = state(chunk);
+    ReplicaLifecycle next = previous.afterTermination(node.published().remove(chunk) != null);
+    inventory.transition(chunk, next);
+    switch (next) {
+      // No backoff, so that the node never reports the replica as missing.
+      case RESTARTED -> restart(chunk);
+      case RECOVERY_BACKOFF, RESTART_BACKOFF ->
+          context.scheduleOnce(
+              START_AGAIN, context.getSelf(), new Step(() -> recover(chunk, isTable(chunk))));
+      case QUARANTINING -> {
+        health.unread(chunk, false);
         rename(chunk);
-      } else {
-        eraseIfReady(chunk);
       }
-    } else if (failed.contains(chunk)) {
-      // Started at once, so that the node never reports the copy as missing.
-      restart(chunk);
-    } else if (empty.remove(chunk)) {
-      erasing.add(chunk);
-      context.pipeToSelf(
-          node.eraseLeftovers(context.getSystem(), chunk, persistenceIdOf(chunk)),
-          (done, failure) -> new Step(() -> erasing.remove(chunk)));
-    } else {
-      // The copy may have events all the same.
-      hold(chunk);
-      context.scheduleOnce(START_AGAIN, context.getSelf(), new Step(() -> startAgain(chunk)));
+      case DROP_STOPPED -> health.unread(chunk, false);
+      case DELETING -> {
+        health.unread(chunk, false);
+        if (previous == ReplicaLifecycle.EMPTY) {
+          deleteLeftovers(chunk);
+        } else {
+          deleteDropped(chunk);
+        }
+      }
+      default -> throw new IllegalStateException("Unexpected state after termination: " + next);
     }
+  }
+
+  private void deleteLeftovers(ChunkId chunk) {
+    context.pipeToSelf(
+        node.eraseLeftovers(context.getSystem(), chunk, persistenceIdOf(chunk)),
+        (done, failure) -> new Step(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
   }
 
   /** Drops a replica that its owner has in no list of copies any more. */
@@ -277,24 +248,30 @@ final class LocalReplicas {
       putAside(chunk);
       return;
     }
-    erasing.add(chunk);
-    keeper.promise(
-        new Promises.Gone(chunk, dropping.replica(), dropping.promised()),
-        () -> {
-          notedAsGone.put(chunk, dropping.chunk());
-          eraseIfReady(chunk);
-        });
+    Promises.Gone gone = new Promises.Gone(chunk, dropping.replica(), dropping.promised());
+    if (state(chunk) == ReplicaLifecycle.QUARANTINE_STOPPING) {
+      // The quarantine came first and keeps the files, but the epoch grant must still be recorded.
+      keeper.promise(gone, () -> {});
+      return;
+    }
+    inventory.transition(chunk, ReplicaLifecycle.DROPPING);
+    inventory.row(chunk).droppedChunk = dropping.chunk();
+    keeper.promise(gone, () -> onDropRecorded(chunk));
     context.getLog().debug("dropped the copy {} of {}", dropping.replica(), chunk);
   }
 
-  private void eraseIfReady(ChunkId chunk) {
-    if (has(chunk) || !notedAsGone.containsKey(chunk)) {
-      return;
+  private void onDropRecorded(ChunkId chunk) {
+    inventory.transition(chunk, state(chunk).afterDropRecorded());
+    if (state(chunk) == ReplicaLifecycle.DELETING) {
+      deleteDropped(chunk);
     }
-    ChunkInfo info = notedAsGone.remove(chunk);
+  }
+
+  private void deleteDropped(ChunkId chunk) {
+    ChunkInfo info = inventory.row(chunk).droppedChunk;
     ActorSystem<?> system = context.getSystem();
     String id = persistenceIdOf(chunk);
-    boolean isTable = tables.contains(chunk);
+    boolean isTable = isTable(chunk);
     erasures =
         erasures
             .exceptionally(failed -> null)
@@ -307,25 +284,23 @@ final class LocalReplicas {
   private void erased(ChunkInfo info, Throwable failure) {
     ChunkId chunk = info.id();
     if (failure == null) {
-      erasing.remove(chunk);
-      tables.remove(chunk);
-      keeper.forget(info, any -> hasEnded.test(any) && !erasing.contains(any.id()));
+      inventory.transition(chunk, ReplicaLifecycle.ABSENT);
+      keeper.forget(info, any -> hasEnded.test(any) && !state(any.id()).isPendingDeletion());
       return;
     }
     context.getLog().warn("the dropped copy of {} is not erased: {}", chunk, failure.toString());
-    notedAsGone.put(chunk, info);
-    context.scheduleOnce(ERASE_AGAIN, context.getSelf(), new Step(() -> eraseIfReady(chunk)));
+    context.scheduleOnce(ERASE_AGAIN, context.getSelf(), new Step(() -> deleteDropped(chunk)));
   }
 
   /** Starts a quarantine after several reads that found damage. The replica goes on trying. */
   private void unreadable(ChunkId chunk, boolean isDamaged) {
     // The node's start check must not wait for this replica, which may stay unreadable.
-    reading.remove(chunk);
+    finishRecovery(chunk);
     health.unread(chunk, true);
     if (!isDamaged
         || !node.store().onDisk()
         || !keeper.remembers()
-        || unreadable.merge(chunk, 1, Integer::sum) % GIVES_UP_AFTER != 0) {
+        || ++inventory.row(chunk).corruptRecoveries % GIVES_UP_AFTER != 0) {
       return;
     }
     Optional<ReplicaId> made = keeper.promises().madeFor(chunk);
@@ -334,7 +309,7 @@ final class LocalReplicas {
       putAside(chunk);
     } else if (made.isPresent() && context.getChild(QUARANTINE + chunk).isEmpty()) {
       context.spawn(
-          Quarantine.create(chunk, made.get(), tables.contains(chunk), context.getSelf()),
+          Quarantine.create(chunk, made.get(), isTable(chunk), context.getSelf()),
           QUARANTINE + chunk,
           DispatcherSelector.fromConfig("ringo.store.dispatcher"));
     }
@@ -342,9 +317,9 @@ final class LocalReplicas {
 
   /** Stops a replica that has no published copy, and then puts its files aside. */
   void putAside(ChunkId chunk) {
-    if (has(chunk) && !hasPublished(chunk) && puttingAside.add(chunk)) {
-      hold(chunk);
-      context.stop(replicas.get(chunk));
+    if (!hasPublished(chunk) && state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
+      inventory.transition(chunk, ReplicaLifecycle.QUARANTINE_STOPPING);
+      context.stop(inventory.row(chunk).actor);
     }
   }
 
@@ -356,14 +331,14 @@ final class LocalReplicas {
   }
 
   private void renamed(ChunkId chunk, String name, Throwable failure) {
-    puttingAside.remove(chunk);
-    unreadable.remove(chunk);
-    held.remove(chunk);
     if (failure != null) {
       context.getLog().error("{} cannot be put aside: {}", chunk, failure.toString());
+      inventory.transition(chunk, ReplicaLifecycle.RUNNING);
+      inventory.row(chunk).corruptRecoveries = 0;
       restart(chunk);
       return;
     }
+    inventory.transition(chunk, ReplicaLifecycle.ABSENT);
     health.quarantined();
     context.getLog().error("The copy of {} is put aside as {}, its long values stay", chunk, name);
     loseIfMade(chunk);
@@ -372,7 +347,8 @@ final class LocalReplicas {
   /** Gives up a copy that was made here and not dropped, as its files are gone. */
   void loseIfMade(ChunkId chunk) {
     Optional<ReplicaId> made = keeper.promises().madeFor(chunk);
-    if (made.isEmpty()) {
+    // While leftover files are being deleted, the loss is left to the owner's next retry.
+    if (made.isEmpty() || state(chunk).isPendingDeletion()) {
       return;
     }
     context
@@ -381,11 +357,11 @@ final class LocalReplicas {
             "The files of the copy {} of {} are lost, unless the node ended while it created them",
             made.get(),
             chunk);
-    hold(chunk);
+    inventory.transition(chunk, ReplicaLifecycle.RECORDING_LOSS);
     keeper.promise(
         new Promises.Gone(chunk, made.get(), keeper.promises().floorOf(chunk)),
         () -> {
-          held.remove(chunk);
+          inventory.transition(chunk, ReplicaLifecycle.ABSENT);
           // The owner does not know of the loss, and may have to be woken.
           doubted.add(chunk);
         });

@@ -4,15 +4,15 @@ import static dev.ringo.client.internal.LocalCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
-import dev.ringo.replica.Replica;
-import dev.ringo.format.Frame;
-import dev.ringo.storage.log.StoredLog.Identity;
 import dev.ringo.entity.ChunkOwner.LookAfter;
+import dev.ringo.format.Frame;
 import dev.ringo.replica.CopyReader.Fetch;
 import dev.ringo.replica.CopyReader.Fetched;
 import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.Replica;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableValues;
@@ -24,6 +24,7 @@ import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.storage.log.StoredLog.Identity;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -72,8 +73,11 @@ final class LateAnswersTest extends OwnerWithPlayedCopies {
   private void loseOwnership() {
     Epoch lost = lastClaim.claim().epoch();
     Epoch higher = new Epoch(lost.number() + 1, lost.claimant());
+    ActorRef<ReplicaChild.Message> child = child();
     claims.clear();
     lastClaim.replyTo().tell(new Replica.ClaimReply(new ClaimRefused(lost, higher), replica));
+    // The owner stops the child once it has processed the refusal.
+    kit.createTestProbe().expectTerminated(child, PATIENCE);
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.typed.Cluster;
@@ -15,16 +16,16 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.Replica;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.StoredLog.Identity;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.CopyReader.Fetch;
-import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.IdentitiesRequest.Identified;
+import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
@@ -42,7 +43,7 @@ import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.Survey;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.ReplicaHost;
+import dev.ringo.storage.log.StoredLog.Identity;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -150,6 +151,16 @@ abstract class OwnerWithPlayedCopies {
     shard = kit.createTestProbe();
     owner =
         kit.spawn(ChunkOwner.create(chunk.id(), shard.ref(), settings, NodeLimits.of(settings)));
+  }
+
+  /** Returns the owner's only replica child. */
+  ActorRef<ReplicaChild.Message> child() {
+    return Adapter.toTyped(
+        Adapter.toClassic(kit.system())
+            .actorSelection(owner.path() + "/replica-*")
+            .resolveOne(PATIENCE)
+            .toCompletableFuture()
+            .join());
   }
 
   private Behavior<ReplicaHost.Command> host(ChunkInfo chunk) {

@@ -9,6 +9,7 @@ import akka.actor.ActorRef;
 import akka.actor.Kill;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Failure.Reason;
@@ -109,20 +110,37 @@ final class TakeoverTest {
   }
 
   @Test
-  void anOwnerWhoseLinkFailedGoesOn() throws Exception {
-    // Rules out the other remedy, which ends an owner that commits nothing for a time.
-    Map<String, Object> settings = Map.of("ringo.replication.stall-timeout", "10 minutes");
-    try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
+  void noPutIsLostOrDuplicatedWhenReplicaChildrenFail() throws Exception {
+    // Rules out the other ways to make progress: replacing the owner, and excusing the replica.
+    Map<String, Object> settings =
+        Map.of(
+            "ringo.replication.stall-timeout", "10 minutes",
+            "ringo.replication.max-replica-lag", "10 minutes");
+    try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       RingoClient client = cluster.client(0);
-      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
-      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
-      cluster
-          .system(0)
-          .classicSystem()
-          .actorSelection("/system/sharding/domain/*/*/*")
-          .tell(Kill.getInstance(), ActorRef.noSender());
-      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("w"), PUT))).isInstanceOf(Stored.class);
-      assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("k"), GET))).values()).hasSize(2);
+      Created created = (Created) await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
+      ActorSystem<Void> owner = cluster.system(cluster.indexOf(created.owner().id()));
+      String children = "/system/sharding/domain/*/" + ChunkId.of(0, DOMAIN) + "/replica-*";
+      List<CompletionStage<PutResult>> puts = new ArrayList<>();
+      for (int failure = 0; failure < 3; failure++) {
+        assertThat(await(client.put(DOMAIN, bytes("before"), bytes("v"), PUT)))
+            .isInstanceOf(Stored.class);
+        ActorRef child = await(owner.classicSystem().actorSelection(children).resolveOne(PATIENCE));
+        for (int i = 0; i < 100; i++) {
+          puts.add(client.put(DOMAIN, bytes("k" + puts.size()), bytes("v" + puts.size()), PUT));
+          if (i == 50) {
+            child.tell(Kill.getInstance(), ActorRef.noSender());
+          }
+        }
+        TestProbe.create(owner).expectTerminated(Adapter.toTyped(child), PATIENCE);
+      }
+      for (int i = 0; i < puts.size(); i++) {
+        assertThat(await(puts.get(i))).isInstanceOf(Stored.class);
+        Found<Value> found = (Found<Value>) await(client.get(DOMAIN, bytes("k" + i), GET));
+        assertThat(found.values()).extracting(Value::bytes).containsExactly(bytes("v" + i));
+      }
+      assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("before"), GET))).values())
+          .hasSize(3);
     }
   }
 

@@ -211,7 +211,12 @@ final class Faults {
 
   private void stopOwner() {
     Chunk chunk = world.pick(world.chunks);
-    if (!chunk.owners.isEmpty()) {
+    if (chunk.owners.isEmpty()) {
+      return;
+    }
+    if (world.chance(30)) {
+      world.pick(chunk.owners).failRandomChild();
+    } else {
       world.pick(chunk.owners).stop("moved");
     }
   }

@@ -1,20 +1,21 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopyFeed;
 import dev.ringo.replication.CopyFeeds;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.OwnedLog;
-import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Ownership.Phase;
+import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Takeover.Claimable;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,9 @@ final class SimulatedOwner extends CopyFeeds {
 
   private final SimulatedSurvey claimant;
   private final Deque<Runnable> inputs = new ArrayDeque<>();
+  private final List<SimulatedChild> children = new ArrayList<>();
 
+  private long childrenStarted;
   private boolean atWork;
   private boolean stopped;
   private int ticks;
@@ -89,7 +92,6 @@ final class SimulatedOwner extends CopyFeeds {
     atWork = true;
     while (!inputs.isEmpty() && !stopped) {
       inputs.removeFirst().run();
-      deliverReports();
     }
     atWork = false;
   }
@@ -115,7 +117,6 @@ final class SimulatedOwner extends CopyFeeds {
     } else if (claimant.claimsAgain(ownership)) {
       giveUp();
     } else {
-      tickFeeds();
       if (!isAtRest()) {
         keeper.tick();
       }
@@ -137,7 +138,7 @@ final class SimulatedOwner extends CopyFeeds {
   /** Gives up the claim, as most copies are gone. Another survey may go on without them. */
   private void giveUp() {
     world.trace.note(() -> name + " finds most replicas gone");
-    closeFeeds();
+    stopChildren();
     ownership = null;
     ticks = 0;
   }
@@ -156,8 +157,25 @@ final class SimulatedOwner extends CopyFeeds {
   }
 
   @Override
-  protected Link connect(Claim claim) {
-    return new SimulatedLink(world, chunk, this, claim);
+  protected Link startChild(Claim claim) {
+    ChildId id = new ChildId(claim.epoch(), claim.copy(), ++childrenStarted);
+    SimulatedChild child = new SimulatedChild(world, chunk, this, id, claim);
+    children.add(child);
+    return child.start();
+  }
+
+  void removeChild(SimulatedChild child) {
+    children.remove(child);
+  }
+
+  void failRandomChild() {
+    if (!children.isEmpty()) {
+      world.pick(children).fail();
+    }
+  }
+
+  boolean isStopped() {
+    return stopped;
   }
 
   @Override
@@ -277,11 +295,7 @@ final class SimulatedOwner extends CopyFeeds {
 
   /** Notifies the feeds of a node's copies that the node has restarted. */
   void restarted(Node back) {
-    if (ownership != null) {
-      List.copyOf(ownership.fed()).stream()
-          .filter(copy -> back.has(chunk, copy))
-          .forEach(copy -> input(() -> feedOf(copy).ifPresent(CopyFeed::restarted)));
-    }
+    children.forEach(child -> child.onNodeRestarted(back));
   }
 
   /** Returns null until the survey is complete. */

@@ -66,7 +66,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
 
   void tick() {
     if (rebuilt < oldEntries) {
-      fetch(rebuilt + 1, oldEntries, SimulatedLink.BATCH_BYTES * 4, this::rebuild);
+      fetch(rebuilt + 1, oldEntries, SimulatedChild.BATCH_BYTES * 4, this::rebuild);
     }
   }
 
@@ -184,7 +184,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   public boolean fetch(long request, ReplicaId copy, long from, long to) {
     world.figures.count(Figure.PAGES_HANDED_IN);
     owner.read(
-        copy, from, to, SimulatedLink.BATCH_BYTES, batches -> handIn.fetched(request, batches));
+        copy, from, to, SimulatedChild.BATCH_BYTES, batches -> handIn.fetched(request, batches));
     return true;
   }
 

@@ -1,0 +1,174 @@
+package dev.ringo.replication;
+
+import dev.ringo.replication.Protocol.Granted;
+import java.util.List;
+
+/**
+ * The messages between a chunk's owner ({@link CopyFeeds}) and its replica children, each of which
+ * runs one {@link CopyFeed}. Messages are immutable and never leave the node. They may be delayed,
+ * but must be delivered in order and without loss while both sides are running.
+ */
+public final class ChildProtocol {
+  private ChildProtocol() {}
+
+  /**
+   * Identifies the sender of a report.
+   *
+   * @param incarnation unique among all children that one owner ever starts
+   */
+  public record ChildId(Epoch epoch, ReplicaId replica, long incarnation) {}
+
+  /** A message from the owner to a child. */
+  public sealed interface Command {
+    void applyTo(Child child);
+  }
+
+  /** Starts replicating the owner's log, which includes all batches sent so far. */
+  public record BeginReplication(EpochRuns log) implements Command {
+    @Override
+    public void applyTo(Child child) {
+      child.replicator().begin(log);
+    }
+  }
+
+  /** Appends a batch to the end of the log. */
+  public record AppendBatch(Batch batch) implements Command {
+    @Override
+    public void applyTo(Child child) {
+      child.replicator().offer(batch);
+    }
+  }
+
+  /** Advances the commit index, and the index that all replicas have persisted. */
+  public record AdvanceCommit(long commitIndex, long fullyReplicatedIndex) implements Command {
+    @Override
+    public void applyTo(Child child) {
+      child.replicator().heldByAll(fullyReplicatedIndex);
+      child.replicator().committed(commitIndex);
+    }
+  }
+
+  /** Asks the replica whether it still follows the owner's epoch. */
+  public record ConfirmRound(long round) implements Command {
+    @Override
+    public void applyTo(Child child) {
+      child.replicator().confirm(round);
+    }
+  }
+
+  /**
+   * The reply to {@link EntriesMissing}: names the replica to catch up from.
+   *
+   * @param liveUpTo see {@link Ownership#liveUpTo}
+   */
+  public record FetchEntries(Quorum.Source source, long from, long liveUpTo) implements Command {
+    @Override
+    public void applyTo(Child child) {
+      child.sendFetch(this);
+    }
+  }
+
+  /** A message from a child to the owner. {@link CopyFeed.Effects} describes the events. */
+  public sealed interface Report {
+    void applyTo(Ownership ownership, CopyFeeds.Link sender);
+  }
+
+  public record ClaimGranted(Granted grant) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      ownership.granted(sender.replica(), grant);
+    }
+  }
+
+  public record ReplicaLost() implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      ownership.gone(sender.replica());
+    }
+  }
+
+  public record Fenced(Epoch by) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      ownership.refused(by);
+    }
+  }
+
+  public record Matched(long index, boolean full) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      sender.onMatched(index, full);
+      ownership.matched(sender.replica(), index, full);
+    }
+  }
+
+  public record RoundConfirmed(long round) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      ownership.confirmed(sender.replica(), round);
+    }
+  }
+
+  public record EntriesMissing(long from) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      sender.onEntriesMissing(ownership, from);
+    }
+  }
+
+  public record EntriesFetched(long bytes) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+      sender.onFetched(bytes);
+    }
+  }
+
+  /**
+   * The child's side of the protocol, which turns the replicator's events into reports. The actor
+   * and the simulation implement it and add the network.
+   */
+  public interface Child extends CopyFeed.Effects {
+    CopyFeed replicator();
+
+    /** Sends a report to the owner. */
+    void report(Report report);
+
+    /** Requests entries from another replica. The reply must be passed to {@link #onFetchReply}. */
+    void sendFetch(FetchEntries fetch);
+
+    default void onFetchReply(List<Batch> batches) {
+      report(new EntriesFetched(batches.stream().mapToLong(batch -> batch.bytes().length).sum()));
+      replicator().fetched(batches);
+    }
+
+    @Override
+    default void fetch(long from) {
+      report(new EntriesMissing(from));
+    }
+
+    @Override
+    default void granted(Granted grant) {
+      report(new ClaimGranted(grant));
+    }
+
+    @Override
+    default void gone() {
+      report(new ReplicaLost());
+    }
+
+    @Override
+    default void refused(Epoch by) {
+      report(new Fenced(by));
+    }
+
+    @Override
+    default void matched(long index, boolean full) {
+      report(new Matched(index, full));
+    }
+
+    @Override
+    default void confirmed(long round) {
+      report(new RoundConfirmed(round));
+    }
+  }
+}

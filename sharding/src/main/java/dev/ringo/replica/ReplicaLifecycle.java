@@ -1,0 +1,126 @@
+package dev.ringo.replica;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * The states of a replica on its node, and the legal transitions between them. The main paths are:
+ *
+ * <pre>
+ *   create      ABSENT -> CREATING -> RUNNING
+ *   node start  ABSENT -> RECOVERING -> RUNNING
+ *   no events   RECOVERING -> EMPTY -> DELETING -> ABSENT
+ *   failure     RUNNING -> RESTARTED, or RUNNING -> RESTART_BACKOFF -> RECOVERING
+ *   drop        RUNNING -> DROPPING -> DROP_RECORDED or DROP_STOPPED -> DELETING -> ABSENT
+ *   quarantine  RUNNING -> QUARANTINE_STOPPING -> QUARANTINING -> ABSENT
+ *   lost files  ABSENT -> RECORDING_LOSS -> ABSENT
+ * </pre>
+ */
+enum ReplicaLifecycle {
+  /** The node has no replica of the chunk. */
+  ABSENT,
+  /** The creation is being written to the ledger. */
+  CREATING,
+  /** The actor is replaying events that may exist from an earlier run. */
+  RECOVERING,
+  /** The actor is running. If it could not read its events, it keeps retrying. */
+  RUNNING,
+  /** Like {@link #RUNNING}, but an earlier actor has shown that the replica has events. */
+  RESTARTED,
+  /** The actor terminated before it reported the outcome of its recovery. */
+  RECOVERY_BACKOFF,
+  /** The actor terminated without a published replica. Events may exist nevertheless. */
+  RESTART_BACKOFF,
+  /** The actor found no events and is stopping. */
+  EMPTY,
+  /** The replica was dropped. The actor is stopping and the drop is being written to the ledger. */
+  DROPPING,
+  /** The drop is in the ledger, but the actor has not terminated yet. */
+  DROP_RECORDED,
+  /** The actor has terminated, but the drop is not in the ledger yet. */
+  DROP_STOPPED,
+  /** The files are being deleted. */
+  DELETING,
+  /** The actor is stopping so that its files can be quarantined. */
+  QUARANTINE_STOPPING,
+  /** The files are being renamed. */
+  QUARANTINING,
+  /** The files are missing, and the loss is being written to the ledger. */
+  RECORDING_LOSS;
+
+  private Set<ReplicaLifecycle> successors() {
+    return switch (this) {
+      case ABSENT -> EnumSet.of(CREATING, RECOVERING, RECORDING_LOSS);
+      case CREATING -> EnumSet.of(RUNNING);
+      case RECOVERING ->
+          EnumSet.of(RUNNING, EMPTY, RESTARTED, RECOVERY_BACKOFF, DROPPING, QUARANTINE_STOPPING);
+      case RUNNING -> EnumSet.of(EMPTY, RESTARTED, RESTART_BACKOFF, DROPPING, QUARANTINE_STOPPING);
+      case RESTARTED -> EnumSet.of(RESTARTED, DROPPING, QUARANTINE_STOPPING);
+      case RECOVERY_BACKOFF, RESTART_BACKOFF -> EnumSet.of(RECOVERING);
+      case EMPTY -> EnumSet.of(DELETING, RESTARTED, QUARANTINE_STOPPING);
+      case DROPPING -> EnumSet.of(DROP_RECORDED, DROP_STOPPED);
+      case DROP_RECORDED, DROP_STOPPED -> EnumSet.of(DELETING);
+      case QUARANTINE_STOPPING -> EnumSet.of(QUARANTINING);
+      case QUARANTINING -> EnumSet.of(ABSENT, RUNNING);
+      case DELETING, RECORDING_LOSS -> EnumSet.of(ABSENT);
+    };
+  }
+
+  boolean canTransitionTo(ReplicaLifecycle next) {
+    return successors().contains(next);
+  }
+
+  /**
+   * Returns the state that follows the termination of the replica's actor.
+   *
+   * @param wasPublished whether the replica was published, which proves that it has events
+   */
+  ReplicaLifecycle afterTermination(boolean wasPublished) {
+    return switch (this) {
+      case RECOVERING -> wasPublished ? RESTARTED : RECOVERY_BACKOFF;
+      case RUNNING -> wasPublished ? RESTARTED : RESTART_BACKOFF;
+      case EMPTY -> wasPublished ? RESTARTED : DELETING;
+      case RESTARTED -> RESTARTED;
+      case DROPPING -> DROP_STOPPED;
+      case DROP_RECORDED -> DELETING;
+      case QUARANTINE_STOPPING -> QUARANTINING;
+      default -> throw new IllegalStateException("A replica has no actor in state " + this);
+    };
+  }
+
+  /** Returns the state that follows once the drop is durable in the ledger. */
+  ReplicaLifecycle afterDropRecorded() {
+    return switch (this) {
+      case DROPPING -> DROP_RECORDED;
+      case DROP_STOPPED -> DELETING;
+      default -> throw new IllegalStateException("No drop is being recorded in state " + this);
+    };
+  }
+
+  boolean hasActor() {
+    return switch (this) {
+      case RECOVERING, RUNNING, RESTARTED, EMPTY, DROPPING, DROP_RECORDED, QUARANTINE_STOPPING ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** Whether the replica's existence is undecided, so that surveys and claims get no reply. */
+  boolean withholdsReplies() {
+    return switch (this) {
+      case CREATING, RECOVERY_BACKOFF, RESTART_BACKOFF -> true;
+      case QUARANTINE_STOPPING, QUARANTINING, RECORDING_LOSS -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether files must be deleted before another replica of the chunk can be created. */
+  boolean isPendingDeletion() {
+    return this == DROPPING || this == DROP_RECORDED || this == DROP_STOPPED || this == DELETING;
+  }
+
+  /** Whether the node's startup check must wait for this replica. */
+  boolean isPendingRecovery() {
+    return this == RECOVERING || this == RECOVERY_BACKOFF;
+  }
+}

@@ -1,0 +1,90 @@
+package dev.ringo.entity;
+
+import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.ChildProtocol;
+import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.PutStatus;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** How the entity supervises its replica children. */
+final class ReplicaChildTest extends OwnerWithPlayedCopies {
+
+  private void put(String key) {
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames(key, 1), replies.ref()));
+    assertThat(replies.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.STORED);
+  }
+
+  /** Makes the child throw, and waits until the entity claims a higher epoch. */
+  private void crashChild() {
+    Claim before = lastClaim.claim();
+    ActorRef<ReplicaChild.Message> child = child();
+    child.tell(new ReplicaChild.FromOwner(new ChildProtocol.AppendBatch(null)));
+    kit.createTestProbe().expectTerminated(child, PATIENCE);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> lastClaim.claim().epoch().compareTo(before.epoch()) > 0);
+  }
+
+  @Test
+  void aFailedChildIsReplacedInANewEpoch() {
+    startOwner(INFO, "60 s", "60 s");
+    put("a");
+    ActorRef<ReplicaChild.Message> failed = child();
+
+    crashChild();
+    put("b");
+
+    assertThat(child()).isNotEqualTo(failed);
+    assertThat(done).containsExactly("a0", "b0");
+  }
+
+  @Test
+  void onlyMessagesFromTheCurrentChildAreApplied() {
+    startOwner(INFO, "60 s", "60 s");
+    put("a");
+    Claim first = lastClaim.claim();
+    crashChild();
+    put("b");
+    Claim second = lastClaim.claim();
+    ActorRef<ReplicaChild.Message> current = child();
+    ChildProtocol.Report fenced = new ChildProtocol.Fenced(epoch(99));
+
+    for (ChildId stale :
+        List.of(
+            new ChildId(first.epoch(), first.copy(), 1),
+            new ChildId(first.epoch(), first.copy(), 2),
+            new ChildId(second.epoch(), second.copy(), 1),
+            new ChildId(second.epoch(), A, 2))) {
+      owner.tell(new ChunkOwner.ChildReport(stale, fenced));
+      owner.tell(new ChunkOwner.ChildTerminated(stale));
+    }
+    put("c");
+    assertThat(lastClaim.claim().epoch()).isEqualTo(second.epoch());
+
+    owner.tell(new ChunkOwner.ChildReport(new ChildId(second.epoch(), second.copy(), 2), fenced));
+    kit.createTestProbe().expectTerminated(current, PATIENCE);
+  }
+
+  @Test
+  void anIdleEntityPassivatesAfterAChildFailure() {
+    idleAfter = "1 s";
+    startOwner(INFO, "60 s", "60 s");
+    put("a");
+    crashChild();
+    ActorRef<ReplicaChild.Message> child = child();
+
+    shard.expectMessageClass(ClusterSharding.Passivate.class, PATIENCE);
+    owner.tell(ChunkOwner.Stop.INSTANCE);
+    kit.createTestProbe().expectTerminated(child, PATIENCE);
+  }
+}

@@ -1,0 +1,97 @@
+package dev.ringo.replica;
+
+import static dev.ringo.replica.ReplicaLifecycle.ABSENT;
+import static dev.ringo.replica.ReplicaLifecycle.CREATING;
+import static dev.ringo.replica.ReplicaLifecycle.DELETING;
+import static dev.ringo.replica.ReplicaLifecycle.DROPPING;
+import static dev.ringo.replica.ReplicaLifecycle.DROP_RECORDED;
+import static dev.ringo.replica.ReplicaLifecycle.DROP_STOPPED;
+import static dev.ringo.replica.ReplicaLifecycle.EMPTY;
+import static dev.ringo.replica.ReplicaLifecycle.RECOVERING;
+import static dev.ringo.replica.ReplicaLifecycle.RECOVERY_BACKOFF;
+import static dev.ringo.replica.ReplicaLifecycle.RESTARTED;
+import static dev.ringo.replica.ReplicaLifecycle.RUNNING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class ReplicaLifecycleTest {
+  private static final ChunkId CHUNK = ChunkId.of(0, DomainName.of("d"));
+  private static final ChunkId OTHER = ChunkId.of(1, DomainName.of("d"));
+
+  private final ReplicaInventory inventory = new ReplicaInventory();
+
+  private void moveThrough(ReplicaLifecycle... states) {
+    for (ReplicaLifecycle state : states) {
+      inventory.transition(CHUNK, state);
+    }
+  }
+
+  @Test
+  void anIllegalTransitionIsRejectedAndChangesNothing() {
+    moveThrough(RECOVERING);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> moveThrough(DELETING))
+        .withMessageContainingAll(CHUNK.toString(), "from RECOVERING to DELETING");
+    assertThat(inventory.state(CHUNK)).isEqualTo(RECOVERING);
+    assertThat(inventory.hasPendingRecoveries()).isTrue();
+  }
+
+  @Test
+  void aDroppedReplicaIsDeletedOnlyAfterItHasStoppedAndTheDropIsDurable() {
+    assertThat(DROPPING.afterTermination(false)).isEqualTo(DROP_STOPPED);
+    assertThat(DROP_STOPPED.afterDropRecorded()).isEqualTo(DELETING);
+    assertThat(DROPPING.afterDropRecorded()).isEqualTo(DROP_RECORDED);
+    assertThat(DROP_RECORDED.afterTermination(false)).isEqualTo(DELETING);
+    assertThat(ReplicaLifecycle.values())
+        .filteredOn(state -> state.canTransitionTo(DELETING))
+        .containsExactly(EMPTY, DROP_RECORDED, DROP_STOPPED);
+  }
+
+  @Test
+  void aReplicaThatWasPublishedIsAlwaysRestartedImmediately() {
+    assertThat(RUNNING.afterTermination(true).afterTermination(false)).isEqualTo(RESTARTED);
+    assertThat(EMPTY.afterTermination(true)).isEqualTo(RESTARTED);
+  }
+
+  @Test
+  void aReplicaThatMayHaveDataIsNeverReportedAsMissing() {
+    assertThat(ReplicaLifecycle.values())
+        .filteredOn(state -> !state.hasActor() && !state.withholdsReplies())
+        .containsExactly(ABSENT, DROP_STOPPED, DELETING);
+  }
+
+  @ParameterizedTest
+  @EnumSource(ReplicaLifecycle.class)
+  void anActorMayTerminateInEveryStateThatHasOne(ReplicaLifecycle state) {
+    if (state.hasActor()) {
+      assertThat(state.afterTermination(true)).matches(state::canTransitionTo);
+      assertThat(state.afterTermination(false)).matches(state::canTransitionTo);
+    } else {
+      assertThatIllegalStateException().isThrownBy(() -> state.afterTermination(false));
+    }
+  }
+
+  @Test
+  void startupWaitsUntilEveryRecoveryHasAnOutcome() {
+    inventory.transition(OTHER, RECOVERING);
+    moveThrough(RECOVERING, RECOVERY_BACKOFF);
+    inventory.transition(OTHER, EMPTY);
+    assertThat(inventory.hasPendingRecoveries()).isTrue();
+    moveThrough(RECOVERING, RUNNING);
+    assertThat(inventory.hasPendingRecoveries()).isFalse();
+  }
+
+  @Test
+  void aNewReplicaInheritsNothingFromItsPredecessor() {
+    moveThrough(CREATING, RUNNING);
+    inventory.row(CHUNK).corruptRecoveries = 2;
+    moveThrough(DROPPING, DROP_STOPPED, DELETING, ABSENT, CREATING);
+    assertThat(inventory.row(CHUNK).corruptRecoveries).isZero();
+  }
+}
