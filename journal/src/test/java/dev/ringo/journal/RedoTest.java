@@ -15,12 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -259,12 +261,24 @@ final class RedoTest {
   @Test
   @Tag("system")
   void aLogOfVeryManyFilesIsRedone() throws Exception {
-    try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
-      IntStream.range(0, 1000)
-          .mapToObj(i -> files.committer().write(files.of("id" + i), List.of(smallest(1))))
-          .toList()
-          .forEach(CompletableFuture::join);
+    // The files never get these bytes, as after a power failure: only the log has them.
+    Map<Path, byte[]> expected = new HashMap<>();
+    List<CommitRecord> records = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      DataFile file = new DataFile(directory, "id" + i, false);
+      file.create();
+      file.close();
+      byte[] header = Files.readAllBytes(file.path());
+      CommitRecord record = record(file, 1 + i);
+      ByteBuffer content = ByteBuffer.allocate(header.length + record.bytes().remaining());
+      expected.put(file.path(), content.put(header).put(record.bytes().duplicate()).array());
+      records.add(record);
     }
+    try (CommitLog log = openLog()) {
+      log.append(records);
+    }
+    assertThat(expected.keySet()).allSatisfy(file -> assertThat(file).hasSize(DataFile.FIRST));
+
     UnixOperatingSystemMXBean process =
         (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     long usual = process.getMaxFileDescriptorCount();
@@ -274,6 +288,7 @@ final class RedoTest {
     } finally {
       limitOpenFiles(usual);
     }
+    expected.forEach((file, content) -> assertThat(file).hasBinaryContent(content));
   }
 
   private static void limitOpenFiles(long most) throws Exception {
