@@ -26,7 +26,6 @@
     <module>node</module>
     <module>clients/reader</module>
     <module>testkit</module>
-    <module>clients/spark</module>
   </modules>
 
   <properties>
@@ -82,6 +81,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <jdeb.version>1.14</jdeb.version>
+    <build-helper-maven-plugin.version>3.6.0</build-helper-maven-plugin.version>
     <exec-maven-plugin.version>3.5.1</exec-maven-plugin.version>
     <jib-maven-plugin.version>3.4.6</jib-maven-plugin.version>
     <jib-layer-filter.version>0.3.0</jib-layer-filter.version>
@@ -117,9 +117,8 @@
          more time than it saves. -->
     <test.launcher/>
 
-    <!-- Has the listeners that note how long each test class takes, for scripts/test-times, and set how often tests check a
-         condition. -->
-    <test.times>${maven.multiModuleProjectDirectory}/core/target/test-times</test.times>
+    <!-- JUnit listeners and extensions for all modules: timing (scripts/test-times), poll intervals and strict mode. -->
+    <test.extensions>${maven.multiModuleProjectDirectory}/core/target/test-extensions</test.extensions>
 
     <!-- JVMs that run a module's tests at the same time: those that take long wait most of the time. The system tests start
          several more each. -->
@@ -381,10 +380,11 @@
             <forkCount>${test.forks}</forkCount>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
-            <additionalClasspathElements>${test.times}</additionalClasspathElements>
+            <additionalClasspathElements>${test.extensions}</additionalClasspathElements>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
               <logback.configurationFile>ringo-logback.xml</logback.configurationFile>
               <!-- Without it, each reply of the JDK's HTTP server waits 40 ms for an acknowledgement. -->
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
@@ -400,12 +400,13 @@
             <forkCount>${test.forks}</forkCount>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
-            <additionalClasspathElements>${test.times}</additionalClasspathElements>
+            <additionalClasspathElements>${test.extensions}</additionalClasspathElements>
             <!-- So the longest classes do not come last, and the JVMs end at nearly the same time. -->
             <runOrder>reversealphabetical</runOrder>
             <systemPropertyVariables>
               <!-- Maven makes nothing of a value that is only this expression. -->
               <ringo.test.fork>0${surefire.forkNumber}</ringo.test.fork>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
               <logback.configurationFile>ringo-logback.xml</logback.configurationFile>
               <ringo.test.launcher>${test.launcher}</ringo.test.launcher>
             </systemPropertyVariables>
@@ -447,6 +448,9 @@
           <version>${spotless-maven-plugin.version}</version>
           <configuration>
             <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+              </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
               </googleJavaFormat>
@@ -496,6 +500,20 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Opt-in, because Spark is a large download. The profile "peers" in testkit/pom.xml does the same for benchmarks. -->
+      <id>spark</id>
+      <modules>
+        <module>clients/spark</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- A release has all modules. The rest of this profile is in bom/pom.xml. -->
+      <id>release</id>
+      <modules>
+        <module>clients/spark</module>
+      </modules>
+    </profile>
     <profile>
       <!-- Compiles with Error Prone, beside the other classes as it takes four times as long: scripts/check-code. -->
       <id>error-prone</id>

@@ -80,17 +80,18 @@
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <id>listener-of-test-times</id>
+            <id>shared-test-extensions</id>
             <phase>process-test-classes</phase>
             <goals>
               <goal>copy-resources</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/test-times</outputDirectory>
+              <outputDirectory>${project.build.directory}/test-extensions</outputDirectory>
               <resources>
                 <resource>
                   <directory>${project.build.testOutputDirectory}</directory>
                   <includes>
+                    <include>dev/ringo/strict/StrictMode.class</include>
                     <include>dev/ringo/times/*</include>
                     <include>META-INF/services/*</include>
                   </includes>

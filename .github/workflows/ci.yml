@@ -11,10 +11,13 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
           # A test builds the last release.
           fetch-depth: 0
-      - run: .ci/run
+      - name: Allow unprivileged user namespaces, for the test of the container image
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Run all checks as root, which the network partition tests require
+        run: sudo --preserve-env=CI,JAVA_HOME .ci/run

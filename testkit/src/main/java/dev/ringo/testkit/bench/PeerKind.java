@@ -29,11 +29,11 @@ enum PeerKind {
   /** A bare Akka HTTP server that stores nothing. */
   AKKA_HTTP(HelloServer::start),
   /** An IMap of Hazelcast with two synchronous backups. */
-  HAZELCAST(HazelcastServer::start),
+  HAZELCAST(processes -> OptionalPeers.require().hazelcast(processes)),
   /** A map as a state machine of Ratis, with its log in memory. The leader answers gets alone. */
-  RATIS(processes -> RatisServer.start(processes, "DEFAULT")),
+  RATIS(processes -> OptionalPeers.require().ratis(processes, "DEFAULT")),
   /** Like {@link #RATIS}, with the option for linearizable gets. */
-  RATIS_LINEARIZABLE(processes -> RatisServer.start(processes, "LINEARIZABLE"));
+  RATIS_LINEARIZABLE(processes -> OptionalPeers.require().ratis(processes, "LINEARIZABLE"));
 
   private interface Start {
     Peer with(Processes processes) throws IOException;

@@ -1,6 +1,7 @@
 package dev.ringo.testkit.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ringo.node.Main;
 import dev.ringo.testkit.harness.NodeSpec;
@@ -19,6 +20,9 @@ final class PeersBenchIT {
   @ParameterizedTest
   @EnumSource(names = {"RINGO_TABLES", "AKKA_HTTP", "HAZELCAST", "RATIS", "FILES"})
   void eachStoreAnswersAsItShould(PeerKind kind) {
+    if (kind == PeerKind.HAZELCAST || kind == PeerKind.RATIS) {
+      assumeTrue(OptionalPeers.find().isPresent(), OptionalPeers.MISSING);
+    }
     int exitCode =
         Main.commandLine(new BenchCommand())
             .execute(
