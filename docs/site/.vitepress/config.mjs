@@ -141,7 +141,7 @@ export default defineConfig({
         'docs/python',
         'docs/disk-format',
       ]),
-      group('Performance and reliability', ['docs/performance', 'docs/reliability']),
+      group('Performance and reliability', ['docs/performance', 'docs/reliability', 'docs/known-issues']),
       group(
         'Contributors',
         ['CONTRIBUTING', 'docs/architecture', 'docs/testing', 'CHANGELOG'],
