@@ -60,6 +60,9 @@
     <parquet-floor.version>2.3</parquet-floor.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
+    <tink.version>1.24.0</tink.version>
     <slf4j.version>2.0.20</slf4j.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
 
@@ -217,6 +220,34 @@
         <version>${bouncycastle.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
+        <exclusions>
+          <!-- Only needed for keysets, which Ringo does not use. -->
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>blue.strategic.parquet</groupId>
@@ -429,6 +460,7 @@
                   <ignored>io.netty:netty-codec-base</ignored>
                   <!-- Parts of declared frameworks. -->
                   <ignored>org.apache.ratis</ignored>
+                  <ignored>software.amazon.awssdk</ignored>
                   <ignored>org.apache.spark</ignored>
                   <ignored>com.typesafe.akka:akka-testkit_*</ignored>
                   <ignored>junit</ignored>

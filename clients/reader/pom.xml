@@ -15,7 +15,7 @@
   <description>Reads domains from the files of nodes and from backups, in one small jar</description>
 
   <dependencies>
-    <!-- The jar has the classes of these three that it needs, under names of its own. None of them needs Akka. -->
+    <!-- The jar contains relocated copies of the classes that it needs. -->
     <dependency>
       <groupId>dev.ringo</groupId>
       <artifactId>ringo-core</artifactId>
@@ -59,6 +59,9 @@
                 <includes>
                   <include>dev.ringo:ringo-core</include>
                   <include>com.typesafe:config</include>
+                  <include>com.fasterxml.jackson.core:jackson-core</include>
+                  <include>com.fasterxml.jackson.jr:jackson-jr-objects</include>
+                  <include>com.google.crypto.tink:tink</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -67,6 +70,11 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>module-info.class</exclude>
+                    <exclude>**/*.proto</exclude>
                     <exclude>**/*.conf</exclude>
                   </excludes>
                 </filter>
@@ -82,6 +90,15 @@
                 <relocation>
                   <pattern>com.typesafe.config</pattern>
                   <shadedPattern>ringoreader.config</shadedPattern>
+                </relocation>
+                <!-- Spark has its own versions of these two. -->
+                <relocation>
+                  <pattern>com.fasterxml.jackson</pattern>
+                  <shadedPattern>ringoreader.jackson</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.crypto.tink</pattern>
+                  <shadedPattern>ringoreader.tink</shadedPattern>
                 </relocation>
               </relocations>
             </configuration>

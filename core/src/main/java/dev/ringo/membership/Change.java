@@ -1,5 +1,6 @@
 package dev.ringo.membership;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -12,7 +13,9 @@ import java.util.TreeSet;
  * @param removed processes to remove from the cluster, by their Akka uid; also those of members
  *     without copies
  */
-public record Change(NavigableSet<Voter> voters, Set<Long> removed) {
+public record Change(
+    @JsonProperty("voters") NavigableSet<Voter> voters,
+    @JsonProperty("removed") Set<Long> removed) {
 
   public Change {
     voters = Collections.unmodifiableNavigableSet(new TreeSet<>(voters));

@@ -1,5 +1,6 @@
 package dev.ringo.membership;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +27,9 @@ import java.util.TreeSet;
 public class MembershipVote {
 
   /** A proposer's attempt to have a change decided. A higher one replaces a lower one. */
-  public record Ballot(long round, Voter proposer) implements Comparable<Ballot> {
+  public record Ballot(
+      @JsonProperty("round") long round,
+      @JsonProperty("proposer") Voter proposer) implements Comparable<Ballot> {
 
     private static final Comparator<Ballot> ORDER =
         Comparator.comparingLong(Ballot::round).thenComparing(Ballot::proposer);
@@ -38,7 +41,9 @@ public class MembershipVote {
   }
 
   /** A vote for the change after a roster. */
-  public record Vote(Ballot ballot, Change change) {}
+  public record Vote(
+      @JsonProperty("ballot") Ballot ballot,
+      @JsonProperty("change") Change change) {}
 
   /**
    * The state that a store must not forget. It is stored before the messages of a step are sent.
@@ -46,7 +51,10 @@ public class MembershipVote {
    * @param promised the highest ballot that this store answered for the next change
    * @param vote the last vote for the next change
    */
-  public record State(Roster roster, Optional<Ballot> promised, Optional<Vote> vote) {
+  public record State(
+      @JsonProperty("roster") Roster roster,
+      @JsonProperty("promised") Optional<Ballot> promised,
+      @JsonProperty("vote") Optional<Vote> vote) {
 
     public static final State NEW = new State(Roster.NONE, Optional.empty(), Optional.empty());
 

@@ -1,5 +1,6 @@
 package dev.ringo.membership;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -16,7 +17,10 @@ import java.util.TreeSet;
  * @param removed the processes that the last changes removed from the cluster, by their Akka uid,
  *     the latest last
  */
-public record Roster(long number, NavigableSet<Voter> voters, List<Long> removed) {
+public record Roster(
+    @JsonProperty("number") long number,
+    @JsonProperty("voters") NavigableSet<Voter> voters,
+    @JsonProperty("removed") List<Long> removed) {
 
   public static final Roster NONE = new Roster(0, new TreeSet<>(), List.of());
 

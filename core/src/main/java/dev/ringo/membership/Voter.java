@@ -1,5 +1,6 @@
 package dev.ringo.membership;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.ring.NodeId;
 import java.util.Comparator;
 
@@ -9,7 +10,9 @@ import java.util.Comparator;
  * @param store id of the node's directory, or of its memory. A node that lost its votes gets a new
  *     id
  */
-public record Voter(NodeId node, long store) implements Comparable<Voter> {
+public record Voter(
+    @JsonProperty("node") NodeId node,
+    @JsonProperty("store") long store) implements Comparable<Voter> {
 
   private static final Comparator<Voter> ORDER =
       Comparator.comparing(Voter::node).thenComparingLong(Voter::store);

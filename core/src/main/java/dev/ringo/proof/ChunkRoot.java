@@ -1,5 +1,6 @@
 package dev.ringo.proof;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.format.Digests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -13,7 +14,11 @@ import java.security.MessageDigest;
  * @param before the {@link #chained} hash of the chunk before; 32 zeros for the first chunk, and
  *     for a chunk after an expired one whose root is not known any more
  */
-public record ChunkRoot(long chunk, long entries, String root, String before) {
+public record ChunkRoot(
+    @JsonProperty("chunk") long chunk,
+    @JsonProperty("entries") long entries,
+    @JsonProperty("root") String root,
+    @JsonProperty("before") String before) {
 
   public static final String NONE = Hex.of(new byte[MerkleTree.HASH_BYTES]);
 

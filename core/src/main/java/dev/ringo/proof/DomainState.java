@@ -1,5 +1,6 @@
 package dev.ringo.proof;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -11,7 +12,11 @@ import java.util.regex.Pattern;
  * @param created a random number in hex, which tells the domain from a later one of the same name
  * @param time of the statement, as {@code 2026-12-21T08:00:00Z}
  */
-public record DomainState(String domain, String created, String time, ChunkRoot log) {
+public record DomainState(
+    @JsonProperty("domain") String domain,
+    @JsonProperty("created") String created,
+    @JsonProperty("time") String time,
+    @JsonProperty("log") ChunkRoot log) {
 
   private static final Pattern NAME = Pattern.compile("([A-Za-z0-9._*+-]|%[0-9A-F]{2}){1,3072}");
   private static final Pattern CREATED = Pattern.compile("[0-9a-f]{16}");

@@ -1,6 +1,7 @@
 package dev.ringo.proof;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
@@ -11,7 +12,10 @@ import java.util.List;
  * @param closed all chunks that were closed since, in order; the first is that of the earlier state
  */
 public record GrowthProof(
-    SignedState signed, ChunkRoot earlier, List<String> path, List<ChunkRoot> closed) {
+    @JsonProperty("signed") SignedState signed,
+    @JsonProperty("earlier") ChunkRoot earlier,
+    @JsonProperty("path") List<String> path,
+    @JsonProperty("closed") List<ChunkRoot> closed) {
 
   /** Creates the proof from an earlier state to the signed one. */
   public static GrowthProof of(

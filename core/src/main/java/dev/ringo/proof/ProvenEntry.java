@@ -1,5 +1,6 @@
 package dev.ringo.proof;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
@@ -20,7 +21,10 @@ import java.util.Optional;
  *     file of its own
  * @param path the proof of {@link MerkleTree#inclusion}, in hex
  */
-public record ProvenEntry(long index, String entry, List<String> path) {
+public record ProvenEntry(
+    @JsonProperty("index") long index,
+    @JsonProperty("entry") String entry,
+    @JsonProperty("path") List<String> path) {
 
   /**
    * Creates the proof of an entry.

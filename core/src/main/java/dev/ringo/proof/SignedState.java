@@ -1,6 +1,7 @@
 package dev.ringo.proof;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.format.Digests;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,10 @@ import java.nio.charset.StandardCharsets;
  * @param certificates of the node in PEM, its own first; empty in a cluster that does not encrypt
  * @param signature in hex of {@link #text}; without certificates, its SHA-256
  */
-public record SignedState(DomainState state, String certificates, String signature) {
+public record SignedState(
+    @JsonProperty("state") DomainState state,
+    @JsonProperty("certificates") String certificates,
+    @JsonProperty("signature") String signature) {
 
   /** The key that belongs to the certificates. */
   public interface Signer {

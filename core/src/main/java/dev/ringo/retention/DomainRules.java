@@ -1,5 +1,6 @@
 package dev.ringo.retention;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,10 +20,13 @@ import java.util.stream.LongStream;
  *
  * @param registers a value for each rule, by the names of {@link RuleChange}
  */
-public record DomainRules(SortedMap<String, Register> registers) {
+public record DomainRules(
+    @JsonProperty("registers") SortedMap<String, Register> registers) {
 
   /** A value with a version: the highest version counts, and of equal ones the highest value. */
-  public record Register(long version, long value) {
+  public record Register(
+      @JsonProperty("version") long version,
+      @JsonProperty("value") long value) {
 
     private static final Register UNSET = new Register(0, 0);
 

@@ -1,5 +1,6 @@
 package dev.ringo.ring;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.format.Digests;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -7,7 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** A point of the ring: an unsigned 128-bit number. */
-public record RingPosition(long high, long low) implements Comparable<RingPosition> {
+public record RingPosition(
+    @JsonProperty("high") long high,
+    @JsonProperty("low") long low) implements Comparable<RingPosition> {
 
   private static final int HEX_DIGITS = 32;
 

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Disk;
@@ -26,7 +27,10 @@ public record NodeDirectory(Path path, NodeId node, long store) {
   private static final int FORMAT = 1;
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private record Contents(int format, String node, String store) {}
+  private record Contents(
+      @JsonProperty("format") int format,
+      @JsonProperty("node") String node,
+      @JsonProperty("store") String store) {}
 
   /**
    * Creates the directory of a new node, for its user and group alone. Fails if it exists already.

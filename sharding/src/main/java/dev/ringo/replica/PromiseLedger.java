@@ -6,6 +6,7 @@ import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
@@ -17,17 +18,16 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
-import dev.ringo.replica.memory.Promises;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.journal.LostEventsException;
 import dev.ringo.replica.memory.Promises.Fact;
 import dev.ringo.replica.memory.Promises.Gone;
 import dev.ringo.replica.memory.Promises.Made;
 import dev.ringo.replica.memory.Promises.Reserved;
-import dev.ringo.journal.FileJournal;
-import dev.ringo.journal.FileSnapshots;
-import dev.ringo.journal.LostEventsException;
+import dev.ringo.replica.memory.Promises;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.RingPosition;
-import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +68,7 @@ public final class PromiseLedger
   }
 
   /** All facts by their kinds, in the form of a snapshot. */
-  record Facts(List<Reserved> reserved, List<Made> made, List<Gone> gone)
-      implements ControlMessage {
+  record Facts(List<Reserved> reserved, List<Made> made, List<Gone> gone) {
 
     private static Facts of(Promises promises) {
       List<Fact> facts = promises.facts();
@@ -148,9 +147,15 @@ public final class PromiseLedger
       @Override
       public Promises fromJournal(Object facts) {
         hasSnapshot = true;
-        return ((Facts) facts).promises();
+        return (facts instanceof LegacyLedgerRecord legacy ? legacy.toSnapshot() : (Facts) facts)
+            .promises();
       }
     };
+  }
+
+  @Override
+  public EventAdapter<Fact, ?> eventAdapter() {
+    return new LegacyLedgerRecord.Adapter();
   }
 
   @Override

@@ -13,8 +13,10 @@ import dev.ringo.membership.MembershipVote.Vote;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,26 @@ final class VoteMemoryTest {
   @AfterEach
   void stop() {
     TestKit.shutdownActorSystem(system);
+  }
+
+  @Test
+  void anExistingVotesFileIsReadable() throws Exception {
+    String golden =
+        """
+        v2Zyb3N0ZXK/Zm51bWJlcgdmdm90ZXJzgb9kbm9kZb9ocG9zaXRpb26/ZGhpZ2gDY2xvdwT//2VzdG9y
+        ZQX/Z3JlbW92ZWSBCP9ocHJvbWlzZWS/ZXJvdW5kBmhwcm9wb3Nlcr9kbm9kZb9ocG9zaXRpb26/ZGhp
+        Z2gDY2xvdwT//2VzdG9yZQX//2R2b3Rlv2ZiYWxsb3S/ZXJvdW5kBmhwcm9wb3Nlcr9kbm9kZb9ocG9z
+        aXRpb26/ZGhpZ2gDY2xvdwT//2VzdG9yZQX//2ZjaGFuZ2W/ZnZvdGVyc4G/ZG5vZGW/aHBvc2l0aW9u
+        v2RoaWdoA2Nsb3cE//9lc3RvcmUF/2dyZW1vdmVkgQn///8=
+        """;
+    Files.write(directory.resolve("votes"), Base64.getMimeDecoder().decode(golden));
+    Voter voter = new Voter(new NodeId(new RingPosition(3, 4)), 5);
+    TreeSet<Voter> voters = new TreeSet<>(Set.of(voter));
+    Ballot ballot = new Ballot(6, voter);
+    Vote vote = new Vote(ballot, new Change(voters, Set.of(9L)));
+    assertThat(new VoteMemory().read(system))
+        .isEqualTo(
+            new State(new Roster(7, voters, List.of(8L)), Optional.of(ballot), Optional.of(vote)));
   }
 
   @Test

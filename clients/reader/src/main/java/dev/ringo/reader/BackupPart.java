@@ -1,14 +1,16 @@
 package dev.ringo.reader;
 
-import dev.ringo.format.FrameDecoder;
+import dev.ringo.format.backup.BackupManifest.Dataset;
+import dev.ringo.format.backup.BackupManifest.StoredObject;
+import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.format.file.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -74,48 +75,32 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
               .max(Path::compareTo)
               .orElseThrow(() -> new NoSuchFileException(directory + " has no complete backup"));
     }
+    BackupManifest manifest = readManifest(newest, keyFile);
+    Dataset dataset =
+        manifest.datasets().stream()
+            .filter(candidate -> domain.equals(candidate.fields().get("domain")))
+            .filter(candidate -> !Boolean.TRUE.equals(candidate.fields().get("table")))
+            .findFirst()
+            .orElseThrow(() -> new NoSuchFileException(newest + " has no domain " + domain));
+    long creation = Long.parseUnsignedLong((String) dataset.fields().get("creation"), 16);
+    Erased erased = new Erased(creation, new HashMap<>(manifest.erased()));
     List<Part> parts = new ArrayList<>();
-    HashMap<String, Number> seconds = new HashMap<>();
-    Erased erased = new Erased(0, seconds);
-    List<?> incomplete = List.of();
-    Object path = null;
-    boolean isWanted = false;
-    for (String line : linesOf(newest, keyFile)) {
-      Map<String, Object> fields = NodeFiles.parse(line, newest);
-      if (fields.get("object") instanceof String object) {
-        if (!object.matches(SHA)) {
-          throw new IOException(newest + " names the object '" + object + "', which is not a SHA-256");
-        } else if (isWanted) {
-          String file = directory.resolve("objects").resolve(object).toString();
-          long count = ((Number) fields.get("entries")).longValue();
-          parts.add(new BackupPart(file, count, keyFile, erased));
-        }
-      } else if (fields.get("erased") instanceof Map<?, ?> times) {
-        times.forEach((key, time) -> seconds.put((String) key, (Number) time));
-        incomplete = fields.get("incomplete") instanceof List<?> paths ? paths : List.of();
-      } else {
-        isWanted = domain.equals(fields.get("domain")) && !Boolean.TRUE.equals(fields.get("table"));
-        if (isWanted) {
-          path = fields.get("path");
-          erased = new Erased(Long.parseUnsignedLong((String) fields.get("creation"), 16), seconds);
-        }
-      }
+    for (StoredObject object : dataset.objects()) {
+      String file = directory.resolve("objects").resolve(object.name()).toString();
+      parts.add(new BackupPart(file, object.entries(), keyFile, erased));
     }
-    if (path == null) {
-      throw new NoSuchFileException(newest + " has no domain " + domain);
-    }
-    if (incomplete.contains(path)) {
+    if (manifest.incomplete().contains(String.valueOf(dataset.fields().get("path")))) {
       parts.add(new Lacking(newest + " is missing the last entries of " + domain));
     }
     return parts;
   }
 
-  private static List<String> linesOf(Path file, String keyFile) throws IOException {
+  private static BackupManifest readManifest(Path file, String keyFile) throws IOException {
     try (InputStream bytes = Files.newInputStream(file)) {
       InputStream list =
           Encryption.list(
               file.toString(), trusted(file, bytes, keyFile), () -> encryptionOf(file, keyFile));
-      return new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+      return BackupManifest.read(file.toString(), list);
     }
   }
 

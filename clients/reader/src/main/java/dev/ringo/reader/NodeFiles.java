@@ -137,7 +137,7 @@ record NodeFiles(List<Path> nodes) {
   }
 
   /** Parses an object of JSON. */
-  static Map<String, Object> parse(String json, Path file) throws IOException {
+  private static Map<String, Object> parse(String json, Path file) throws IOException {
     try {
       return ConfigFactory.parseString(
               json, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON))

@@ -1,37 +1,37 @@
 package dev.ringo.format.backup;
 
+import com.google.crypto.tink.StreamingAead;
+import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import dev.ringo.format.Digests;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
-import java.io.FilterOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
-import javax.crypto.AEADBadTagException;
-import javax.crypto.Cipher;
-import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
-/** The encryption of files of any length by AES-256-GCM, in blocks. Each file has its own key. */
+/**
+ * Encrypts and decrypts backup files with Tink's <a
+ * href="https://developers.google.com/tink/streaming-aead/aes_gcm_hkdf_streaming">AES-GCM-HKDF
+ * streaming AEAD</a>. Also decrypts the legacy format; one backup may contain files of both.
+ */
 public final class Encryption {
 
-  static final byte[] MAGIC = "RINGOGCM".getBytes(StandardCharsets.US_ASCII);
+  /** Precedes the ciphertext, and is its associated data. */
+  private static final byte[] MAGIC = "RINGOTNK".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] LEGACY_MAGIC = "RINGOGCM".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final int BUFFER_BYTES = 1 << 17;
-  private static final int SALT_BYTES = 32;
-  private static final int BLOCK_BYTES = 1 << 16;
-  private static final int TAG_BYTES = 16;
+  private static final int AES_KEY_BYTES = 32;
+  private static final int SEGMENT_BYTES = 1 << 16;
   private static final int LEAST_KEY_BYTES = 32;
 
   /** The source of the key for an encrypted file. */
@@ -73,8 +73,7 @@ public final class Encryption {
    */
   public static InputStream decoded(InputStream file, Key key) throws IOException {
     InputStream in = new BufferedInputStream(file, BUFFER_BYTES);
-    if (begins(in, MAGIC)) {
-      in.skipNBytes(MAGIC.length);
+    if (isEncrypted(in)) {
       in = new BufferedInputStream(key.get().decrypting(in), BUFFER_BYTES);
     }
     return begins(in, GZIP_MAGIC)
@@ -104,7 +103,7 @@ public final class Encryption {
    */
   public static InputStream required(String name, InputStream file) throws IOException {
     InputStream in = new BufferedInputStream(file);
-    if (!begins(in, MAGIC)) {
+    if (!isEncrypted(in)) {
       throw new IOException(name + " is not encrypted: if you trust it, read it without a key");
     }
     return in;
@@ -117,120 +116,53 @@ public final class Encryption {
     return isSame;
   }
 
-  /** The blocks of a file, each with its number and whether it is the last one. */
-  private final class Blocks {
-
-    private final SecretKeySpec key;
-    private final Cipher cipher;
-    private long number;
-
-    Blocks(byte[] salt) throws IOException {
-      try {
-        Mac mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-        key = new SecretKeySpec(mac.doFinal(salt), "AES");
-        cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      } catch (GeneralSecurityException e) {
-        throw new IOException(e);
-      }
-    }
-
-    byte[] next(int mode, byte[] block, int length, boolean isLast) throws IOException {
-      byte[] nonce = ByteBuffer.allocate(12).putInt(isLast ? 1 : 0).putLong(number++).array();
-      try {
-        cipher.init(mode, key, new GCMParameterSpec(Byte.SIZE * TAG_BYTES, nonce));
-        return cipher.doFinal(block, 0, length);
-      } catch (AEADBadTagException e) {
-        throw new IOException("wrong key, or the file is damaged", e);
-      } catch (GeneralSecurityException e) {
-        throw new IOException(e);
-      }
-    }
+  private static boolean isEncrypted(InputStream in) throws IOException {
+    return begins(in, MAGIC) || begins(in, LEGACY_MAGIC);
   }
 
-  /** Returns a stream that encrypts, and must be closed to write the last block. */
+  /** Creates the primitive directly, because Tink's keyset API would require Protobuf. */
+  private StreamingAead aead() throws GeneralSecurityException {
+    return new AesGcmHkdfStreaming(secret, "HmacSha256", AES_KEY_BYTES, SEGMENT_BYTES, 0);
+  }
+
+  /** Returns an encrypting stream. Closing it writes the last segment. */
   public OutputStream encrypting(OutputStream to) throws IOException {
-    byte[] salt = new byte[SALT_BYTES];
-    new SecureRandom().nextBytes(salt);
     to.write(MAGIC);
-    to.write(salt);
-    Blocks blocks = new Blocks(salt);
-    return new FilterOutputStream(to) {
-      private final byte[] block = new byte[BLOCK_BYTES];
-      private int used;
-
-      @Override
-      public void write(int b) throws IOException {
-        write(new byte[] {(byte) b}, 0, 1);
-      }
-
-      @Override
-      public void write(byte[] bytes, int offset, int length) throws IOException {
-        for (int at = offset; at < offset + length; ) {
-          if (used == BLOCK_BYTES) {
-            to.write(blocks.next(Cipher.ENCRYPT_MODE, block, used, false));
-            used = 0;
-          }
-          int some = Math.min(BLOCK_BYTES - used, offset + length - at);
-          System.arraycopy(bytes, at, block, used, some);
-          used += some;
-          at += some;
-        }
-      }
-
-      @Override
-      public void flush() {
-        // A block is written when it is full.
-      }
-
-      @Override
-      public void close() throws IOException {
-        try (to) {
-          to.write(blocks.next(Cipher.ENCRYPT_MODE, block, used, true));
-        }
-      }
-    };
+    try {
+      return aead().newEncryptingStream(to, MAGIC);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
   }
 
-  /** Returns the decrypted contents of a file, given from after {@link #MAGIC}. */
-  InputStream decrypting(InputStream from) throws IOException {
-    Blocks blocks = new Blocks(from.readNBytes(SALT_BYTES));
-    return new InputStream() {
-      private byte[] following = from.readNBytes(BLOCK_BYTES + TAG_BYTES);
-      private ByteBuffer block = ByteBuffer.allocate(0);
-      private boolean isEnded;
+  private InputStream decrypting(InputStream file) throws IOException {
+    try {
+      return new Plaintext(
+          Arrays.equals(file.readNBytes(MAGIC.length), LEGACY_MAGIC)
+              ? new LegacyDecryptingStream(file, secret)
+              : aead().newDecryptingStream(file, MAGIC));
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
+  }
 
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-      }
+  /** Delivers every segment before a corrupt one, and then reports the failure in plain words. */
+  private static final class Plaintext extends FilterInputStream {
 
-      @Override
-      public int read(byte[] to, int offset, int length) throws IOException {
-        while (!block.hasRemaining() && !isEnded) {
-          byte[] next = following;
-          following = from.readNBytes(BLOCK_BYTES + TAG_BYTES);
-          isEnded = following.length == 0;
-          block = ByteBuffer.wrap(blocks.next(Cipher.DECRYPT_MODE, next, next.length, isEnded));
-        }
-        if (!block.hasRemaining()) {
-          return length == 0 ? 0 : -1;
-        }
-        int some = Math.min(length, block.remaining());
-        block.get(to, offset, some);
-        return some;
-      }
+    Plaintext(InputStream decrypting) {
+      super(decrypting);
+    }
 
-      @Override
-      public int available() {
-        return block.remaining();
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      try {
+        // A read across segments would lose the intact ones if a later one is corrupt.
+        return in.read(buffer, offset, Math.min(length, Math.max(1, in.available())));
+      } catch (IOException e) {
+        throw e.getCause() instanceof GeneralSecurityException
+            ? new IOException("wrong key, or the file is damaged", e)
+            : e;
       }
-
-      @Override
-      public void close() throws IOException {
-        from.close();
-      }
-    };
+    }
   }
 }

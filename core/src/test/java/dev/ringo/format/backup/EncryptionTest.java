@@ -1,5 +1,6 @@
 package dev.ringo.format.backup;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,10 +9,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Random;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +31,11 @@ final class EncryptionTest {
 
   /** Number of bytes that encryption adds to each block. */
   private static final int TAG = 16;
+
+  private static final int MAGIC = 8;
+
+  /** Plaintext bytes in the first segment, which also holds Tink's header. */
+  private static final int FIRST = BLOCK - TAG - 40;
 
   @TempDir private Path directory;
   private Encryption encryption;
@@ -46,17 +58,36 @@ final class EncryptionTest {
     return file.toByteArray();
   }
 
+  private static byte[] legacyEncrypted(byte[] bytes) throws GeneralSecurityException {
+    byte[] salt = new byte[32];
+    Mac mac = Mac.getInstance("HmacSHA256");
+    mac.init(new SecretKeySpec("a".repeat(64).getBytes(US_ASCII), "HmacSHA256"));
+    SecretKeySpec key = new SecretKeySpec(mac.doFinal(salt), "AES");
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    file.writeBytes("RINGOGCM".getBytes(US_ASCII));
+    file.writeBytes(salt);
+    for (int at = 0; at == 0 || at < bytes.length; at += BLOCK) {
+      int last = at + BLOCK >= bytes.length ? 1 : 0;
+      byte[] nonce = ByteBuffer.allocate(12).putInt(last).putLong(at / BLOCK).array();
+      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(128, nonce));
+      file.writeBytes(cipher.doFinal(bytes, at, Math.min(BLOCK, bytes.length - at)));
+    }
+    return file.toByteArray();
+  }
+
   private static byte[] decrypted(Encryption key, byte[] file) throws IOException {
     return Encryption.decoded(new ByteArrayInputStream(file), () -> key).readAllBytes();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, BLOCK - 1, BLOCK, BLOCK + 1, 3 * BLOCK, 200_000})
-  void whatIsEncryptedIsDecrypted(int length) throws IOException {
+  @ValueSource(ints = {0, 1, FIRST, FIRST + 1, BLOCK - 1, BLOCK, BLOCK + 1, 3 * BLOCK, 200_000})
+  void whatIsEncryptedIsDecrypted(int length) throws Exception {
     byte[] bytes = new byte[length];
     new Random(length).nextBytes(bytes);
     byte[] file = encrypted(bytes);
     assertThat(decrypted(encryption, file)).isEqualTo(bytes);
+    assertThat(decrypted(encryption, legacyEncrypted(bytes))).isEqualTo(bytes);
     assertThat(encrypted(bytes)).isNotEqualTo(file);
   }
 
@@ -71,8 +102,28 @@ final class EncryptionTest {
   }
 
   @Test
-  void aChangedOrMissingByteOrBlockIsNoticed() throws IOException {
-    byte[] file = encrypted(new byte[2 * BLOCK + 5]);
+  void segmentsBeforeACorruptOneAreDelivered() throws IOException {
+    byte[] file = encrypted(new byte[3 * BLOCK]);
+    file[MAGIC + BLOCK] ^= 1;
+    InputStream in = Encryption.decoded(new ByteArrayInputStream(file), () -> encryption);
+    assertThat(in.readNBytes(FIRST)).hasSize(FIRST);
+    assertThatThrownBy(in::read).hasMessageContaining("the file is damaged");
+  }
+
+  @Test
+  void truncationAtASegmentBoundaryIsDetected() throws IOException {
+    byte[] file = encrypted(new byte[3 * BLOCK]);
+    for (int length : new int[] {0, 40, BLOCK, BLOCK + 1, 2 * BLOCK}) {
+      byte[] truncated = Arrays.copyOf(file, MAGIC + length);
+      assertThatThrownBy(() -> decrypted(encryption, truncated)).isInstanceOf(IOException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aChangedOrMissingByteOrBlockIsNoticed(boolean isLegacy) throws Exception {
+    byte[] bytes = new byte[2 * BLOCK + 5];
+    byte[] file = isLegacy ? legacyEncrypted(bytes) : encrypted(bytes);
     for (int place : new int[] {10, 50, BLOCK + 100, file.length - 1}) {
       byte[] changed = file.clone();
       changed[place] ^= 1;

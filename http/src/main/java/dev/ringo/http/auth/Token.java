@@ -1,5 +1,6 @@
 package dev.ringo.http.auth;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.http.exchange.Right;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,9 @@ import java.util.Map;
  * @param bytes most bytes a second on each node, 0 for no limit
  */
 public record Token(
-    String hash,
-    Map<Right, List<String>> rights,
-    long created,
-    long expires,
-    long requests,
-    long bytes) {}
+    @JsonProperty("hash") String hash,
+    @JsonProperty("rights") Map<Right, List<String>> rights,
+    @JsonProperty("created") long created,
+    @JsonProperty("expires") long expires,
+    @JsonProperty("requests") long requests,
+    @JsonProperty("bytes") long bytes) {}

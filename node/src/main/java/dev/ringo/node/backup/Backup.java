@@ -1,15 +1,14 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.BackupManifest.Dataset;
+import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
+import dev.ringo.format.backup.BackupManifest.StoredObject;
+import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
-import dev.ringo.node.cli.remote.Reply;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +19,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The list of a backup's contents, as lines of JSON: each domain or table, and then its pieces.
+ * The contents of a backup as the commands use them. Stored as a {@link BackupManifest}.
  *
  * @param begin no entry was read before this time, that of the last full backup
  * @param erased the keys that were erased before the backup
  * @param incomplete the paths of the parts that lack their last entries, which could not be read
  */
 record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Part> parts) {
-
-  private static final long FORMAT = 1;
-  private static final String OBJECT = "object";
-  private static final String INCOMPLETE = "incomplete";
 
   /** The field with the rules of a domain. */
   static final String RULES = "rules";
@@ -46,26 +41,13 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
    */
   record Piece(String object, long size, long entries, DomainPosition next) {
 
-    private static Piece of(String list, Map<?, ?> line) {
-      String object = String.valueOf(line.get(OBJECT));
-      if (!object.matches("\\p{XDigit}{64}")) {
-        throw CommandFailure.failed(
-            ("%s refers to the object '%s', which is not a SHA-256 digest; remove this"
-            + " manifest")
-                .formatted(list, object));
-      }
-      return new Piece(
-          object,
-          Reply.number(line, "size"),
-          Reply.number(line, "entries"),
-          new DomainPosition(String.valueOf(line.get("next")), Reply.number(line, "after")));
+    private static Piece of(StoredObject stored) {
+      DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
+      return new Piece(stored.name(), stored.size(), stored.entries(), next);
     }
 
-    private Map<String, Object> line() {
-      Map<String, Object> line = Json.object(OBJECT, object, "size", size, "entries", entries);
-      line.put("next", next.cursor());
-      line.put("after", next.after());
-      return line;
+    private StoredObject toStored() {
+      return new StoredObject(object, size, entries, next.cursor(), next.after());
     }
   }
 
@@ -75,6 +57,14 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
    * @param options its fields in the gateway's list
    */
   record Part(Map<?, ?> options, List<Piece> pieces) {
+
+    private static Part of(Dataset dataset) {
+      return new Part(dataset.fields(), dataset.objects().stream().map(Piece::of).toList());
+    }
+
+    private Dataset toDataset() {
+      return new Dataset(options, pieces.stream().map(Piece::toStored).toList());
+    }
 
     String path() {
       return String.valueOf(options.get("path"));
@@ -152,42 +142,20 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
   }
 
   void writeTo(OutputStream out) throws IOException {
-    Map<String, Object> head = Json.object("format", FORMAT, "begin", begin.toString());
-    head.put("erased", erased.seconds());
-    head.put(INCOMPLETE, incomplete);
-    write(head, out);
-    for (Part part : parts) {
-      write(part.options(), out);
-      for (Piece piece : part.pieces()) {
-        write(piece.line(), out);
-      }
-    }
+    List<Dataset> datasets = parts.stream().map(Part::toDataset).toList();
+    new BackupManifest(begin, erased.seconds(), incomplete, datasets).writeTo(out);
   }
 
-  private static void write(Map<?, ?> line, OutputStream out) throws IOException {
-    out.write((Json.text(line) + '\n').getBytes(StandardCharsets.UTF_8));
-  }
-
-  static Backup readFrom(String list, InputStream in) throws IOException {
-    List<Part> parts = new ArrayList<>();
-    BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-    Map<?, ?> head = Reply.map(String.valueOf(lines.readLine()));
-    if (Reply.number(head, "format") > FORMAT) {
-      throw CommandFailure.failed("this backup was created by a later release of Ringo");
+  static Backup readFrom(String name, InputStream in) throws IOException {
+    try {
+      BackupManifest manifest = BackupManifest.read(name, in);
+      return new Backup(
+          manifest.begin(),
+          new ErasedIds(manifest.erased()),
+          manifest.incomplete(),
+          manifest.datasets().stream().map(Part::of).toList());
+    } catch (InvalidManifestException e) {
+      throw CommandFailure.failed(e.getMessage());
     }
-    Instant begin = Instant.parse(String.valueOf(head.get("begin")));
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      Map<?, ?> fields = Reply.map(line);
-      if (fields.containsKey(OBJECT)) {
-        parts.get(parts.size() - 1).pieces().add(Piece.of(list, fields));
-      } else {
-        parts.add(new Part(fields, new ArrayList<>()));
-      }
-    }
-    List<String> incomplete =
-        head.get(INCOMPLETE) instanceof List<?> paths
-            ? paths.stream().map(String::valueOf).toList()
-            : List.of();
-    return new Backup(begin, ErasedIds.of(head.get("erased")), incomplete, parts);
   }
 }

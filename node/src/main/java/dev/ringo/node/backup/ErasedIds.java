@@ -3,7 +3,6 @@ package dev.ringo.node.backup;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.time.Instant;
@@ -31,14 +30,6 @@ record ErasedIds(Map<String, Long> seconds) {
       all.merge(String.valueOf(erasure.get("id")), time, Math::max);
     }
     return new ErasedIds(all);
-  }
-
-  static ErasedIds of(Object line) {
-    Map<String, Long> seconds = new TreeMap<>();
-    if (line instanceof Map<?, ?> ids) {
-      ids.keySet().forEach(id -> seconds.put(id.toString(), Reply.number(ids, id.toString())));
-    }
-    return new ErasedIds(seconds);
   }
 
   /** Whether an entry of a domain was erased. Later entries with the same key were not. */

@@ -29,14 +29,14 @@ final class TargetOptions {
       paramLabel = "URL",
       defaultValue = "${env:AWS_ENDPOINT_URL}",
       description =
-          "The S3 endpoint (default: AWS_ENDPOINT_URL, or else AWS). Uses"
-            + " AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.")
+          "The URL of an S3-compatible server (default: AWS_ENDPOINT_URL, or Amazon S3). The"
+              + " credentials and the region come from the AWS_* variables, a profile or a role.")
   private Optional<URI> endpoint = Optional.empty();
 
   Archive open() {
     Store store =
         target.startsWith(BucketStore.SCHEME)
-            ? new BucketStore(target, endpoint, System.getenv())
+            ? new BucketStore(target, endpoint, S3Clients.defaultCredentials())
             : new DirectoryStore(Path.of(target));
     return new Archive(store, keyFile.map(TargetOptions::encryptionWith));
   }

@@ -1,13 +1,20 @@
 package dev.ringo.node.bulk;
 
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +28,18 @@ final class CsvSource extends TextSource {
   /** The column names that an export writes. */
   static final List<String> OF_EXPORT = List.of("key", "value");
 
-  private static final int MOST_IN_FIELD = 100 << 20;
+  private static final int MAX_ROW_CHARS = 100 << 20;
 
   /** The first line of some files of Excel, which names the delimiter. */
-  private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?\r?");
+  private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r])\"?\r?");
 
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*(\"|$)");
 
   private static final Map<Character, String> DELIMITERS =
       Map.of(',', "commas", ';', "semicolons", '\t', "tabs", '|', "bars");
 
+  private final LineReader input = new LineReader();
+  private final Iterator<CsvRecord> records;
   private final char delimiter;
   private final List<String> columns;
   private final int keyColumn;
@@ -53,11 +62,27 @@ final class CsvSource extends TextSource {
     }
     String header = peekLine();
     this.delimiter = delimiter.or(() -> named).orElseGet(() -> delimiterIn(header));
+    records = parser(input, this.delimiter).iterator();
     columns = row();
     keyColumn = key.map(name -> column("--key-column", name)).orElse(0);
     boolean isOfExport = columns.equals(OF_EXPORT) && key.isEmpty() && value.isEmpty();
     valueColumn = isOfExport ? Optional.of(1) : value.map(name -> column("--value-column", name));
     requireNames();
+  }
+
+  /** Creates a parser that leaves blank lines and field counts to {@link #read}. */
+  private static CsvReader<CsvRecord> parser(Reader input, char delimiter) {
+    return CsvReader.builder()
+        .fieldSeparator(delimiter)
+        .skipEmptyLines(false)
+        .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+        .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
+        .allowUnclosedQuote(false)
+        .maxBufferSize(MAX_ROW_CHARS)
+        .build(
+            CsvRecordHandler.of(
+                limits -> limits.maxRecordSize(MAX_ROW_CHARS).maxFieldSize(MAX_ROW_CHARS)),
+            input);
   }
 
   private static char delimiterIn(String header) {
@@ -141,44 +166,57 @@ final class CsvSource extends TextSource {
 
   /** Returns the fields of the next row, or an empty list at the end. */
   private List<String> row() throws IOException {
-    List<String> fields = new ArrayList<>();
     beginItem();
-    StringBuilder field = new StringBuilder();
-    int end = field(character(), field);
-    while (end == delimiter) {
-      fields.add(field.toString());
-      field.setLength(0);
-      end = field(character(), field);
+    List<String> fields;
+    try {
+      fields = records.hasNext() ? records.next().getFields() : List.of();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } catch (CsvParseException e) {
+      if (e.getCause() instanceof CommandFailure undecodable) {
+        throw undecodable;
+      }
+      throw wrong(input.isAtEnd ? "it has a quote that is not closed" : e.getMessage());
     }
-    if (end >= 0 || !fields.isEmpty() || field.length() > 0) {
-      fields.add(field.toString());
+    if (input.isAfterLoneCr) {
+      throw wrong(
+          "it has a CR without LF (classic Mac line endings); save the file with LF or CRLF");
     }
     return fields;
   }
 
-  /** Reads a field. Returns the character after it, or -1 at the end. */
-  private int field(int first, StringBuilder field) throws IOException {
-    int c = first;
-    if (c == '"') {
-      for (c = character(); c != '"' || (c = character()) == '"'; c = character()) {
+  /**
+   * Gives the parser at most one line per read. Without read-ahead, line numbers and progress are
+   * exact, and every row before an encoding error is imported.
+   */
+  private final class LineReader extends Reader {
+
+    private boolean isAtEnd;
+    private boolean isAfterLoneCr;
+
+    @Override
+    public int read(char[] buffer, int offset, int length) throws IOException {
+      int count = 0;
+      while (count < length) {
+        int c = character();
         if (c < 0) {
-          throw wrong("it has a quote that is not closed");
+          isAtEnd = count == 0;
+          break;
         }
-        add(c, field, MOST_IN_FIELD);
+        buffer[offset + count++] = (char) c;
+        isAfterLoneCr = c == '\r' && peek() != '\n' && peek() >= 0;
+        // The last slot is reserved for the LF of a CRLF.
+        boolean isFull = count == length - 1 && c != '\r';
+        if (c == '\n' || isAfterLoneCr || isFull) {
+          break;
+        }
       }
+      return isAtEnd ? -1 : count;
     }
-    int quoted = field.length();
-    for (; c >= 0 && c != delimiter && c != '\n'; c = character()) {
-      add(c, field, MOST_IN_FIELD);
+
+    @Override
+    public void close() {
+      // The enclosing source owns the file.
     }
-    int last = field.length() - 1;
-    if (c != delimiter && last >= quoted && field.charAt(last) == '\r') {
-      field.setLength(last);
-    }
-    if (field.indexOf("\r", quoted) >= 0) {
-      throw wrong("it has a CR without LF (classic Mac line endings); save the file with LF or CR"
-            + " LF");
-    }
-    return c;
   }
 }

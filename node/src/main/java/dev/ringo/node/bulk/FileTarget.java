@@ -1,5 +1,7 @@
 package dev.ringo.node.bulk;
 
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -8,6 +10,7 @@ import dev.ringo.node.cli.remote.Reply;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.StringWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -84,15 +87,16 @@ final class FileTarget implements ExportTarget {
   }
 
   private void writeRow(List<String> fields, String parted) throws IOException {
-    List<String> quoted =
-        fields.stream()
-            .map(
-                field ->
-                    field.matches("[^\"\r\n" + parted + "]*")
-                        ? field
-                        : '"' + field.replace("\"", "\"\"") + '"')
-            .toList();
-    out.write((String.join(parted, quoted) + '\n').getBytes(StandardCharsets.UTF_8));
+    StringWriter row = new StringWriter();
+    try (CsvWriter csv =
+        CsvWriter.builder()
+            .fieldSeparator(parted.charAt(0))
+            .lineDelimiter(LineDelimiter.LF)
+            .bufferSize(0)
+            .build(row)) {
+      csv.writeRecord(fields);
+    }
+    out.write(row.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -106,7 +106,7 @@ final class SourceOptions {
     if (name.equals("tab")) {
       return Optional.of('\t');
     }
-    if (name.length() != 1 || name.charAt(0) > '~' || name.equals("\"")) {
+    if (name.length() != 1 || name.charAt(0) > '~' || "\"\r\n".contains(name)) {
       throw CommandFailure.usage("--delimiter " + name + ": must be one ASCII character or tab");
     }
     return Optional.of(name.charAt(0));

@@ -85,6 +85,14 @@ abstract class TextSource extends ImportSource {
     return c;
   }
 
+  /** Returns the next character without consuming it, or -1 at the end. */
+  final int peek() throws IOException {
+    in.mark(1);
+    int c = in.read();
+    in.reset();
+    return c;
+  }
+
   /** Appends a character. Fails if the text has reached its limit. */
   final void add(int c, StringBuilder text, int most) {
     if (text.length() == most) {

@@ -1,53 +1,104 @@
 package dev.ringo.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 final class BucketStoreTest {
 
-  private static final Map<String, String> KEYS =
-      Map.of("AWS_ACCESS_KEY_ID", "ann", "AWS_SECRET_ACCESS_KEY", "secret");
+  private static final AwsCredentialsProvider KEYS =
+      StaticCredentialsProvider.create(AwsBasicCredentials.create("ann", "secret"));
+
+  private static final String LISTING = "GET /bucket?list-type=2&prefix=backups%2F";
 
   private static final String LIST =
       "<ListBucketResult><Contents><Key>backups/a</Key></Contents>"
           + "<Contents><Key>backups/b</Key></Contents></ListBucketResult>";
 
-  /** Otherwise, a backup would remove files that it does not find in the lists of others. */
-  @Test
-  void anAnswerThatBreaksOffIsNotTakenForTheWhole() throws IOException {
-    try (FakeGateway service = new FakeGateway();
-        Store store =
-            new BucketStore("s3://bucket", Optional.of(URI.create(service.url())), KEYS)) {
-      breakOffOnce(service, "GET /bucket?list-type=2&prefix=backups%2F", LIST);
-      assertThat(store.list("backups")).containsExactly("backups/a", "backups/b");
-      breakOffOnce(service, "GET /bucket/backups/a", LIST);
-      try (InputStream file = store.open("backups/a")) {
-        assertThat(file.readAllBytes()).asString(StandardCharsets.UTF_8).isEqualTo(LIST);
-      }
+  @AutoClose private final FakeGateway service = new FakeGateway();
+
+  @AutoClose
+  private final Store store =
+      new BucketStore("s3://bucket", Optional.of(URI.create(service.url())), KEYS);
+
+  /** Otherwise, a backup would delete objects that the missing manifests refer to. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60})
+  void aTruncatedResponseIsRetried(int bytes) throws IOException {
+    truncateOnce(LISTING, bytes);
+    assertThat(store.list("backups")).containsExactly("backups/a", "backups/b");
+    truncateOnce("GET /bucket/backups/a", bytes);
+    try (InputStream file = store.open("backups/a")) {
+      assertThat(file.readAllBytes()).asString(StandardCharsets.UTF_8).isEqualTo(LIST);
     }
   }
 
-  /** Answers with the first half, and then with the whole. */
-  private static void breakOffOnce(FakeGateway service, String request, String body) {
+  @Test
+  void aListingIncludesAllPagesButNoFolderMarkers() throws IOException {
+    service.on(
+        LISTING,
+        200,
+        """
+        <ListBucketResult>
+          <IsTruncated>true</IsTruncated><NextContinuationToken>x&amp;y</NextContinuationToken>
+          <Contents><Key>backups/</Key></Contents><Contents><Key>backups/0</Key></Contents>
+        </ListBucketResult>
+        """);
+    service.on(LISTING + "&continuation-token=x%26y", 200, LIST);
+    assertThat(store.list("backups")).containsExactly("backups/0", "backups/a", "backups/b");
+  }
+
+  @Test
+  void anUploadHasAChecksumAndIsRetriedAfterAServerError(@TempDir Path directory)
+      throws IOException {
+    List<String> uploads = new CopyOnWriteArrayList<>();
+    service.on(
+        "PUT /bucket/objects/a",
+        put -> {
+          String body = new String(put.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          uploads.add(body + " " + put.getRequestHeaders().getFirst("Content-MD5"));
+          put.sendResponseHeaders(uploads.size() == 1 ? 500 : 200, -1);
+        });
+    store.add(Files.writeString(directory.resolve("a"), "hello"), "objects/a");
+    assertThat(uploads).hasSize(2).containsOnly("hello XUFAKrxLKna5cZ2REBfFkg==");
+  }
+
+  @Test
+  void aMissingObjectIsDistinguishedFromADeniedOne() {
+    service.on("GET /bucket/objects/a", 404, "<Error><Code>NoSuchKey</Code></Error>");
+    service.on("GET /bucket/objects/b", 403, "<Error><Code>AccessDenied</Code></Error>");
+    assertThatThrownBy(() -> store.open("objects/a")).isInstanceOf(NoSuchFileException.class);
+    assertThatThrownBy(() -> store.open("objects/b"))
+        .hasMessageStartingWith("cannot read s3://bucket/objects/b: AccessDenied");
+  }
+
+  private void truncateOnce(String request, int bytes) {
     service.on(
         request,
         exchange -> {
-          service.on(request, 200, body);
-          sendHalf(exchange, body.getBytes(StandardCharsets.UTF_8));
+          service.on(request, 200, LIST);
+          exchange.sendResponseHeaders(200, LIST.length());
+          exchange.getResponseBody().write(LIST.getBytes(StandardCharsets.UTF_8), 0, bytes);
+          exchange.getResponseBody().flush();
         });
-  }
-
-  private static void sendHalf(HttpExchange exchange, byte[] body) throws IOException {
-    exchange.sendResponseHeaders(200, body.length);
-    exchange.getResponseBody().write(body, 0, body.length / 2);
   }
 }

@@ -261,7 +261,7 @@ final class RestoreCommandTest {
     assertThat(run("backup", "--key-file", key, "--keep", "1").out()).contains("2 entries read");
     assertThat(directory.resolve("objects").toFile().listFiles())
         .allSatisfy(
-            file -> assertThat(file).content(StandardCharsets.ISO_8859_1).startsWith("RINGOGCM"));
+            file -> assertThat(file).content(StandardCharsets.ISO_8859_1).startsWith("RINGOTNK"));
   }
 
   /** Anybody who can write to the target can make plain files. */

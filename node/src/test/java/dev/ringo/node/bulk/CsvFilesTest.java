@@ -102,6 +102,8 @@ final class CsvFilesTest {
         "id,name_3,a,b              | line 2: it has 3 fields, and there are 2 columns",
         "id,name_3,a_,b             | line 3: its key, in the column id, is empty",
         "id,name_3,\"a              | line 2: it has a quote that is not closed",
+        "id,name_3,\"a\"b           | line 2: Unexpected character after closing quote",
+        "id,name^_1,\"a^b_c\"^_^_3  | line 5: it has 1 fields",
         "id,name^1,Ada^2,Bob^       | line 1: it has a CR without LF (classic Mac line endings)",
         "a,b;c_1,2;3                | the first line contains commas and semicolons; choose the separator",
       })

@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.erasure;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+
 /**
  * The decision to erase all values of a key. The table of erasures has it under the hash of the
  * key, and the key itself is not stored.
@@ -8,7 +10,10 @@ package dev.ringo.maintenance.erasure;
  * @param upTo the newest second since 1970 in the ids of the entries to be erased
  * @param time time of the decision, in seconds since 1970
  */
-public record ErasedKey(String domain, long upTo, long time) {
+public record ErasedKey(
+    @JsonProperty("domain") String domain,
+    @JsonProperty("upTo") long upTo,
+    @JsonProperty("time") long time) {
 
   /** Returns a decision that covers the entries of both. */
   public ErasedKey with(ErasedKey earlier) {

@@ -9,7 +9,6 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
-import dev.ringo.rpc.ControlMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +22,7 @@ import java.util.Set;
 public final class Promises {
 
   /** A fact that must survive a restart. */
-  public sealed interface Fact extends ControlMessage permits Reserved, Made, Gone {}
+  public sealed interface Fact permits Reserved, Made, Gone {}
 
   /** An owner that creates the chunk needs this epoch or a higher one. */
   public record Reserved(ChunkId chunk, Epoch epoch) implements Fact {}

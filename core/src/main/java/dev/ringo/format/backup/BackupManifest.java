@@ -1,0 +1,184 @@
+package dev.ringo.format.backup;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The table of contents of a backup. It is stored as JSON Lines: a header, then each domain or
+ * table followed by its objects. See {@code docs/decisions/0019-backup.md}.
+ *
+ * @param begin the time of the last full backup; no entry was read earlier
+ * @param erased by key hash, the epoch second up to which the key's values were erased
+ * @param incomplete the paths of the datasets whose last entries could not be read
+ */
+public record BackupManifest(
+    Instant begin, Map<String, Long> erased, List<String> incomplete, List<Dataset> datasets) {
+
+  private static final long FORMAT = 1;
+  private static final Pattern SHA_256 = Pattern.compile("\\p{XDigit}{64}");
+  private static final JSON MAPPER =
+      JSON.builder()
+          .enable(JSON.Feature.WRITE_NULL_PROPERTIES)
+          .disable(JSON.Feature.USE_DEFERRED_MAPS)
+          .build();
+
+  /**
+   * A domain or table.
+   *
+   * @param fields its line in the response to {@code GET /mon/data}, and its retention policy
+   */
+  public record Dataset(Map<?, ?> fields, List<StoredObject> objects) {}
+
+  /**
+   * A file with consecutive entries of a dataset.
+   *
+   * @param name the SHA-256 of the file, in hex
+   * @param size the size of the file in bytes
+   * @param cursor the next object starts {@code skip} entries after this cursor
+   */
+  public record StoredObject(String name, long size, long entries, String cursor, long skip) {}
+
+  /** Thrown if a manifest is malformed or has an unsupported format version. */
+  public static final class InvalidManifestException extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    private InvalidManifestException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /**
+   * Parses a decrypted manifest.
+   *
+   * @param name the file name, for error messages
+   * @throws InvalidManifestException if it is malformed or has an unsupported format version
+   */
+  public static BackupManifest read(String name, InputStream in) throws IOException {
+    List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    try {
+      Map<?, ?> header = parseLine(lines.isEmpty() ? "{}" : lines.get(0));
+      checkFormat(number(header, "format"));
+      return new BackupManifest(
+          Instant.parse(field(header, "begin", String.class)),
+          parseErased(header),
+          parseIncomplete(header),
+          parseDatasets(lines.subList(1, lines.size())));
+    } catch (IOException | DateTimeParseException e) {
+      throw new InvalidManifestException(
+          "cannot read the backup manifest " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void checkFormat(long format) throws IOException {
+    if (format != FORMAT) {
+      throw new IOException(
+          "it has format %d, and this release of Ringo supports only format %d"
+              .formatted(format, FORMAT));
+    }
+  }
+
+  private static Map<String, Long> parseErased(Map<?, ?> header) throws IOException {
+    Map<?, ?> times = header.containsKey("erased") ? field(header, "erased", Map.class) : Map.of();
+    Map<String, Long> erased = new TreeMap<>();
+    for (Object hash : times.keySet()) {
+      erased.put(hash.toString(), number(times, hash.toString()));
+    }
+    return erased;
+  }
+
+  private static List<String> parseIncomplete(Map<?, ?> header) throws IOException {
+    List<?> paths =
+        header.containsKey("incomplete") ? field(header, "incomplete", List.class) : List.of();
+    return paths.stream().map(String::valueOf).toList();
+  }
+
+  private static List<Dataset> parseDatasets(List<String> lines) throws IOException {
+    List<Dataset> datasets = new ArrayList<>();
+    for (String line : lines) {
+      Map<?, ?> fields = parseLine(line);
+      if (!fields.containsKey("object")) {
+        datasets.add(new Dataset(fields, new ArrayList<>()));
+      } else if (datasets.isEmpty()) {
+        throw new IOException("an object precedes the first domain or table");
+      } else {
+        datasets.get(datasets.size() - 1).objects().add(parseObject(fields));
+      }
+    }
+    return datasets;
+  }
+
+  private static StoredObject parseObject(Map<?, ?> fields) throws IOException {
+    String name = field(fields, "object", String.class);
+    // The name becomes a path, so a forged manifest could otherwise refer to any file.
+    if (!SHA_256.matcher(name).matches()) {
+      throw new IOException("the object name '" + name + "' is not a SHA-256; remove the manifest");
+    }
+    return new StoredObject(
+        name,
+        number(fields, "size"),
+        number(fields, "entries"),
+        field(fields, "next", String.class),
+        number(fields, "after"));
+  }
+
+  private static Map<?, ?> parseLine(String line) throws IOException {
+    if (MAPPER.anyFrom(line) instanceof Map<?, ?> fields) {
+      return fields;
+    }
+    throw new IOException("a line is not a JSON object");
+  }
+
+  private static long number(Map<?, ?> fields, String name) throws IOException {
+    return field(fields, name, Number.class).longValue();
+  }
+
+  private static <T> T field(Map<?, ?> fields, String name, Class<T> type) throws IOException {
+    Object value = fields.get(name);
+    if (!type.isInstance(value)) {
+      throw new IOException("the field '" + name + "' is missing or has the wrong type");
+    }
+    return type.cast(value);
+  }
+
+  /** Writes the manifest, and leaves the stream open. */
+  public void writeTo(OutputStream out) throws IOException {
+    Map<String, Object> header = new LinkedHashMap<>();
+    header.put("format", FORMAT);
+    header.put("begin", begin.toString());
+    header.put("erased", erased);
+    header.put("incomplete", incomplete);
+    writeLine(header, out);
+    for (Dataset dataset : datasets) {
+      writeLine(dataset.fields(), out);
+      for (StoredObject object : dataset.objects()) {
+        writeLine(fieldsOf(object), out);
+      }
+    }
+  }
+
+  private static Map<String, Object> fieldsOf(StoredObject object) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("object", object.name());
+    fields.put("size", object.size());
+    fields.put("entries", object.entries());
+    fields.put("next", object.cursor());
+    fields.put("after", object.skip());
+    return fields;
+  }
+
+  private static void writeLine(Map<?, ?> fields, OutputStream out) throws IOException {
+    out.write((MAPPER.asString(fields) + '\n').getBytes(StandardCharsets.UTF_8));
+  }
+}

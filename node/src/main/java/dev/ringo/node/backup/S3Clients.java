@@ -1,0 +1,102 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.node.cli.CommandFailure;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Configures the AWS SDK so that it works with both Amazon S3 and S3-compatible servers. */
+final class S3Clients {
+
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
+
+  /** With {@link #BACKOFF}, this rides out an outage of about a minute. */
+  private static final int MAX_ATTEMPTS = 12;
+
+  private static final BackoffStrategy BACKOFF =
+      BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(500), Duration.ofSeconds(10));
+
+  private S3Clients() {}
+
+  /** Returns the SDK's default credentials chain. Fails if it yields no credentials. */
+  static AwsCredentialsProvider defaultCredentials() {
+    AwsCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
+    try {
+      chain.resolveCredentials();
+      return chain;
+    } catch (SdkException e) {
+      throw CommandFailure.usage(
+          "no credentials for s3://; set AWS_PROFILE, or AWS_ACCESS_KEY_ID and"
+              + " AWS_SECRET_ACCESS_KEY. "
+              + e.getMessage());
+    }
+  }
+
+  static S3Client create(
+      Optional<URI> endpoint, AwsCredentialsProvider credentials, ExecutionInterceptor guard) {
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .credentialsProvider(credentials)
+            .region(region())
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(SOCKET_TIMEOUT)
+                    .socketTimeout(SOCKET_TIMEOUT))
+            // Many compatible servers have no virtual hosts, chunked uploads or checksum trailers.
+            .serviceConfiguration(
+                s3 -> s3.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .overrideConfiguration(
+                client ->
+                    client
+                        .retryStrategy(retryStrategy())
+                        .addExecutionInterceptor(new ContentLengthCheck())
+                        .addExecutionInterceptor(guard));
+    endpoint.map(S3Clients::requireHttp).ifPresent(builder::endpointOverride);
+    return builder.build();
+  }
+
+  private static URI requireHttp(URI endpoint) {
+    if (!endpoint.toString().matches("(?i)https?://.+")) {
+      throw CommandFailure.usage("--endpoint " + endpoint + ": expected an http or https URL");
+    }
+    return endpoint;
+  }
+
+  /** Does not ask the instance metadata service, which delays every command outside EC2. */
+  private static Region region() {
+    try {
+      return new AwsRegionProviderChain(
+              new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+          .getRegion();
+    } catch (SdkClientException notConfigured) {
+      return Region.US_EAST_1;
+    }
+  }
+
+  private static RetryStrategy retryStrategy() {
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(MAX_ATTEMPTS)
+        .backoffStrategy(BACKOFF)
+        .circuitBreakerEnabled(false)
+        .build();
+  }
+}

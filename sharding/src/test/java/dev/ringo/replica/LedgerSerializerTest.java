@@ -1,0 +1,91 @@
+package dev.ringo.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSystem;
+import akka.serialization.Serialization;
+import akka.serialization.SerializationExtension;
+import akka.testkit.javadsl.TestKit;
+import dev.ringo.replica.memory.Promises.Gone;
+import dev.ringo.replica.memory.Promises.Made;
+import dev.ringo.replica.memory.Promises.Reserved;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+final class LedgerSerializerTest {
+
+  private static final ChunkId CHUNK = new ChunkId(new RingPosition(1, -2));
+  private static final ReplicaId REPLICA = new ReplicaId(new NodeId(new RingPosition(3, 4)), 5, 6);
+  private static final Epoch EPOCH = new Epoch(7, Long.MIN_VALUE);
+  private static final Reserved RESERVED = new Reserved(CHUNK, EPOCH);
+  private static final Made CREATED = new Made(CHUNK, REPLICA);
+  private static final Gone REMOVED = new Gone(CHUNK, REPLICA, EPOCH);
+  private static final PromiseLedger.Facts SNAPSHOT =
+      new PromiseLedger.Facts(List.of(RESERVED), List.of(CREATED), List.of(REMOVED));
+
+  private static final int JACKSON_CBOR = 33;
+
+  /** A former class name, in Base64 so that refactoring tools leave it alone. */
+  private static final String LEGACY_MANIFEST = "ZGV2LnJpbmdvLnN0b3JlLlByb21pc2VMZWRnZXIkRmFjdHM=";
+
+  private static final String LEGACY_SNAPSHOT =
+      """
+      v2hyZXNlcnZlZIG/ZWNodW5rv2hwb3NpdGlvbr9kaGlnaAFjbG93If//ZWVwb2Nov2ZudW1iZXIHaGNs
+      YWltYW50O3////////////9kbWFkZYG/ZWNodW5rv2hwb3NpdGlvbr9kaGlnaAFjbG93If//Z3JlcGxp
+      Y2G/ZG5vZGW/aHBvc2l0aW9uv2RoaWdoA2Nsb3cE//9lc3RvcmUFZGNvcHkG//9kZ29uZYG/ZWNodW5r
+      v2hwb3NpdGlvbr9kaGlnaAFjbG93If//Z3JlcGxpY2G/ZG5vZGW/aHBvc2l0aW9uv2RoaWdoA2Nsb3cE
+      //9lc3RvcmUFZGNvcHkG/2hwcm9taXNlZL9mbnVtYmVyB2hjbGFpbWFudDt//////////////w==
+      """;
+
+  private static ActorSystem system;
+  private static Serialization serialization;
+
+  @BeforeAll
+  static void start() {
+    system = ActorSystem.create("ledger");
+    serialization = SerializationExtension.get(system);
+  }
+
+  @AfterAll
+  static void stop() {
+    TestKit.shutdownActorSystem(system);
+  }
+
+  @Test
+  void theEncodingIsStable() {
+    String chunk = "0100000000000000feffffffffffffff";
+    String replica = "0300000000000000040000000000000005000000000000000600000000000000";
+    String epoch = "07000000000000000000000000000080";
+    String one = "01000000";
+    assertEncoding(RESERVED, "reserved", chunk, epoch);
+    assertEncoding(CREATED, "created", chunk, replica);
+    assertEncoding(REMOVED, "removed", chunk, replica, epoch);
+    assertEncoding(
+        SNAPSHOT, "snapshot", one, chunk, epoch, one, chunk, replica, one, chunk, replica, epoch);
+  }
+
+  private static void assertEncoding(Object value, String manifest, String... hex) {
+    byte[] bytes = HexFormat.of().parseHex(String.join("", hex));
+    assertThat(serialization.serialize(value).get()).isEqualTo(bytes);
+    assertThat(serialization.deserialize(bytes, 7467, manifest).get()).isEqualTo(value);
+  }
+
+  @Test
+  void aLegacySnapshotIsReadable() {
+    Base64.Decoder base64 = Base64.getMimeDecoder();
+    String manifest = new String(base64.decode(LEGACY_MANIFEST), StandardCharsets.UTF_8);
+    Object stored =
+        serialization.deserialize(base64.decode(LEGACY_SNAPSHOT), JACKSON_CBOR, manifest).get();
+    assertThat(((LegacyLedgerRecord) stored).toSnapshot()).isEqualTo(SNAPSHOT);
+  }
+}

@@ -1,0 +1,303 @@
+package dev.ringo.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.client.Codec;
+import dev.ringo.http.exchange.Right;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.http.auth.Token;
+import dev.ringo.node.Main;
+import dev.ringo.node.server.NodeAddress;
+import dev.ringo.node.server.NodeOptions;
+import dev.ringo.reader.DomainReader;
+import dev.ringo.reader.Entry;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.testkit.harness.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks that files written by an earlier build stay readable. Never regenerate the fixture to make
+ * this test pass; add another one when a format changes.
+ *
+ * <p>{@code format-1.zip} contains the data directory of a single node that was not shut down, a
+ * plain backup, a compressed backup in the legacy encryption format, and three proofs. The node had:
+ *
+ * <ul>
+ *   <li>{@code events}: a domain with five chunks, a blob and an idempotency key
+ *   <li>{@code people}: a domain with an erased key
+ *   <li>{@code invoices}: a domain with a retention policy, a lock and a legal hold
+ *   <li>{@code removed}: a deleted domain
+ *   <li>{@code sessions}: a table with a snapshot and a deleted key
+ *   <li>two tokens, whose secrets were discarded
+ * </ul>
+ */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+final class FormatCompatibilityTest {
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @TempDir private static Path fixture;
+  private static Path keyFile;
+
+  /** Runs on the fixture's data directory. */
+  private static LocalNode upgraded;
+
+  @BeforeAll
+  static void startOnTheDataDirectory() throws IOException {
+    unpack(fixture);
+    keyFile = Files.writeString(fixture.resolve("key"), "not a secret: the key of a test fixture");
+    NodeDirectory directory =
+        NodeDirectory.open(NodeDirectory.find(fixture.resolve("data")).orElseThrow());
+    upgraded =
+        new LocalNode(
+            new NodeOptions(
+                directory.node(),
+                Optional.of(directory),
+                new NodeAddress("127.0.0.1", FreePorts.choose(1)[0], 0),
+                List.of(),
+                Optional.empty(),
+                // Keeps the fixture's idempotency key from expiring.
+                List.of("ringo.domain.idempotency-period=18000d", "ringo.http.tokens=off")));
+    upgraded.join(List.of());
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(get(upgraded, "data"))
+                    .contains("events", "people", "invoices", "sessions"));
+  }
+
+  @AfterAll
+  static void stop() {
+    upgraded.kill();
+  }
+
+  @Test
+  void theDataDirectoryIsServed() throws Exception {
+    assertContents(upgraded);
+    JsonNode erasure = JSON.readTree(get(upgraded, "erasures"));
+    assertThat(erasure.path("domain").asText()).isEqualTo("people");
+    assertThat(erasure.path("time").asText()).startsWith("2026-12-29T21:06");
+    assertThat(erasure.path("up_to").asText()).startsWith("2026-12-29T21:06");
+  }
+
+  @Test
+  void anIdempotencyKeyStillDeduplicates() throws Exception {
+    succeed(post("data/events/once", "once").header("Idempotency-Key", "7f3a"));
+    assertThat(values(upgraded, "events", "once")).containsExactly("once");
+  }
+
+  @Test
+  void tokensKeepTheirPermissions() throws Exception {
+    var result =
+        upgraded
+            .client()
+            .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.json(Token.class))
+            .fetch("shipper")
+            .toCompletableFuture()
+            .get();
+    Token token = ((Present<Token>) result).value();
+    assertThat(token.hash()).isNotEmpty();
+    assertThat(token.created()).isPositive();
+    assertThat(token.rights())
+        .isEqualTo(
+            Map.of(
+                Right.READ, List.of("people"),
+                Right.APPEND, List.of("events"),
+                Right.WRITE, List.of("sessions")));
+  }
+
+  @Test
+  void proofsStayValidAndCanBeContinued(@TempDir Path directory) throws IOException {
+    Path earlier = fixture.resolve("earlier.proof");
+    Path value = Files.writeString(directory.resolve("value"), value(1));
+    ringo("check-proof", fixture.resolve("values.proof"), value);
+    ringo("check-proof", fixture.resolve("growth.proof"), "--since", earlier);
+    String proof = ringo("prove", "events", "--since", earlier, "--url", upgraded.gateway());
+    ringo("check-proof", Files.writeString(directory.resolve("proof"), proof), "--since", earlier);
+  }
+
+  @Test
+  void thePlainBackupIsRestored() throws Exception {
+    try (RingoCluster cluster = RingoCluster.start(1)) {
+      ringo("restore", fixture.resolve("plain"), "--url", cluster.node(0).gateway());
+      assertContents(cluster.node(0));
+    }
+  }
+
+  @Test
+  void theEncryptedBackupIsRestored() throws Exception {
+    try (RingoCluster cluster = RingoCluster.start(1)) {
+      URI url = cluster.node(0).gateway();
+      ringo("restore", fixture.resolve("encrypted"), "--key-file", keyFile, "--url", url);
+      assertContents(cluster.node(0));
+    }
+  }
+
+  @Test
+  void anIncrementalBackupBuildsOnLegacyEncryptedObjects(@TempDir Path directory) throws Exception {
+    unpack(directory);
+    Path backup = directory.resolve("encrypted");
+    URI url = upgraded.gateway();
+    succeed(post("data/events/new", "new"));
+    ringo("backup", backup, "--key-file", keyFile, "--keep", 1, "--url", url);
+
+    List<String> magics = new ArrayList<>();
+    try (DirectoryStream<Path> objects = Files.newDirectoryStream(backup.resolve("objects"))) {
+      for (Path object : objects) {
+        magics.add(new String(Files.readAllBytes(object), 0, 8, UTF_8));
+      }
+    }
+    assertThat(magics).containsOnly("RINGOGCM", "RINGOTNK");
+    assertThat(values(DomainReader.openBackup("events", backup, keyFile)))
+        .isEqualTo(Stream.concat(events().stream(), Stream.of("new")).toList());
+    ringo("verify-backup", backup, "--key-file", keyFile);
+    ringo("restore", backup, "events", "--as", "mixed", "--key-file", keyFile, "--url", url);
+    assertEvents(upgraded, "mixed");
+    assertThat(values(upgraded, "mixed", "new")).containsExactly("new");
+  }
+
+  @Test
+  void theReaderReadsTheDirectoryAndBothBackups(@TempDir Path directory) throws IOException {
+    unpack(directory);
+    assertThat(values(DomainReader.open("events", directory.resolve("data")))).isEqualTo(events());
+    assertThat(values(DomainReader.open("events", directory.resolve("plain")))).isEqualTo(events());
+    assertThat(values(DomainReader.openBackup("events", directory.resolve("encrypted"), keyFile)))
+        .isEqualTo(events());
+  }
+
+  private static void assertContents(LocalNode node) throws Exception {
+    assertEvents(node, "events");
+    assertThat(values(node, "people", "bob")).containsExactly("kept");
+    HttpResponse<String> erased =
+        send(request(node, "data/people/ada").header("Accept", "application/json"));
+    assertThat(erased.body()).contains("no-such-key");
+    assertThat(values(node, "invoices", "invoice-7")).containsExactly("paid");
+    assertThat(get(node, "rules/invoices")).contains("36500d", "2100-01-01T00:00:00Z", "invoice-7");
+    assertThat(get(node, "data")).doesNotContain("removed");
+    assertThat(get(node, "table/sessions/early")).isEqualTo("first");
+    assertThat(get(node, "table/sessions/k1")).isEqualTo(value(28));
+    assertThat(get(node, "table/sessions/k2")).isEqualTo(value(29));
+    assertThat(send(request(node, "table/sessions/k0")).statusCode()).isEqualTo(404);
+  }
+
+  private static void assertEvents(LocalNode node, String domain) throws Exception {
+    for (int key = 0; key < 3; key++) {
+      assertThat(values(node, domain, "k" + key))
+          .isEqualTo(Stream.iterate(key, i -> i + 3).limit(10).map(i -> value(i)).toList());
+    }
+    assertThat(values(node, domain, "blob")).containsExactly(blob());
+    assertThat(values(node, domain, "once")).containsExactly("once");
+    assertThat(values(node, domain, "last")).containsExactly("last");
+  }
+
+  private static List<String> events() {
+    return Stream.concat(
+            IntStream.range(0, 30).mapToObj(i -> value(i)), Stream.of(blob(), "once", "last"))
+        .toList();
+  }
+
+  private static String value(int number) {
+    return String.format(Locale.ROOT, "%0400d", number);
+  }
+
+  private static String blob() {
+    return "0".repeat(4999) + "7";
+  }
+
+  private static List<String> values(DomainReader reader) {
+    return reader.entries().map(Entry::valueText).toList();
+  }
+
+  private static List<String> values(LocalNode node, String domain, String key) throws Exception {
+    String body =
+        succeed(request(node, "data/" + domain + "/" + key).header("Accept", "application/json"));
+    List<String> values = new ArrayList<>();
+    for (JsonNode line : JSON.readerFor(JsonNode.class).<JsonNode>readValues(body).readAll()) {
+      for (JsonNode value : line.findValues("value")) {
+        values.add(new String(value.binaryValue(), UTF_8));
+      }
+    }
+    return values;
+  }
+
+  private static String get(LocalNode node, String path) throws Exception {
+    return succeed(request(node, path));
+  }
+
+  private static HttpRequest.Builder post(String path, String body) {
+    return request(upgraded, path).POST(HttpRequest.BodyPublishers.ofString(body));
+  }
+
+  private static HttpRequest.Builder request(LocalNode node, String path) {
+    return HttpRequest.newBuilder(node.gateway().resolve("/mon/" + path)).timeout(TIMEOUT);
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static String succeed(HttpRequest.Builder request) throws Exception {
+    HttpResponse<String> response = send(request);
+    assertThat(response.statusCode()).as("%s: %s", response.uri(), response.body()).isEqualTo(200);
+    return response.body();
+  }
+
+  /** Runs a command that must succeed, and returns its standard output. */
+  private static String ringo(Object... arguments) {
+    String[] words = Stream.of(arguments).map(String::valueOf).toArray(String[]::new);
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream original = System.out;
+    System.setOut(new PrintStream(output, true, UTF_8));
+    try {
+      assertThat(Main.ringo(words).execute(words)).as("%s", List.of(words)).isZero();
+    } finally {
+      System.setOut(original);
+    }
+    return output.toString(UTF_8);
+  }
+
+  private static void unpack(Path directory) throws IOException {
+    try (ZipInputStream zip =
+        new ZipInputStream(FormatCompatibilityTest.class.getResourceAsStream("/format-1.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = directory.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+      }
+    }
+  }
+}
