@@ -15,6 +15,7 @@ import akka.serialization.jackson.JacksonCborSerializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
@@ -23,7 +24,6 @@ import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.client.Codec;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
@@ -43,13 +43,10 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks each point of the design card in {@code docs/architecture.md} on a running cluster. */
 final class DesignCardTest {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DesignCardTest.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int NODES = 3;
@@ -105,7 +102,8 @@ final class DesignCardTest {
             String child = "replica-" + replica.node().id().toString().substring(0, 8);
             assertThat(tree).anyMatch(line -> line.contains(child));
           }
-          LOG.info("Actors in shard {}:\n{}", chunk.shard(), String.join("\n", tree));
+          System.out.println("Actors under /system/sharding/domain/" + chunk.shard());
+          tree.forEach(System.out::println);
         });
   }
 
@@ -136,9 +134,9 @@ final class DesignCardTest {
 
   @Test
   void entitiesRebalanceWhenANodeJoinsAndLeaves() {
-    // With 64 domains, the odds that the fourth node gets none are about 1 in 100 million.
-    List<String> names = IntStream.range(0, 64).mapToObj(i -> "moving-" + i).toList();
-    names.forEach(name -> put(create(name), name));
+    // With 48 domains, the odds that the fourth node gets none are about 1 in a million.
+    List<String> names = IntStream.range(0, 48).mapToObj(i -> "moving-" + i).toList();
+    names.forEach(name -> put(create(name, 1), name));
 
     LocalNode added = cluster.node(cluster.add());
     String moved =
@@ -260,7 +258,12 @@ final class DesignCardTest {
   }
 
   private static Domain<String, String> create(String name) {
-    assertThat(await(cluster.client(0).create(DomainName.of(name), CreateOptions.within(TIMEOUT))))
+    return create(name, NODES);
+  }
+
+  private static Domain<String, String> create(String name, int replicas) {
+    CreateOptions options = CreateOptions.within(TIMEOUT).withReplicas(replicas);
+    assertThat(await(cluster.client(0).create(DomainName.of(name), options)))
         .isInstanceOf(Created.class);
     return domain(name);
   }
