@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -50,13 +51,16 @@ public final class Appender {
   /** The sender of entries. On the wire the order of the constants is fixed. */
   public enum Origin {
     /** A writer that may have sent the entries before. */
+    @CodecTag(0)
     WRITER,
     /**
      * A returned copy. The idempotency keys of earlier chunks do not count for its entries, as they
      * may have been read from that very copy.
      */
+    @CodecTag(1)
     COPY,
     /** A writer that sends the entries for the first time. */
+    @CodecTag(2)
     NEW
   }
 

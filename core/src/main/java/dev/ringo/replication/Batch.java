@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.ring.NodeId;
@@ -18,15 +19,21 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
 
   /** The kind of the entries. Only {@link #DATA} and {@link #COMPACTED} may have more than one. */
   public enum Kind {
+    @CodecTag(0)
     DATA,
     /** The first entry of an ownership, with the list of copies. */
+    @CodecTag(1)
     BARRIER,
+    @CodecTag(2)
     COPIES,
     /** Ends the chunk: no data follow. */
+    @CodecTag(3)
     SEAL,
     /** Records that the domain's next chunk exists. */
+    @CodecTag(4)
     NEXT,
     /** A compacted span of a table's entries, see {@link CompactedSpan}. */
+    @CodecTag(5)
     COMPACTED;
 
     public boolean hasEntries() {

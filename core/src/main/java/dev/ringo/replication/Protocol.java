@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.CodecTag;
 import java.util.List;
 
 /** The messages between owners and replicas. */
@@ -37,6 +38,7 @@ public final class Protocol {
    * @param committed index up to which the replica knows its log to be committed
    * @param end the control records in that log that end the chunk
    */
+  @CodecTag(0)
   public record Granted(
       Epoch epoch, int round, EpochRuns log, CopiesAt copies, long committed, ChunkEnd end)
       implements ClaimReply {
@@ -48,12 +50,14 @@ public final class Protocol {
   }
 
   /** The answer that the replica follows another epoch, which is not below the claimed one. */
+  @CodecTag(1)
   public record ClaimRefused(Epoch claimed, Epoch promised) implements ClaimReply {}
 
   /**
    * The answer that the store has lost this copy, or dropped it: the copy will never grant, hold or
    * confirm anything again.
    */
+  @CodecTag(2)
   public record CopyGone(Epoch claimed) implements ClaimReply {}
 
   /**
@@ -92,16 +96,20 @@ public final class Protocol {
    * @param committed index up to which the replica knows its log to be committed
    * @param full whether the replica's store is at its limit: the owner should take no more puts
    */
+  @CodecTag(0)
   public record Accepted(Epoch epoch, long index, long committed, boolean full)
       implements AppendReply {}
 
   /** The answer that the replica lacks {@code previous}, with the shape of the replica's log. */
+  @CodecTag(1)
   public record Mismatch(Epoch epoch, EpochRuns log) implements AppendReply {}
 
   /** The answer that the replica follows another epoch; if a lower one, a claim must come first. */
+  @CodecTag(2)
   public record AppendRefused(Epoch asked, Epoch promised) implements AppendReply {}
 
   /** The answer that the replica's store has no room, and took nothing of the append. */
+  @CodecTag(3)
   public record NoRoom(Epoch epoch) implements AppendReply {}
 
   /** A request to confirm that the replica follows this epoch. The answer repeats the round. */

@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.format.CodecTag;
 import dev.ringo.replica.CopyReader.ReadStatus;
 
 /**
@@ -7,18 +8,28 @@ import dev.ringo.replica.CopyReader.ReadStatus;
  * stored the entry and never will.
  */
 public enum TableStatus {
+  @CodecTag(0)
   STORED,
   /** The entry's condition does not hold. */
+  @CodecTag(1)
   CONFLICT,
+  @CodecTag(2)
   NO_SUCH_TABLE,
+  @CodecTag(3)
   BUSY,
+  @CodecTag(4)
   FULL,
+  @CodecTag(5)
   FORGOTTEN,
   /** Another entry has this id. The entry can be written again with a new id. */
+  @CodecTag(6)
   ID_TAKEN,
+  @CodecTag(7)
   DAMAGED,
+  @CodecTag(8)
   UNAVAILABLE,
   /** The table exists, but no node has a copy of the partition. */
+  @CodecTag(9)
   NO_COPY;
 
   /** Returns the status of entries whose owner does not serve. */

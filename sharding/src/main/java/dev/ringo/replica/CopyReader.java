@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.BehaviorBuilder;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Routers;
 import dev.ringo.cluster.ClusterClock;
+import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.storage.log.CopyLog;
 import dev.ringo.storage.log.Selection;
@@ -120,13 +121,20 @@ public final class CopyReader {
   }
 
   public enum ReadStatus {
+    @CodecTag(0)
     OK,
+    @CodecTag(1)
     NO_COPY,
+    @CodecTag(2)
     NO_SUCH_DOMAIN,
+    @CodecTag(3)
     BUSY,
+    @CodecTag(4)
     UNAVAILABLE,
+    @CodecTag(5)
     DAMAGED,
     /** The copy's keys are being sorted. */
+    @CodecTag(6)
     UNSORTED
   }
 

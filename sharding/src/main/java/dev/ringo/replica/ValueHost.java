@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.Routers;
+import dev.ringo.format.CodecTag;
 import dev.ringo.format.ExternalValue;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -89,11 +90,15 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
 
   public enum State {
     /** The value has no damage, or is erased. */
+    @CodecTag(0)
     INTACT,
+    @CodecTag(1)
     MENDED,
     /** The value is damaged or missing, and could not be pulled from another node. */
+    @CodecTag(2)
     DAMAGED,
     /** The value was not checked, as too many checks are under way. */
+    @CodecTag(3)
     BUSY
   }
 
@@ -106,10 +111,13 @@ public final class ValueHost extends AbstractBehavior<ValueHost.Command> {
 
   public enum Outcome {
     /** The node has the value, complete, checked and on the disk. */
+    @CodecTag(0)
     WHOLE,
     /** No other node could give the value. */
+    @CodecTag(1)
     NOT_FOUND,
     /** This node could not write the value. */
+    @CodecTag(2)
     NO_ROOM
   }
 

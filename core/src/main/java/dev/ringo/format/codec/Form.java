@@ -2,6 +2,7 @@ package dev.ringo.format.codec;
 
 import static java.lang.invoke.MethodType.methodType;
 
+import dev.ringo.format.CodecTag;
 import dev.ringo.format.ExternalValue;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
@@ -15,6 +16,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +28,9 @@ import java.util.stream.Stream;
 
 /**
  * The binary format of a type's values, in messages and on disk. A record is written as its
- * components, in their order; a value of a sealed interface as the position of its type in {@code
- * permits}, followed by the value. So a change of either changes the format.
+ * components, in their order; an enum constant as its {@link CodecTag}; a value of a sealed
+ * interface as the tag of its type, followed by the value. Java names are not part of the format.
+ * A missing, duplicate or unknown tag causes an {@link IllegalArgumentException}.
  *
  * <p>The method handles of a record call those of its components without loops or boxed numbers,
  * which is as fast as code written by hand.
@@ -160,8 +163,8 @@ public final class Form<T> {
     if (type.isRecord()) {
       return ofRecord(type);
     } else if (type.isEnum()) {
-      Object[] constants = type.getEnumConstants();
-      return by(type, WireWriter::constant, in -> constants[in.int8()]);
+      TagTable<Object> tags = TagTable.ofEnum(type);
+      return by(type, tags::write, tags::read);
     } else if (type.isArray()) {
       Form<Object> item = ofAny(type.getComponentType());
       Object[] none = (Object[]) Array.newInstance(type.getComponentType(), 0);
@@ -206,16 +209,18 @@ public final class Form<T> {
   }
 
   private static Form<?> ofSealed(Class<?> type) {
-    List<Class<?>> types = List.of(type.getPermittedSubclasses());
-    List<Form<Object>> forms = types.stream().map(Form::ofAny).toList();
+    TagTable<Class<?>> tags = TagTable.ofSealed(type);
+    Map<Class<?>, Form<Object>> codecs = new HashMap<>();
+    for (Class<?> subtype : type.getPermittedSubclasses()) {
+      codecs.put(subtype, ofAny(subtype));
+    }
     return by(
         type,
         (out, value) -> {
-          int place = types.indexOf(value.getClass());
-          out.int8(place);
-          forms.get(place).write(out, value);
+          tags.write(out, value.getClass());
+          codecs.get(value.getClass()).write(out, value);
         },
-        in -> forms.get(in.int8()).read(in));
+        in -> codecs.get(tags.read(in)).read(in));
   }
 
   public void write(WireWriter out, T value) {

@@ -30,12 +30,6 @@ public final class WireWriter extends FieldWriter {
     int8(value ? 1 : 0);
   }
 
-  /** Writes an enum constant by its ordinal, so the order of the constants must not change. */
-  @SuppressWarnings("EnumOrdinal")
-  void constant(Object value) {
-    int8(((Enum<?>) value).ordinal());
-  }
-
   void int64s(long[] values) {
     int32(values.length);
     for (long value : values) {

@@ -73,6 +73,8 @@ public final class EventForm {
       return Form.of(Claimed.class).read(rest);
     } else if (manifest.equals(CLOSED)) {
       return Form.of(Closed.class).read(rest);
+    } else if (!manifest.equals(APPENDED)) {
+      throw new IllegalArgumentException("unknown replica event manifest: " + manifest);
     }
     Heads heads = Form.of(Heads.class).read(rest);
     ByteBuffer left = ByteBuffer.wrap(entries);

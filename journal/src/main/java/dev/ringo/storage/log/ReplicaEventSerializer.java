@@ -67,6 +67,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
 
   @Override
   public Object join(Iterator<byte[]> parts, String manifest) {
+    requireManifest(TABLE, manifest);
     return TableParts.join(parts);
   }
 
@@ -78,6 +79,13 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
+    requireManifest(SEALED, manifest);
     return Form.of(ReplicaSnapshot.class).read(bytes);
+  }
+
+  private static void requireManifest(String expected, String manifest) {
+    if (!manifest.equals(expected)) {
+      throw new IllegalArgumentException("unknown replica snapshot manifest: " + manifest);
+    }
   }
 }

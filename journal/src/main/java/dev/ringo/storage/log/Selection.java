@@ -1,5 +1,6 @@
 package dev.ringo.storage.log;
 
+import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
@@ -21,12 +22,15 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
   /** The form of an answer. The order of the constants is a part of the wire format. */
   public enum Kind {
     /** The frames of the entries of one key, one after the other. */
+    @CodecTag(0)
     KEY,
 
     /** The frame of each entry from the first index on; no bytes for an unwanted entry. */
+    @CodecTag(1)
     ALL,
 
     /** A frame without value for each key, in the order of their unsigned bytes, each key once. */
+    @CodecTag(2)
     KEYS
   }
 

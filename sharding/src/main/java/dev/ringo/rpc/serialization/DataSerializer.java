@@ -37,7 +37,7 @@ public final class DataSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
 
   /** The types of messages by their names on the wire. */
-  private static final Map<String, Class<? extends DataMessage>> TYPES =
+  static final Map<String, Class<? extends DataMessage>> TYPES =
       Map.ofEntries(
           Map.entry("L", Replica.ClaimReply.class),
           Map.entry("a", Replica.Append.class),
