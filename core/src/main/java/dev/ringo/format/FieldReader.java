@@ -34,10 +34,6 @@ public class FieldReader {
     this(ByteBuffer.wrap(bytes));
   }
 
-  public final boolean isAtEnd() {
-    return !buffer.hasRemaining();
-  }
-
   public final int int8() {
     return buffer.get();
   }

@@ -116,7 +116,7 @@ public record DomainRules(
   /** Returns the strength that a rule got before a chunk expired, as far as it still has it. */
   private long strength(String rule, long chunk) {
     long strength = strength(rule);
-    // Earlier releases write no notes: their locks and times count for all chunks.
+    // Older data directories store no first chunk for a rule, so it applies to all chunks.
     boolean lacksNote = strength != FOR_GOOD && noted(rule, Long.MAX_VALUE) < strength;
     return lacksNote ? strength : Math.min(strength, noted(rule, chunk));
   }

@@ -316,7 +316,7 @@ public final class Catalog extends CatalogView implements Extension {
         ? here().delete(given, false, isTable)
         : askToChange(
             given,
-            (kept, replyTo) -> new CatalogHost.Delete(kept, true, isTable, replyTo),
+            (kept, replyTo) -> new CatalogHost.Delete(kept, isTable, replyTo),
             timeout);
   }
 

@@ -69,22 +69,25 @@ final class CatalogHost {
   /**
    * A request for a deletion, which may arrive late or twice.
    *
-   * @param isExact whether {@code given} is the name under which the domain is kept, so that no
-   *     later domain is meant. Earlier releases neither send nor read it
+   * @param given the stored name of the domain, so that a recreated domain is not affected
    */
   record Delete(
-      DomainName given, boolean isExact, boolean isTable, ActorRef<Answer<Decision>> replyTo)
+      DomainName given, boolean isTable, ActorRef<Answer<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
       catalog
           .here()
-          .delete(given, isExact, isTable)
+          .delete(given, true, isTable)
           .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
 
-  /** A request for changes of rules; see {@link Delete}. */
+  /**
+   * A request to change a retention policy.
+   *
+   * @param isExact whether {@code given} is the stored name, as in {@link Delete}
+   */
   record ChangeRules(
       DomainName given,
       boolean isExact,

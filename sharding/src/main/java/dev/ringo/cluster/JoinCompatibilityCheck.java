@@ -25,8 +25,10 @@ public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
 
   @Override
   public ConfigValidation check(Config joining, Config members) {
-    if (!joining.hasPath(TOKENS)) {
-      return new Invalid(seq(TOKENS + " is missing"));
+    for (String key : List.of(TOKENS, PROTOCOL)) {
+      if (!joining.hasPath(key)) {
+        return new Invalid(seq(key + " is missing"));
+      }
     }
     // One value may be a number and the other a string.
     int theirs = joining.getInt(TOKENS);
@@ -34,17 +36,12 @@ public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
     if (theirs != ours) {
       return new Invalid(seq(TOKENS + " is " + theirs + ", not " + ours));
     }
-    return protocol(joining) == protocol(members)
+    return joining.getInt(PROTOCOL) == members.getInt(PROTOCOL)
         ? Valid.getInstance()
         : new Invalid(
             seq(
                 "these releases of Ringo are incompatible: %s is %d, not %d"
-                    .formatted(PROTOCOL, protocol(joining), protocol(members))));
-  }
-
-  private static int protocol(Config config) {
-    // The first protocol had no number.
-    return config.hasPath(PROTOCOL) ? config.getInt(PROTOCOL) : 1;
+                    .formatted(PROTOCOL, joining.getInt(PROTOCOL), members.getInt(PROTOCOL))));
   }
 
   private static Seq<String> seq(String text) {

@@ -217,16 +217,16 @@ final class TableAppender {
    */
   private void answer(TableWrite write, List<Item> items, long reached, boolean hasConflict) {
     TableStatus[] statuses = items.stream().map(item -> item.status).toArray(TableStatus[]::new);
-    LongStream known =
-        LongStream.range(0, items.size()).filter(item -> items.get((int) item).isKnown());
-    long[] versions =
-        LongStream.concat(items.stream().mapToLong(item -> item.version), known).toArray();
+    long[] duplicates =
+        LongStream.range(0, items.size()).filter(item -> items.get((int) item).isKnown()).toArray();
+    long[] versions = items.stream().mapToLong(item -> item.version).toArray();
     TableWritten reply =
         new TableWritten(
             write.request(),
             chunk.self(),
             statuses,
             versions,
+            duplicates,
             chunk.known().get().horizonSeconds());
     if (reached == 0 && !hasConflict) {
       write.replyTo().tell(reply);

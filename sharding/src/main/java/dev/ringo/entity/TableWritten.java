@@ -10,22 +10,21 @@ import java.util.Arrays;
  *
  * @param statuses of the entries in order; a single one stands for all
  * @param versions of the stored entries; after a conflict, the version of the key, 0 if it has no
- *     value. Then the positions of the entries that the log had before the write arrived, which
- *     nodes of the last release omit and ignore
+ *     value
+ * @param duplicates ascending positions in the write of the entries that were already in the log
  * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
  */
 public record TableWritten(
-    long request, NodeName owner, TableStatus[] statuses, long[] versions, long horizonSeconds)
+    long request, NodeName owner, TableStatus[] statuses, long[] versions, long[] duplicates, long horizonSeconds)
     implements DataMessage, Reply {
 
   /** Creates a reply with one status for all entries. */
   static TableWritten of(TableWrite write, NodeName owner, TableStatus status) {
-    return new TableWritten(write.request(), owner, new TableStatus[] {status}, new long[0], 0);
+    return new TableWritten(write.request(), owner, new TableStatus[] {status}, new long[0], new long[0], 0);
   }
 
   /** Whether the log had an entry before the write arrived. Takes its position in the write. */
   public boolean wasKnown(int item) {
-    return versions.length > statuses.length
-        && Arrays.binarySearch(versions, statuses.length, versions.length, item) >= 0;
+    return Arrays.binarySearch(duplicates, item) >= 0;
   }
 }

@@ -7,7 +7,7 @@ import dev.ringo.ring.DomainName;
  * The entries of a domain, or the keys of a table, and their bytes, in one copy of each chunk.
  *
  * @param bytes of keys and values
- * @param chunks that are counted; 0 from nodes of the last release
+ * @param chunks number of chunks counted
  */
 public record DomainSize(DomainName domain, long entries, long bytes, long chunks) {
 

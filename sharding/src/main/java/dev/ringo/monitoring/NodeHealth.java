@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -28,8 +27,6 @@ import java.util.Set;
  * @param behind entries that the copies on this node lack
  * @param moving the incomplete copies that lack most entries, the worst first
  * @param badSince the bad states of this node's copies and disk, and the time when each began
- * @param outdated missing in the reports of nodes of the last release
- * @param absent missing in these reports, too
  */
 public record NodeHealth(
     long known,
@@ -51,11 +48,6 @@ public record NodeHealth(
     implements ControlMessage {
 
   public static final int MOST_MOVING = 20;
-
-  public NodeHealth {
-    outdated = Objects.requireNonNullElse(outdated, OutdatedCopies.NONE);
-    absent = Objects.requireNonNullElse(absent, AbsentChunks.NONE);
-  }
 
   /** Returns the bad states that the copies and the disk are in. */
   Set<State> badStates() {

@@ -118,7 +118,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /**
    * Puts the files of a copy aside, as the copy may be given up.
    *
-   * @param rival empty for an unreadable copy. Earlier releases ignore it, and keep a readable copy
+   * @param rival empty for an unreadable copy
    */
   public record PutAside(ChunkId chunk, Optional<Rival> rival) implements Command {
 

@@ -56,9 +56,8 @@ final class Connector extends AbstractBehavior<Connector.Command> {
    * The port at which a member listens.
    *
    * @param uid of the member's process
-   * @param twoWay whether the member can also send on a channel that it accepted
    */
-  record Port(Address member, long uid, int port, String token, boolean twoWay)
+  record Port(Address member, long uid, int port, String token)
       implements Command, ControlMessage {}
 
   private record Accepted(Address member, Channel channel) implements Command {}
@@ -201,7 +200,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private Behavior<Command> onAskForPort(AskForPort ask) {
     long uid = cluster.selfMember().uniqueAddress().longUid();
-    ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token(), true));
+    ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token()));
     return this;
   }
 
@@ -211,7 +210,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
       Connection connection = connections.get(route);
       if (connection != null && connection.beginsToOpen()) {
         String host = port.member().host().getOrElse(() -> "");
-        String greeting = port.token() + (port.twoWay() && !route.isBulk() ? ownAddress() : "");
+        String greeting = port.token() + (route.isBulk() ? "" : ownAddress());
         listener.connect(host, port.port(), greeting, connection::opened, connection::failed);
       }
     }

@@ -88,8 +88,8 @@ final class DomainRulesTest {
     List<RuleChange> minute = List.of(RuleChange.keep(Duration.ofMinutes(1)));
     assertThat(rules.with(minute).protects(0, fresh, now)).as("too old").isFalse();
     assertThat(rules.with(List.of(RuleChange.keepSize(0))).protects(0, fresh, now)).isFalse();
-    DomainRules byLastRelease = rules.with(List.of(RuleChange.first(3)));
-    assertThat(byLastRelease.protects(2, fresh, now)).isFalse();
+    DomainRules fromOlderDirectory = rules.with(List.of(RuleChange.first(3)));
+    assertThat(fromOlderDirectory.protects(2, fresh, now)).isFalse();
     assertThat(rules.with(rules.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
   }
 
@@ -133,7 +133,7 @@ final class DomainRulesTest {
       assertThat(protectedBy(strict.merge(alone.with(longer)))).containsExactly(3L, 4L, 5L);
       assertThat(protectedBy(before.with(before.expire(2, true, soon)).with(longer))).contains(2L);
 
-      // The last release writes only the rule itself.
+      // Older data directories contain only the rule itself.
       Register plain = new Register(9, rule.apply(1).value());
       DomainRules old = new DomainRules(new TreeMap<>(Map.of(rule.apply(1).rule(), plain)));
       assertThat(protectedBy(alone.merge(old))).hasSize(4);

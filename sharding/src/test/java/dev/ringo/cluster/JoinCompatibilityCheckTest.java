@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 final class JoinCompatibilityCheckTest {
 
   private static Config tokens(String value) {
-    return ConfigFactory.parseString("ringo.ring.tokens = " + value);
+    return ConfigFactory.parseString("ringo.ring.tokens = " + value)
+        .withFallback(ConfigFactory.defaultReference());
   }
 
   private static ConfigValidation join(Config joining) {
@@ -26,12 +27,12 @@ final class JoinCompatibilityCheckTest {
 
   @Test
   void aNodeWithAnotherProtocolDoesNot() {
-    Config first = tokens("64\nringo.ring.protocol = 1");
-    Config second = tokens("64\nringo.ring.protocol = 2");
-    assertThat(join(first)).isEqualTo(Valid.getInstance());
-    assertThat(join(second).toString()).contains("ringo.ring.protocol is 2, not 1");
-    assertThat(new JoinCompatibilityCheck().check(tokens("64"), second).toString())
-        .contains("is 1, not 2");
+    assertThat(join(tokens("64\nringo.ring.protocol = 1")).toString())
+        .contains("ringo.ring.protocol is 1, not 2");
+    assertThat(join(tokens("64\nringo.ring.protocol = 3")).toString())
+        .contains("ringo.ring.protocol is 3, not 2");
+    assertThat(join(tokens("64").withoutPath("ringo.ring.protocol")).toString())
+        .contains("ringo.ring.protocol is missing");
   }
 
   @Test

@@ -55,7 +55,7 @@ public final class Form<T> {
     basic(byte[].class, "bytes");
     basic(long[].class, "int64s");
     basic(String.class, "text");
-    basic(OptionalInt.class, "last");
+    basic(OptionalInt.class, "optionalInt32");
     as(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
     as(
         EpochRuns.class,

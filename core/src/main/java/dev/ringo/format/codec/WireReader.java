@@ -33,8 +33,8 @@ public final class WireReader extends FieldReader {
     return values;
   }
 
-  OptionalInt last() {
-    return isAtEnd() ? OptionalInt.empty() : OptionalInt.of(int32());
+  OptionalInt optionalInt32() {
+    return flag() ? OptionalInt.of(int32()) : OptionalInt.empty();
   }
 
   Object reference() {

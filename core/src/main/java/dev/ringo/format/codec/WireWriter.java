@@ -37,8 +37,8 @@ public final class WireWriter extends FieldWriter {
     }
   }
 
-  /** Writes nothing for an empty number, so it can only be at the end of a message. */
-  void last(OptionalInt value) {
+  void optionalInt32(OptionalInt value) {
+    flag(value.isPresent());
     value.ifPresent(this::int32);
   }
 

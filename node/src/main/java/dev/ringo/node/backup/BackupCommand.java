@@ -9,11 +9,9 @@ import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.KnownBackups;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,21 +123,11 @@ public final class BackupCommand implements Callable<Integer> {
     return ReusablePieces.nothing(now);
   }
 
-  /**
-   * Returns the time that an erasure would get now, in whole seconds. An older gateway says only
-   * the time of its own clock.
-   */
+  /** Returns the timestamp that an erasure would get now, in whole seconds. */
   private Instant now() throws IOException {
-    return new Retries()
-        .repeat(
-            () -> {
-              Request request = gateway.get("/mon/erasures");
-              Object time = request.list("erasures", erasure -> {}).get("time");
-              return time == null
-                  ? DateTimeFormatter.RFC_1123_DATE_TIME.parse(
-                      request.header("Date"), Instant::from)
-                  : Instant.parse(time.toString());
-            });
+    Map<?, ?> end =
+        new Retries().repeat(() -> gateway.get("/mon/erasures").list("erasures", erasure -> {}));
+    return Instant.parse(String.valueOf(end.get("time")));
   }
 
   /** Whether the cluster says that none of its nodes is away or missing. */

@@ -24,9 +24,7 @@ record ErasedIds(Map<String, Long> seconds) {
         new TreeMap<>(archive.last().map(last -> last.erased().seconds()).orElse(Map.of()));
     for (Map<?, ?> erasure :
         new Retries().repeat(() -> gateway.get("/mon/erasures").list("erasures"))) {
-      // An older gateway says only the time of the erasure.
-      Object upTo = erasure.get(erasure.containsKey("up_to") ? "up_to" : "time");
-      long time = Instant.parse(String.valueOf(upTo)).getEpochSecond();
+      long time = Instant.parse(String.valueOf(erasure.get("up_to"))).getEpochSecond();
       all.merge(String.valueOf(erasure.get("id")), time, Math::max);
     }
     return new ErasedIds(all);

@@ -358,7 +358,7 @@ public final class ExportCommand implements Callable<Integer> {
     Map<String, Object> fields =
         Json.object("domain", domain, "creation", creation, "from", place.cursor());
     fields.put("target", relativeTarget);
-    // Earlier versions skip this number of entries after the cursor.
+    // Entries to skip after the cursor; nonzero only in older state files.
     fields.put("after", 0);
     fields.put("entries", entries);
     fields.putAll(to.sync());

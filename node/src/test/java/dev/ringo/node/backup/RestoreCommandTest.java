@@ -143,20 +143,6 @@ final class RestoreCommandTest {
     assertThat(run.out()).contains("restored: e, 1 entries", "restored: t, 2 entries");
   }
 
-  /** A gateway of the last release says neither the time of the cluster nor that of the values. */
-  @Test
-  void anOlderGatewayCanBeBackedUp() {
-    gateway.on(
-        "GET /mon/erasures",
-        200,
-        """
-        {"id":"1","time":"2026-12-20T00:00:00Z"}
-        {"end":true,"erasures":1}
-        """);
-    String[] backup = {"backup", directory.toString(), "--full", "--url", gateway.url()};
-    assertThat(CommandRun.of(backup).err()).isEmpty();
-  }
-
   /** A lost value or partition would otherwise end all further backups. */
   @Test
   void whatCannotBeReadIsNamedAndTheRestIsBackedUp() {

@@ -81,8 +81,7 @@ final class SealedGetLane extends Lane<ReadReply, KeyRead<ReadReply>> {
 
   @Override
   protected void received(Reply reply) {
-    // A node of the last release takes the request for one to an open chunk.
-    if (reply instanceof OwnedEntries entries && entries.standing().isEmpty()) {
+    if (reply instanceof OwnedEntries entries) {
       // A slow disk answers only some keys. Single gets are read in parallel.
       completeBatch(entries.found(), PASSED_ON);
     } else {

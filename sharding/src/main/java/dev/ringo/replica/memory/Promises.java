@@ -38,7 +38,7 @@ public final class Promises {
 
     /**
      * Returns the fact that a chunk has ended for good, so that nothing about its copies need be
-     * remembered. Earlier versions read it as the loss of a copy that never was.
+     * remembered.
      */
     public static Gone forEnded(ChunkId chunk) {
       return new Gone(chunk, NOBODY, Epoch.NONE);

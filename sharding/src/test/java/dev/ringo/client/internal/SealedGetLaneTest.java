@@ -6,10 +6,6 @@ import dev.ringo.replica.CopyReader.ReadReply;
 import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replica.OwnedReadRequest.OwnedValues;
-import dev.ringo.replication.ConfirmedRead.Standing;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.Epoch;
-import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -60,18 +56,6 @@ final class SealedGetLaneTest {
     assertThat(get).isCompletedWithValue(SealedGetLane.PASSED_ON);
     assertThat(next).isCompletedWithValue(SealedGetLane.PASSED_ON);
     assertThat(messenger.toOwnersNodes).hasSize(1);
-  }
-
-  /** A node of the last release gives it, if its owner has not learned of the seal. */
-  @Test
-  void anAnswerOfAnOpenCopyIsNotTaken() {
-    CompletableFuture<ReadReply> get = get(1);
-    lane.pump(1, System.nanoTime());
-    ReplicaId copy = new ReplicaId(NodeId.random(), 1, 1);
-    Standing standing = new Standing(new Epoch(1, 1), copy, new Copies(List.of(copy)));
-    lane.received(new OwnedEntries(1, Optional.of(standing), List.of(FOUND)));
-
-    assertThat(get).isCompletedWithValue(SealedGetLane.PASSED_ON);
   }
 
   @Test

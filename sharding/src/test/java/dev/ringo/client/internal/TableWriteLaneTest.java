@@ -51,7 +51,7 @@ final class TableWriteLaneTest {
   private void refuse(long request) {
     lane.received(
         new TableWritten(
-            request, OWNER, new TableStatus[] {TableStatus.NO_SUCH_TABLE}, new long[0], 0));
+            request, OWNER, new TableStatus[] {TableStatus.NO_SUCH_TABLE}, new long[0], new long[0], 0));
   }
 
   private List<Long> seconds() {
@@ -63,7 +63,7 @@ final class TableWriteLaneTest {
   private void answer(long request, long horizon) {
     lane.received(
         new TableWritten(
-            request, OWNER, new TableStatus[] {TableStatus.STORED}, new long[] {1}, horizon));
+            request, OWNER, new TableStatus[] {TableStatus.STORED}, new long[] {1}, new long[0], horizon));
   }
 
   @Test
@@ -101,7 +101,7 @@ final class TableWriteLaneTest {
     put(100);
     lane.pump(1, now);
     lane.received(
-        new TableWritten(1, OWNER, new TableStatus[] {TableStatus.FORGOTTEN}, new long[0], 500));
+        new TableWritten(1, OWNER, new TableStatus[] {TableStatus.FORGOTTEN}, new long[0], new long[0], 500));
     lane.pump(2, now);
     answer(2, 0);
     put(100);
@@ -113,7 +113,7 @@ final class TableWriteLaneTest {
   private void answerKnown(long request) {
     lane.received(
         new TableWritten(
-            request, OWNER, new TableStatus[] {TableStatus.STORED}, new long[] {1, 0}, 0));
+            request, OWNER, new TableStatus[] {TableStatus.STORED}, new long[] {1}, new long[] {0}, 0));
   }
 
   @Test

@@ -186,11 +186,11 @@ final class DataSerializerTest {
             node,
             new TableStatus[] {TableStatus.STORED, TableStatus.CONFLICT},
             new long[] {4, 5},
+            new long[] {1},
             6),
         TableReadRequest.now(5, chunk, List.of(new byte[] {1}, new byte[0]), ref()),
         new TableReadRequest(Optional.of(replica), chunk, List.of(new byte[] {1}), 5, 6, 7, ref()),
         new TableValues(7, CopyReader.ReadStatus.OK, List.of(new TableValue(8, frame))),
-        // Without the last number, the message is that of the last release.
         new OwnedReadRequest(
             chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), OptionalInt.empty()),
         new OwnedReadRequest(chunk, List.of(new byte[] {1}), 7, ref(), OptionalInt.of(1)),
