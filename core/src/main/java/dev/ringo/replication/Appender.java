@@ -48,7 +48,7 @@ public final class Appender {
     boolean isStored(Frame entry);
   }
 
-  /** The sender of entries. On the wire the order of the constants is fixed. */
+  /** The sender of entries. */
   public enum Origin {
     /** A writer that may have sent the entries before. */
     @CodecTag(0)

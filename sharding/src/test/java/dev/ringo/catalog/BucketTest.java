@@ -7,6 +7,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -140,5 +141,22 @@ class BucketTest {
       page = view.page(after, 2);
     }
     assertThat(names).containsExactly("a", "aa", "b", "c", "\u00ff");
+  }
+
+  @Test
+  void theWireFormatIsUnchanged() {
+    List<CatalogEntry> entries =
+        List.of(
+            new CatalogEntry(DomainName.of("a"), 3, true, false, 5, 6, false),
+            new CatalogEntry(DomainName.of("b"), 3, false, true, 5, 6, false),
+            new CatalogEntry(DomainName.of("c"), 3, false, false, 5, 6, true));
+    byte[] golden =
+        HexFormat.of()
+            .parseHex(
+                "00016100030100000000000000050000000000000006"
+                    + "00016200030200000000000000050000000000000006"
+                    + "00016300030400000000000000050000000000000006");
+    assertThat(BucketSerializer.encode(Bucket.of(entries))).isEqualTo(golden);
+    assertThat(BucketSerializer.decode(golden).entries()).containsExactlyElementsOf(entries);
   }
 }

@@ -19,7 +19,7 @@ import java.util.List;
  */
 public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
 
-  /** The form of an answer. The order of the constants is a part of the wire format. */
+  /** The form of an answer. */
   public enum Kind {
     /** The frames of the entries of one key, one after the other. */
     @CodecTag(0)
