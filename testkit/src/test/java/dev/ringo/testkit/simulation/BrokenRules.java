@@ -38,7 +38,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_LEARNER_VOTES(10_000) {
+  A_LEARNER_VOTES(24_700) {
     @Override
     public Ownership ownership(
         Epoch epoch, ChunkInfo info, CopiesAt copies, Ownership.Effects effects) {
@@ -67,7 +67,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  ONE_COPY_IS_ENOUGH_TO_COMMIT(300) {
+  ONE_COPY_IS_ENOUGH_TO_COMMIT {
     @Override
     public Quorum quorum(CopiesAt copies) {
       return new Quorum(copies) {
@@ -79,7 +79,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_MAJORITY_IS_ENOUGH_TO_COMMIT(5_700) {
+  A_MAJORITY_IS_ENOUGH_TO_COMMIT {
     @Override
     public Quorum quorum(CopiesAt copies) {
       return new Quorum(copies) {
@@ -91,7 +91,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  NOBODY_SAYS_THAT_IT_WENT_ON_ALONE(22_700) {
+  NOBODY_SAYS_THAT_IT_WENT_ON_ALONE(5_950) {
     @Override
     public ReplicaLog replicaLog() {
       return new ReplicaLog() {
@@ -132,7 +132,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN(13_800) {
+  THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN(8_400) {
     @Override
     public boolean promiseOutlivesRestart() {
       return false;
@@ -146,7 +146,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_CLIENT_ASKS_NO_OTHER_COPY(5_000) {
+  A_CLIENT_ASKS_NO_OTHER_COPY(250) {
     @Override
     public ConfirmedRead confirmedRead(boolean isOfTable) {
       return new ConfirmedRead(isOfTable) {
@@ -158,7 +158,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_CLIENT_DOES_NOT_ASK_WHICH_EPOCH_A_COPY_FOLLOWS(5_000) {
+  A_CLIENT_DOES_NOT_ASK_WHICH_EPOCH_A_COPY_FOLLOWS(250) {
     @Override
     public ConfirmedRead confirmedRead(boolean isOfTable) {
       return new ConfirmedRead(isOfTable) {
