@@ -9,6 +9,7 @@ import akka.testkit.javadsl.TestKit;
 import dev.ringo.replica.memory.Promises.Gone;
 import dev.ringo.replica.memory.Promises.Made;
 import dev.ringo.replica.memory.Promises.Reserved;
+import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
@@ -63,6 +64,9 @@ final class LedgerSerializerTest {
 
   @Test
   void theEncodingIsStable() {
+    assertThat(Promises.Fact.class.getPermittedSubclasses())
+        .as("the event types checked below")
+        .containsExactlyInAnyOrder(Reserved.class, Made.class, Gone.class);
     String chunk = "0100000000000000feffffffffffffff";
     String replica = "0300000000000000040000000000000005000000000000000600000000000000";
     String epoch = "07000000000000000000000000000080";

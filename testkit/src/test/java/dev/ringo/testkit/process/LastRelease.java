@@ -27,7 +27,7 @@ final class LastRelease {
     String commit = Files.readString(NAMED).strip();
     assumeTrue(
         run(Path.of("."), "git", "cat-file", "-e", commit + "^{commit}") == 0,
-        "the last release cannot be built: this copy of Ringo has no history");
+        "commit %s from %s is not in this clone; fetch the full history".formatted(commit, NAMED));
     Path build = BUILDS.resolve(commit);
     if (!Files.exists(build)) {
       Path unfinished = Files.createTempDirectory(Files.createDirectories(BUILDS), "unfinished");
