@@ -42,10 +42,13 @@ final class S3Clients {
       chain.resolveCredentials();
       return chain;
     } catch (SdkException e) {
+      // The SDK's report on every provider helps only if one of them was configured.
+      boolean isConfigured =
+          System.getenv("AWS_PROFILE") != null || System.getenv("AWS_ROLE_ARN") != null;
       throw CommandFailure.usage(
           "no credentials for s3://; set AWS_PROFILE, or AWS_ACCESS_KEY_ID and"
-              + " AWS_SECRET_ACCESS_KEY. "
-              + e.getMessage());
+              + " AWS_SECRET_ACCESS_KEY"
+              + (isConfigured ? ": " + e.getMessage() : ""));
     }
   }
 

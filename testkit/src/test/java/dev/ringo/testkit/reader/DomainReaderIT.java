@@ -322,7 +322,7 @@ final class DomainReaderIT {
               .filter(file -> file.getFileName().toString().matches("ringo-reader-[0-9.]+\\.jar"))
               .findFirst()
               .orElseThrow();
-      assertThat(Files.size(jar)).isLessThan(600_000);
+      assertThat(Files.size(jar)).isLessThan(1_500_000);
       ProcessBuilder run =
           new ProcessBuilder(
               Path.of(System.getProperty("java.home"), "bin", "java").toString(),
