@@ -40,7 +40,7 @@
 
     <!-- Versions of Akka are in bom/pom.xml. -->
 
-    <!-- Agrona 2 wants an add-exports of a JDK internal on every command line. -->
+    <!-- Agrona 2 requires an add-exports of a JDK internal on every command line. -->
     <agrona.version>1.23.1</agrona.version>
     <netty.version>4.2.22.Final</netty.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -66,7 +66,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
 
-    <!-- What Ringo is measured beside. -->
+    <!-- Systems that the benchmarks compare with. -->
     <hazelcast.version>5.5.0</hazelcast.version>
     <ratis.version>3.1.2</ratis.version>
     <ycsb.version>0.17.0</ycsb.version>
@@ -102,11 +102,11 @@
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
 
-    <!-- What only a newer JDK understands; the profiles below fill them. -->
+    <!-- Options for newer JDKs, set by the profiles below. -->
     <lint.jdk/>
     <test.jdk/>
 
-    <!-- Failsafe does not know skipTests by itself, and who skips the tests means all of them. -->
+    <!-- Makes skipTests apply to Failsafe too. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
 
@@ -116,7 +116,7 @@
     <it.groups/>
     <it.excludedGroups>system</it.excludedGroups>
 
-    <!-- The system tests start nodes as users do. For the few nodes of the others, the launcher's archive of classes would cost
+    <!-- The system tests start nodes as users do. For the few nodes of the others, the launcher's CDS archive would cost
          more time than it saves. -->
     <test.launcher/>
 
@@ -128,7 +128,7 @@
     <test.forks>3</test.forks>
 
     <!-- On two cores the common pool has no parallelism, and CompletableFuture then starts a thread for each callback. -->
-    <!-- Code that is compiled soon and quickly rather than well: most tests end before the better one has paid for itself. -->
+    <!-- Compile early and with C1 only: most tests finish before C2 would pay off. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:CompileThresholdScaling=0.1 -XX:+UseSerialGC</test.compiler>
     <test.argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.compiler} ${test.jdk}</test.argLine>
   </properties>
@@ -435,7 +435,7 @@
             <!-- So the longest classes do not come last, and the JVMs end at nearly the same time. -->
             <runOrder>reversealphabetical</runOrder>
             <systemPropertyVariables>
-              <!-- Maven makes nothing of a value that is only this expression. -->
+              <!-- Maven drops a value that consists only of this expression. -->
               <ringo.test.fork>0${surefire.forkNumber}</ringo.test.fork>
               <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
               <logback.configurationFile>ringo-logback.xml</logback.configurationFile>
@@ -625,7 +625,7 @@
         <jdk>[21,)</jdk>
       </activation>
       <properties>
-        <!-- Every actor hands out its context in its constructor, and JDK 17 cannot be told to leave that out. -->
+        <!-- Every actor's constructor triggers this lint, and JDK 17 rejects the option that disables it. -->
         <lint.jdk>,-this-escape</lint.jdk>
       </properties>
     </profile>

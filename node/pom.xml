@@ -59,7 +59,7 @@
       <artifactId>akka-slf4j_${scala.binary.version}</artifactId>
     </dependency>
 
-    <!-- Makes certificates. Loaded only by nodes that have an authority of their own. -->
+    <!-- Makes certificates. Loaded only by nodes that run their own CA. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -368,7 +368,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The archive as a container image, in a tar file. Wants the profile above too. -->
+      <!-- The archive as a container image, in a tar file. Requires the profile above. -->
       <id>image</id>
       <build>
         <plugins>

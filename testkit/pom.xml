@@ -14,8 +14,8 @@
   <description>Clusters in a test, fault injection, simulation, history checking, system tests and benchmarks</description>
 
   <properties>
-    <!-- Simulations and checkers compute for long, so their code is compiled well. On two cores this collector takes the
-         least of them. -->
+    <!-- Simulations and checkers are CPU-bound, so C2 stays enabled. On two cores this collector takes the
+         least CPU time. -->
     <test.compiler>-XX:+UseSerialGC</test.compiler>
   </properties>
 

@@ -20,7 +20,7 @@
     <jackson.version>2.15.2</jackson.version>
     <netty.version>4.1.96.Final</netty.version>
     <scala.version>2.12.18</scala.version>
-    <!-- Spark looks into the JDK. -->
+    <!-- Spark accesses JDK internals. -->
     <test.argLine>
       -Xmx1g ${test.compiler} --add-opens=java.base/java.lang=ALL-UNNAMED
       --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --add-opens=java.base/java.net=ALL-UNNAMED
@@ -102,7 +102,7 @@
         <executions>
           <execution>
             <id>enforce-tools-and-versions</id>
-            <!-- The versions of Spark's libraries are its own affair. -->
+            <!-- Spark manages the versions of its own dependencies. -->
             <phase>none</phase>
           </execution>
         </executions>

@@ -103,11 +103,11 @@ class DomainsTest(unittest.TestCase):
             with self.subTest(number):
                 status, answer = self.ask("/mon/domains/domain?id=" + number)
                 self.assertEqual((200, [self.chunk, self.domain, 0]), (status, answer[:3]))
-                (copy,) = answer[3]
-                self.assertEqual([node["node"] for node in self.ringo.nodes()], [copy["node"]])
+                (replica,) = answer[3]
+                self.assertEqual([node["node"] for node in self.ringo.nodes()], [replica["node"]])
                 size = sum(len(key) + len(value) for key, value in ITEMS[:3])
-                self.assertEqual((3, False, True), (copy["num_entries"], copy["full"], copy["owner"]))
-                self.assertGreaterEqual(copy["size"], size)
+                self.assertEqual((3, False, True), (replica["num_entries"], replica["full"], replica["owner"]))
+                self.assertGreaterEqual(replica["size"], size)
         self.assertEqual((404, "Unknown domain"), self.ask("/mon/domains/domain?id=0x0"))
         status, answer = self.ask("/mon/domains/domain?id=abc")
         self.assertEqual((400, "bad-parameter"), (status, answer["code"]))

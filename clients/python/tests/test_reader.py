@@ -138,13 +138,13 @@ class NodeFilesTest(unittest.TestCase):
                 key, value = b"key%d" % i, os.urandom(400_000 if i == 7 else i)
                 put.append((key, value, ringo.put(domain, key, value).id))
         self.assertEqual(put, [(e.key, e.value, e.id) for e in ringo_reader(node, domain=domain)])
-        copy = os.path.join(node, "rdomain-" + created.chunk)
-        self.assertEqual(put, [(e.key, e.value, e.id) for e in ringo_reader(copy)])
+        replica = os.path.join(node, "rdomain-" + created.chunk)
+        self.assertEqual(put, [(e.key, e.value, e.id) for e in ringo_reader(replica)])
         self.assertLessEqual({key for key, _, _ in put}, {entry.key for entry in ringo_reader(node)})
         with self.assertRaises(FileNotFoundError):
             list(ringo_reader(node, domain="nowhere"))
         with tempfile.TemporaryDirectory() as directory:
-            damaged = shutil.copytree(copy, os.path.join(directory, "copy"))
+            damaged = shutil.copytree(replica, os.path.join(directory, "replica"))
             with open(os.path.join(damaged, "data"), "r+b") as file:
                 content = file.read()
                 file.seek(content.index(b"key30" + put[30][1]))

@@ -35,7 +35,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   assert.match(await row(page, 'Since'), /^\d\d:\d\d:\d\d, \d+ (second|minute)s? ago$/);
   assert.match(await row(page, 'Where'), new RegExp(`^${full} 127.0.0.1$`));
   assert.match(await row(page, 'Still works'), /^Everything can be read\. Values can be put/);
-  assert.match(await row(page, 'What to do'), /^Make room.*\.\/ringo ring Step by step: disk full$/);
+  assert.match(await row(page, 'What to do'), /^Free up space.*\.\/ringo ring Step by step: disk full$/);
   await page.locator('.nodes [data-state=bad]', { hasText: /read-only.*full/ }).waitFor();
   await isAccessible(page, 'a full disk');
   await image(page, 'console-full-disk');

@@ -51,13 +51,15 @@ final class MetricsTest {
 
   @Test
   void theNodeAndTheClusterSayHowTheyAre() {
-    assertThat(metrics())
-        .contains("ringo_cluster_nodes 1.0\n")
-        .contains("ringo_cluster_chunks 1.0\n")
-        .contains("ringo_replicas 1.0\n")
-        .contains("ringo_owned_chunks 1.0\n")
-        .contains("ringo_cluster_state{ringo_cluster_state=\"under-replicated\"} 1\n")
-        .contains("jvm_memory_used_bytes");
+    node.eventually(
+        () ->
+            assertThat(metrics())
+                .contains("ringo_cluster_nodes 1.0\n")
+                .contains("ringo_cluster_chunks 1.0\n")
+                .contains("ringo_replicas 1.0\n")
+                .contains("ringo_owned_chunks 1.0\n")
+                .contains("ringo_cluster_state{ringo_cluster_state=\"under-replicated\"} 1\n")
+                .contains("jvm_memory_used_bytes"));
   }
 
   @Test

@@ -210,9 +210,9 @@ final class MonitoringTest {
     isJson(
         gateway.get("/mon/domains/node?name=" + A + "&detail"),
         200,
-        "[{'id':'%s','domain':'D','path':'D','chunk':0,'node':'%s','open':true,'copies':3,'copies_wanted':3,'counts':true,"
+        "[{'id':'%s','domain':'D','path':'D','chunk':0,'node':'%s','open':true,'replicas':3,'target_replicas':3,'voter':true,"
                 .formatted(ChunkId.of(0, DomainName.of("D")), A)
-            + "'wanted':true,'owner':false,'owner_wanted':false,'epoch':2,'num_entries':17,'size':1000,'last':19,'committed':18,"
+            + "'assigned':true,'owner':false,'preferred_owner':false,'epoch':2,'num_entries':17,'size':1000,'last':19,'committed':18,"
             + "'behind':0,'blocked_at':7}]");
   }
 
@@ -252,7 +252,7 @@ final class MonitoringTest {
     isJson(
         told,
         202,
-        "[{'node':'%s','copies':3,'left':1,'bytes':4096,'damaged':1,'mended':2,'differing':0}]"
+        "[{'node':'%s','replicas':3,'left':1,'bytes':4096,'damaged':1,'repaired':2,'differing':0}]"
             .formatted(FakeRingo.NODE));
     assertThat(gateway.get(path).text()).isEqualTo(told.text());
   }

@@ -111,7 +111,7 @@ public final class ClusterCommands {
       name = "ring",
       description =
           "Prints the nodes with their replicas, disks and memory. 'shards' is a node's"
-            + " share of the ring, out of 1,024; 'trouble' says why a disk cannot be written.",
+            + " share of the ring, out of 1,024; 'error' says why a disk cannot be written.",
       footer = {
         "  ringo ring",
         "  ringo ring --url http://10.0.0.2:15000",
@@ -120,7 +120,7 @@ public final class ClusterCommands {
   static void ring(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
     TextTable table =
         new TextTable(
-            "node ok shards owners replicas used size memory damaged trouble".split(" ", -1));
+            "node ok shards owners replicas used size memory damaged error".split(" ", -1));
     List<Map<?, ?>> nodes = gateway.get(Paths.NODES).rows();
     for (Map<?, ?> node : nodes) {
       List<?> disk = Reply.list(node.get("disk"));

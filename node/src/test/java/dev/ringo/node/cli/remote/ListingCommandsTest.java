@@ -229,7 +229,7 @@ final class ListingCommandsTest {
     assertThat(run("ring").out())
         .isEqualTo(
             """
-        node        ok   shards  owners  replicas  used  size  memory  damaged  trouble
+        node        ok   shards  owners  replicas  used  size  memory  damaged  error
         ringo-aa@h  yes  9       1       2         1%    1K    77      -        -
         ringo-bb@h  no   3       -       -         -     -     -       -        -
         """);
