@@ -31,6 +31,8 @@ import scala.reflect.runtime.JavaUniverse;
 final class PublicAkkaApiTest {
 
   private static final JavaUniverse SCALA = new JavaUniverse();
+
+  @SuppressWarnings("deprecation") // runtimeMirror has no other return type in Java.
   private static final JavaMirror MIRROR =
       SCALA.runtimeMirror(PublicAkkaApiTest.class.getClassLoader());
 
