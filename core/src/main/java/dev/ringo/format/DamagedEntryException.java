@@ -1,6 +1,6 @@
 package dev.ringo.format;
 
-/** The failure to read an entry that has a wrong magic number, length or CRC. */
+/** Thrown when an entry has an invalid magic number, length or CRC. */
 public final class DamagedEntryException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -3,7 +3,9 @@ package dev.ringo.format;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Digests that every Java platform has. Copies them, as looking up an algorithm is slow. */
+/**
+ * Standard message digests. They are cloned from prototypes because an algorithm lookup is slow.
+ */
 public final class Digests {
 
   private static final MessageDigest SHA_256 = of("SHA-256");
@@ -12,19 +14,19 @@ public final class Digests {
   private Digests() {}
 
   public static MessageDigest sha256() {
-    return copy(SHA_256);
+    return cloneOf(SHA_256);
   }
 
   public static MessageDigest md5() {
-    return copy(MD5);
+    return cloneOf(MD5);
   }
 
-  private static MessageDigest copy(MessageDigest unused) {
+  private static MessageDigest cloneOf(MessageDigest prototype) {
     try {
-      return (MessageDigest) unused.clone();
+      return (MessageDigest) prototype.clone();
     } catch (CloneNotSupportedException e) {
       // Some security providers have digests that cannot be copied.
-      return of(unused.getAlgorithm());
+      return of(prototype.getAlgorithm());
     }
   }
 

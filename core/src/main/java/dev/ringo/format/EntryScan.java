@@ -16,7 +16,7 @@ public final class EntryScan {
   private int start;
   private int end;
   private Frame frame;
-  private Frame note;
+  private Frame idempotencyFrame;
   private Frame blocks;
 
   public EntryScan(byte[] bytes, int offset) {
@@ -30,14 +30,14 @@ public final class EntryScan {
       return false;
     }
     start = end;
-    note = null;
+    idempotencyFrame = null;
     blocks = null;
     do {
       frame = Frame.at(bytes, end);
       if (frame.has(Frame.BLOCKS)) {
         blocks = frame;
       } else if (!frame.endsEntry()) {
-        note = frame;
+        idempotencyFrame = frame;
       }
       end += frame.length();
     } while (!frame.endsEntry());
@@ -53,16 +53,16 @@ public final class EntryScan {
   }
 
   /** Returns the bytes of the whole entry. Fails if one of its CRCs is wrong. */
-  public byte[] copy() {
+  public byte[] toByteArray() {
     for (int at = start; at < end; ) {
       at += Frame.at(bytes, at).checked().length();
     }
     return Arrays.copyOfRange(bytes, start, end);
   }
 
-  /** Returns a hash of the user's key and value, also if the value is in a file of its own. */
+  /** Returns a hash of the user's key and value, whether the value is inline or a blob. */
   public int contentHash() {
-    return externalValue()
+    return blobRef()
         .map(external -> Frame.contentHash(frame.keyCrc(), external.crc()))
         .orElseGet(frame::contentHash);
   }
@@ -73,38 +73,38 @@ public final class EntryScan {
   }
 
   public boolean hasIdempotencyKey() {
-    return note != null;
+    return idempotencyFrame != null;
   }
 
   public Optional<IdempotencyKey> idempotencyKey() {
-    return Optional.ofNullable(note).map(IdempotencyKey::of);
+    return Optional.ofNullable(idempotencyFrame).map(IdempotencyKey::of);
   }
 
-  /** Whether the user's value is in a file of its own. */
-  public boolean isExternal() {
+  /** Whether the value is a blob, stored in a separate file. */
+  public boolean isBlob() {
     return frame.has(Frame.EXTERNAL);
   }
 
-  /** Returns the description of an external value. Fails if it cannot be read. */
-  public Optional<ExternalValue> externalValue() {
-    if (!isExternal()) {
+  /** Returns the blob reference, if any. Fails if it is unreadable. */
+  public Optional<BlobRef> blobRef() {
+    if (!isBlob()) {
       return Optional.empty();
     }
     if (blocks == null) {
       throw new DamagedEntryException(start, "large value without block checksums");
     }
-    return Optional.of(ExternalValue.of(frame.value(), blocks.value()));
+    return Optional.of(BlobRef.of(frame.value(), blocks.value()));
   }
 
-  /** Returns the bytes of the entry's last frame, and of the file of its value. */
+  /** Returns the size in bytes of the entry's last frame plus its blob. */
   public long storedBytes() {
-    return frame.length() + (isExternal() ? externalLength() : 0);
+    return frame.length() + (isBlob() ? blobLength() : 0);
   }
 
-  /** Returns the length in the note; 0 if the note cannot be read. */
-  private long externalLength() {
+  /** Returns the blob's length; 0 if the metadata frame is unreadable. */
+  private long blobLength() {
     try {
-      return externalValue().map(ExternalValue::length).orElse(0L);
+      return blobRef().map(BlobRef::length).orElse(0L);
     } catch (DamagedEntryException e) {
       return 0;
     }
@@ -112,12 +112,12 @@ public final class EntryScan {
 
   /** Returns the frames that a reader needs. Fails if a CRC is wrong. */
   public byte[] forReader() {
-    if (!isExternal()) {
-      return frame.copy();
+    if (!isBlob()) {
+      return frame.toByteArray();
     }
-    externalValue();
-    byte[] first = blocks.copy();
-    byte[] second = frame.copy();
+    blobRef();
+    byte[] first = blocks.toByteArray();
+    byte[] second = frame.toByteArray();
     byte[] both = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, both, first.length, second.length);
     return both;

@@ -5,9 +5,9 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * The frame that replaces an erased entry and its notes. It is as long as the entry, so that others
- * keep their places, and has the entry's hash, so that copies can be compared, whether they have
- * erased the entry or not.
+ * The frame that replaces an erased entry and its metadata frames. It has the entry's length, so
+ * other entries keep their offsets, and the entry's hash, so replicas can be compared whether or
+ * not they have erased it.
  */
 public final class ErasedEntry {
 

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 /** A reader of what a {@link FieldWriter} wrote; {@link BufferUnderflowException} at the end. */
 public class FieldReader {
 
-  /** The failure to read a length that is negative or exceeds the bytes left. */
+  /** Thrown when a length is negative or exceeds the bytes left. */
   private static final class WrongLengthException extends BufferUnderflowException {
     private static final long serialVersionUID = 1L;
 

@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A writer of little-endian numbers, and of bytes and text after their length of 32 bits. */
+/** Writes little-endian numbers, and bytes and text with a 32-bit length prefix. */
 public class FieldWriter {
 
-  private static final int FIRST_BYTES = 256;
+  private static final int INITIAL_CAPACITY = 256;
 
   private ByteBuffer buffer;
   private boolean grows;
@@ -19,34 +19,34 @@ public class FieldWriter {
     this.buffer = buffer.order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  public static byte[] written(Consumer<FieldWriter> form) {
-    return written(FieldWriter::new, form, 0);
+  public static byte[] encode(Consumer<FieldWriter> encoder) {
+    return encode(FieldWriter::new, encoder, 0);
   }
 
-  /** Returns the bytes that {@code form} writes; {@code bytes} is their estimated number. */
-  public static <W extends FieldWriter> byte[] written(
-      Function<ByteBuffer, W> writer, Consumer<W> form, int bytes) {
-    return written(writer, form, ByteBuffer.allocate(Math.max(FIRST_BYTES, bytes)));
+  /** Returns the bytes that the encoder writes; {@code bytes} is a size hint. */
+  public static <W extends FieldWriter> byte[] encode(
+      Function<ByteBuffer, W> writer, Consumer<W> encoder, int bytes) {
+    return encode(writer, encoder, ByteBuffer.allocate(Math.max(INITIAL_CAPACITY, bytes)));
   }
 
   /**
-   * Returns a copy of the bytes that {@code form} writes. Uses {@code room} as long as they fit.
+   * Returns a copy of the bytes that the encoder writes. Uses the scratch buffer while they fit.
    */
-  public static <W extends FieldWriter> byte[] written(
-      Function<ByteBuffer, W> writer, Consumer<W> form, ByteBuffer room) {
-    W out = writer.apply(room.clear());
+  public static <W extends FieldWriter> byte[] encode(
+      Function<ByteBuffer, W> writer, Consumer<W> encoder, ByteBuffer scratch) {
+    W out = writer.apply(scratch.clear());
     FieldWriter fields = out;
     fields.grows = true;
-    form.accept(out);
+    encoder.accept(out);
     return Arrays.copyOf(fields.buffer.array(), fields.buffer.position());
   }
 
-  private ByteBuffer withRoomFor(int bytes) {
+  private ByteBuffer ensureCapacity(int bytes) {
     if (grows && buffer.remaining() < bytes) {
       // Leaves room for short fields after a long one.
       int used = buffer.position();
       buffer =
-          ByteBuffer.allocate(Math.addExact(used, Math.max(used, bytes) + FIRST_BYTES))
+          ByteBuffer.allocate(Math.addExact(used, Math.max(used, bytes) + INITIAL_CAPACITY))
               .order(ByteOrder.LITTLE_ENDIAN)
               .put(buffer.flip());
     }
@@ -54,15 +54,15 @@ public class FieldWriter {
   }
 
   public final void int8(int value) {
-    withRoomFor(Byte.BYTES).put((byte) value);
+    ensureCapacity(Byte.BYTES).put((byte) value);
   }
 
   public final void int32(int value) {
-    withRoomFor(Integer.BYTES).putInt(value);
+    ensureCapacity(Integer.BYTES).putInt(value);
   }
 
   public final void int64(long value) {
-    withRoomFor(Long.BYTES).putLong(value);
+    ensureCapacity(Long.BYTES).putLong(value);
   }
 
   public final void bytes(byte[] bytes) {
@@ -72,7 +72,7 @@ public class FieldWriter {
 
   /** Writes bytes without their length; only for the last field. */
   public final void raw(byte[] bytes) {
-    withRoomFor(bytes.length).put(bytes);
+    ensureCapacity(bytes.length).put(bytes);
   }
 
   public final void text(String text) {

@@ -7,31 +7,32 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /**
- * A frame of Ringo's file format, read in place in a byte array: magic head, CRC of the head, the
- * head (time, entry id, flags, CRC and length of key and value), key, value, magic tail; integers
- * are 32 bits, little-endian. Format: {@code ringo_writer.erl} of the Erlang system Ringo. CRCs are
- * CRC-32 as in zlib (RFC 1952).
+ * A frame of Ringo's file format, read in place in a byte array: magic head, header CRC, header
+ * (time, entry id, flags, CRC and length of key and value), key, value, magic tail; integers are 32
+ * bits, little-endian. Format: {@code ringo_writer.erl} of the Erlang system Ringo. CRCs are CRC-32
+ * as in zlib (RFC 1952).
  *
- * <p>An entry of a log has any number of note frames, and one frame that ends it. Every frame that
- * is not user data has the flag {@link #SKIP}, so that Ringo's readers skip it. Notes have the
- * entry id 0, because those readers also skip a frame that repeats the id of the frame before.
+ * <p>An entry of a log has any number of metadata frames, and one frame that ends it. Every frame
+ * that is not user data has the flag {@link #SKIP}, so that Ringo's readers skip it. Metadata
+ * frames have the entry id 0, because those readers also skip a frame that repeats the id of the
+ * frame before.
  */
 public final class Frame {
 
-  /** The value is in a file of its own. */
+  /** The value is a blob, stored in a separate file. */
   public static final int EXTERNAL = 1;
 
   /** Not user data: Ringo's readers skip it. */
   public static final int SKIP = 2;
 
-  /** The first entry of an ownership. */
+  /** The first entry of an epoch. */
   public static final int BARRIER = 4;
 
-  /** A new list of copies. */
-  public static final int COPIES = 8;
+  /** A new replica set. */
+  public static final int REPLICA_SET = 8;
 
-  /** A note on the entry whose last frame follows: its idempotency key, or {@link #BLOCKS}. */
-  public static final int NOTE = 16;
+  /** Metadata for the entry whose last frame follows: its idempotency key, or {@link #BLOCKS}. */
+  public static final int METADATA = 16;
 
   /** Written by a journal after the entries of an event: the other parts of the event. */
   public static final int TRAILER = 32;
@@ -45,10 +46,10 @@ public final class Frame {
   /** The next chunk of the domain exists. */
   public static final int NEXT = 4096;
 
-  /** The key has no value in its table any more. */
+  /** The key was deleted from its table. */
   public static final int TOMBSTONE = 8192;
 
-  /** The flag of a batch that compaction left of a span of a table's log. */
+  /** Marks a batch that holds the compacted contents of a range of a table's log. */
   public static final int COMPACTED = 16384;
 
   /** With {@link #SKIP}: the frame that replaces an erased entry, see {@link ErasedEntry}. */
@@ -57,13 +58,13 @@ public final class Frame {
   /** The only frame of a snapshot's file. */
   public static final int SNAPSHOT = 256;
 
-  /** The only frame of the file that names an end of a journal's data file. */
+  /** The only frame of the file that holds a data file's recovery point. */
   public static final int END = 2048;
 
   /** The first frame of a data file, with the file's id. */
   public static final int FILE = 128;
 
-  /** With {@link #NOTE}: the length and the CRCs of an external value. */
+  /** With {@link #METADATA}: the length and the CRCs of a blob. */
   public static final int BLOCKS = 1024;
 
   /** Bytes that a frame has besides key and value. */
@@ -78,7 +79,7 @@ public final class Frame {
   static final int MAGIC_TAIL = 0xacc50f5d;
   static final int HEAD_AT = 8;
   static final int HEAD_BYTES = 28;
-  static final int BODY_AT = HEAD_AT + HEAD_BYTES;
+  public static final int BODY_AT = HEAD_AT + HEAD_BYTES;
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -86,7 +87,7 @@ public final class Frame {
   private final int offset;
 
   /** Creates a view without validating the bytes. */
-  Frame(byte[] bytes, int offset) {
+  public Frame(byte[] bytes, int offset) {
     this.bytes = bytes;
     this.offset = offset;
   }
@@ -127,7 +128,7 @@ public final class Frame {
     return after;
   }
 
-  /** Returns the frame at an offset. Fails if the frame is not whole, or its head is damaged. */
+  /** Returns the frame at an offset. Fails if the frame is truncated or its header is damaged. */
   public static Frame at(byte[] bytes, int offset) {
     if (bytes.length - offset < OVERHEAD) {
       throw new DamagedEntryException(offset, "truncated");
@@ -149,7 +150,7 @@ public final class Frame {
     return frame;
   }
 
-  /** Returns the length of the frame at an offset; -1 if there is no valid head. */
+  /** Returns the length of the frame at an offset; -1 if there is no valid header. */
   public static long lengthAt(byte[] bytes, int offset) {
     Frame frame = new Frame(bytes, offset);
     return frame.hasValidHead() && frame.keyLength() >= 0 && frame.valueLength() >= 0
@@ -167,7 +168,7 @@ public final class Frame {
     return offset >= MAGIC_BYTES && (int) INT.get(bytes, offset - MAGIC_BYTES) == MAGIC_TAIL;
   }
 
-  /** Whether the bytes at an offset look like a frame's head whose magic number may be wrong. */
+  /** Whether the bytes at an offset look like a frame's header whose magic number may be wrong. */
   static boolean mayBeginAt(byte[] bytes, int offset) {
     Frame frame = new Frame(bytes, offset);
     return frame.word(0) == MAGIC_HEAD || frame.hasHeadCrc();
@@ -196,11 +197,11 @@ public final class Frame {
     return (int) INT.get(bytes, offset + at);
   }
 
-  int valueCrc() {
+  public int valueCrc() {
     return word(HEAD_AT + 20);
   }
 
-  int keyLength() {
+  public int keyLength() {
     return word(HEAD_AT + 16);
   }
 
@@ -222,7 +223,7 @@ public final class Frame {
 
   /** Whether this frame ends an entry; if not, the entry continues with the next frame. */
   public boolean endsEntry() {
-    return !has(NOTE);
+    return !has(METADATA);
   }
 
   /** Returns the CRC-32 of the key, which also serves as its hash. */
@@ -260,7 +261,7 @@ public final class Frame {
   }
 
   /** Returns the bytes of the whole frame. Fails if the CRC of key or value is wrong. */
-  public byte[] copy() {
+  public byte[] toByteArray() {
     return Arrays.copyOfRange(bytes, offset, offset + checked().length());
   }
 

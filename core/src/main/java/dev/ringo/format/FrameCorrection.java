@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The repair of frames with one damaged byte: a CRC shows which byte it is, and its value. Only for
- * frames that are not user data, because other copies have different ones.
+ * Single-byte error correction for frames: a CRC shows which byte it is, and its value. Only for
+ * frames that are not user data, because other replicas have different ones.
  *
  * <p>Worse damage may look like one wrong byte by chance: with a probability of 2^-32 for each byte
  * and each value of it, so once in some 70,000 frames of 250 bytes. So this is only for data that
- * no other copy can provide.
+ * no other replica can provide.
  */
 public final class FrameCorrection {
 
-  /** Frames longer than this have too many possibilities. */
+  /** Longer frames have too many candidate corrections. */
   public static final int MAX_BYTES = 64 * 1024;
 
   private static final int KEY_CRC_AT = Frame.HEAD_AT + 12;
@@ -41,19 +41,19 @@ public final class FrameCorrection {
 
   /** Returns the repaired frame; empty if it is user data, intact, or has several wrong bytes. */
   public static Optional<byte[]> of(byte[] bytes) {
-    List<byte[]> possible = new ArrayList<>();
+    List<byte[]> candidates = new ArrayList<>();
     if (bytes.length >= Frame.OVERHEAD) {
       long length = Frame.lengthAt(bytes, 0);
       if (length < 0) {
-        correctHead(bytes.clone(), possible);
+        correctHead(bytes.clone(), candidates);
       } else if (length <= Math.min(bytes.length, MAX_BYTES)) {
-        correctBody(bytes.clone(), (int) length - Frame.MAGIC_BYTES, possible);
+        correctBody(bytes.clone(), (int) length - Frame.MAGIC_BYTES, candidates);
       }
     }
-    return possible.size() == 1 ? Optional.of(possible.get(0)) : Optional.empty();
+    return candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty();
   }
 
-  /** Returns the next place after an irreparable frame where another frame may begin. */
+  /** Returns the next offset after an irreparable frame where another frame may begin. */
   public static int next(byte[] bytes, int at) {
     long length = Frame.lengthAt(bytes, at);
     if (length > 0) {
@@ -67,56 +67,56 @@ public final class FrameCorrection {
   }
 
   /** Tries all values of each byte. */
-  private static void correctHead(byte[] frame, List<byte[]> possible) {
+  private static void correctHead(byte[] frame, List<byte[]> candidates) {
     for (int at = 0; at < Frame.BODY_AT; at++) {
       // After 256 steps, the byte has its old value again.
       for (int value = 0; value < 256; value++) {
         frame[at]++;
         if (Frame.lengthAt(frame, 0) >= 0) {
-          addIfIntact(possible, frame);
+          addIfIntact(candidates, frame);
         }
       }
     }
   }
 
-  private static void correctBody(byte[] frame, int tailAt, List<byte[]> possible) {
+  private static void correctBody(byte[] frame, int tailAt, List<byte[]> candidates) {
     if (word(frame, tailAt) != Frame.MAGIC_TAIL) {
       // The damage is in the tail, so the rest must be right.
       Frame.INT.set(frame, tailAt, Frame.MAGIC_TAIL);
-      addIfIntact(possible, frame);
+      addIfIntact(candidates, frame);
       return;
     }
     int valueAt = Frame.BODY_AT + word(frame, KEY_LENGTH_AT);
-    correct(frame, Frame.BODY_AT, valueAt, KEY_CRC_AT, possible);
-    correct(frame, valueAt, tailAt, VALUE_CRC_AT, possible);
+    correct(frame, Frame.BODY_AT, valueAt, KEY_CRC_AT, candidates);
+    correct(frame, valueAt, tailAt, VALUE_CRC_AT, candidates);
   }
 
   /**
    * Tries the single bytes whose damage explains a wrong CRC. Goes from the last byte to the first,
    * and reverts the CRC's difference by one byte each time.
    */
-  private static void correct(byte[] frame, int from, int to, int crcAt, List<byte[]> possible) {
-    int wrong = Frame.crc(frame, from, to - from) ^ word(frame, crcAt);
-    int difference = wrong;
-    for (int at = to - 1; at >= from && wrong != 0; at--) {
+  private static void correct(byte[] frame, int from, int to, int crcAt, List<byte[]> candidates) {
+    int syndrome = Frame.crc(frame, from, to - from) ^ word(frame, crcAt);
+    int difference = syndrome;
+    for (int at = to - 1; at >= from && syndrome != 0; at--) {
       int index = BY_HIGHEST_BYTE[difference >>> 24];
       if (TABLE[index] == difference) {
         frame[at] ^= (byte) index;
-        addIfIntact(possible, frame);
+        addIfIntact(candidates, frame);
         frame[at] ^= (byte) index;
       }
       difference = ((difference ^ TABLE[index]) << Byte.SIZE) | index;
     }
   }
 
-  private static void addIfIntact(List<byte[]> possible, byte[] bytes) {
+  private static void addIfIntact(List<byte[]> candidates, byte[] bytes) {
     try {
       Frame frame = Frame.at(bytes, 0);
       if (frame.isIntact()
           && frame.has(Frame.SKIP)
           && frame.endsEntry()
           && frame.length() <= MAX_BYTES) {
-        possible.add(Arrays.copyOf(bytes, frame.length()));
+        candidates.add(Arrays.copyOf(bytes, frame.length()));
       }
     } catch (DamagedEntryException e) {
       // Another byte is damaged, or several are.

@@ -9,13 +9,13 @@ public record IdempotencyKey(long high, long low) {
     return read(ByteBuffer.wrap(Digests.sha256().digest(callersKey)));
   }
 
-  public byte[] note() {
+  public byte[] metadataFrame() {
     byte[] value = ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
-    return Frame.control(Frame.NOTE, value);
+    return Frame.control(Frame.METADATA, value);
   }
 
-  static IdempotencyKey of(Frame note) {
-    return read(ByteBuffer.wrap(note.value()));
+  static IdempotencyKey of(Frame metadataFrame) {
+    return read(ByteBuffer.wrap(metadataFrame.value()));
   }
 
   private static IdempotencyKey read(ByteBuffer bytes) {

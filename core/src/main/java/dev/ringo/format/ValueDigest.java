@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.zip.CRC32;
 
-/** A digest that describes a value, whose bytes are added once and in order. Not thread-safe. */
+/** Computes a blob's checksums incrementally. Not thread-safe. */
 public final class ValueDigest {
 
   private final MessageDigest md5 = Digests.md5();
@@ -24,12 +24,12 @@ public final class ValueDigest {
     whole.update(bytes.duplicate());
     ByteBuffer rest = bytes.duplicate();
     while (rest.hasRemaining()) {
-      int part = Math.min(rest.remaining(), ExternalValue.BLOCK_BYTES - inBlock);
+      int part = Math.min(rest.remaining(), BlobRef.BLOCK_BYTES - inBlock);
       block.update(rest.slice(rest.position(), part));
       rest.position(rest.position() + part);
       inBlock += part;
       length += part;
-      if (inBlock == ExternalValue.BLOCK_BYTES) {
+      if (inBlock == BlobRef.BLOCK_BYTES) {
         endBlock();
       }
     }
@@ -48,12 +48,12 @@ public final class ValueDigest {
     return length;
   }
 
-  /** Describes the value; nothing can be added afterwards. */
-  public ExternalValue describe(EntryId id) {
+  /** Returns the blob reference. No bytes may be added afterwards. */
+  public BlobRef describe(EntryId id) {
     if (inBlock > 0) {
       endBlock();
     }
-    return ExternalValue.of(
+    return BlobRef.of(
         id,
         md5.digest(),
         sha256.digest(),

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A change of the cluster's members that stores vote on.
+ * A membership change that stores vote on.
  *
  * @param voters the voters after the change
  * @param removed processes to remove from the cluster, by their Akka uid; also those of members
- *     without copies
+ *     without replicas
  */
 public record Change(
     @JsonProperty("voters") NavigableSet<Voter> voters,

@@ -11,25 +11,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The part of one store in the votes on the members of the cluster. The stores decide one numbered
- * change after the other, each as Paxos decides one value (Lamport, "Paxos Made Simple", 2001):
+ * One store's role in membership consensus, as both proposer and acceptor. The stores decide one
+ * numbered change after the other, each by single-decree Paxos (Lamport, "Paxos Made Simple",
+ * 2001):
  *
  * <pre>
- * propose ──Ask──> a majority promises ──Propose──> a majority votes ──> decided ──News──> all
+ * propose ─Prepare─> a majority promises ──Propose──> a majority votes ──> decided ─Decided─> all
  *                  to ignore lower ballots,
  *                  and reports its vote
  * </pre>
  *
  * <p>If a promise reports an earlier vote for the same number, the proposer has to propose the
  * change of that vote, as it may have been decided. So no number ever gets two rosters, even if
- * stores notice different failures. Messages may be lost, late, repeated and reordered.
+ * stores notice different failures. Messages may be lost, delayed, duplicated and reordered.
  */
 public class MembershipVote {
 
   /** A proposer's attempt to have a change decided. A higher one replaces a lower one. */
-  public record Ballot(
-      @JsonProperty("round") long round,
-      @JsonProperty("proposer") Voter proposer) implements Comparable<Ballot> {
+  public record Ballot(@JsonProperty("round") long round, @JsonProperty("proposer") Voter proposer)
+      implements Comparable<Ballot> {
 
     private static final Comparator<Ballot> ORDER =
         Comparator.comparingLong(Ballot::round).thenComparing(Ballot::proposer);
@@ -42,11 +42,10 @@ public class MembershipVote {
 
   /** A vote for the change after a roster. */
   public record Vote(
-      @JsonProperty("ballot") Ballot ballot,
-      @JsonProperty("change") Change change) {}
+      @JsonProperty("ballot") Ballot ballot, @JsonProperty("change") Change change) {}
 
   /**
-   * The state that a store must not forget. It is stored before the messages of a step are sent.
+   * A store's durable state. It is persisted before the messages of a step are sent.
    *
    * @param promised the highest ballot that this store answered for the next change
    * @param vote the last vote for the next change
@@ -74,7 +73,7 @@ public class MembershipVote {
     Roster roster();
   }
 
-  public record Ask(Voter from, Roster roster, Ballot ballot) implements Message {}
+  public record Prepare(Voter from, Roster roster, Ballot ballot) implements Message {}
 
   public record Promise(Voter from, Roster roster, Ballot ballot, Optional<Vote> vote)
       implements Message {}
@@ -83,13 +82,13 @@ public class MembershipVote {
 
   public record Voted(Voter from, Roster roster, Ballot ballot) implements Message {}
 
-  /** The answer to a ballot that is too low, with the higher ballot that was promised. */
+  /** The reply to a ballot that is too low, with the higher ballot that was promised. */
   public record Refused(Voter from, Roster roster, Ballot promised) implements Message {}
 
-  /** The sender's last roster, and nothing else. */
-  public record News(Voter from, Roster roster) implements Message {}
+  /** Announces the sender's latest roster. */
+  public record Decided(Voter from, Roster roster) implements Message {}
 
-  public record Sent(Voter to, Message message) {}
+  public record Outgoing(Voter to, Message message) {}
 
   /** An attempt of this store. */
   private static final class Attempt {
@@ -114,7 +113,7 @@ public class MembershipVote {
     }
 
     /** Returns the change that may have been decided already, otherwise the wanted one. */
-    Change mayPropose() {
+    Change changeToPropose() {
       return promises.values().stream()
           .flatMap(Optional::stream)
           .max(Comparator.comparing(Vote::ballot))
@@ -124,7 +123,7 @@ public class MembershipVote {
   }
 
   /** The limit of {@link #repeatLimit}. */
-  private static final int MOST_REPEATS = 32;
+  private static final int MAX_REPEATS = 32;
 
   private final Voter self;
   private State state;
@@ -135,10 +134,10 @@ public class MembershipVote {
   private int repeatLimit = 1;
 
   /** The voters that answered any ballot of this store since {@link #repeatLimit} was set. */
-  private final Set<Voter> answering = new HashSet<>();
+  private final Set<Voter> responders = new HashSet<>();
 
   /**
-   * Creates the part of a store from its saved state.
+   * Restores a store's saved state.
    *
    * @param state {@link State#NEW} for a store that never voted
    */
@@ -166,41 +165,41 @@ public class MembershipVote {
    *
    * @param lost stores that will not vote again
    */
-  public void found(Set<Voter> lost) {
+  public void bootstrap(Set<Voter> lost) {
     if (lost.containsAll(roster().voters())) {
       adopt(roster().after(new Change(new TreeSet<>(Set.of(self)), Set.of())));
     }
   }
 
   /**
-   * Tries to have a change decided, and gives up the previous attempt. Must be repeated after a
+   * Tries to have a change decided, and abandons the previous attempt. Must be repeated after a
    * while, as messages may be lost and other stores may propose at the same time. A store without a
    * vote may propose too.
    *
-   * <p>If enough voters answer and still nothing is decided, their disks are slow or proposers
-   * disturb each other. Then attempts last for twice as many calls. A minority never slows down, so
-   * it is quick when a cut ends.
+   * <p>If enough voters reply and still nothing is decided, their disks are slow or proposers are
+   * dueling. Then attempts last for twice as many calls. A minority never slows down, so it is
+   * quick when a network partition heals.
    *
-   * @param needed stores that must answer before the vote begins: those that stay while living ones
-   *     are removed. A store that notices a cut late may want to keep the wrong ones
-   * @param lost stores whose processes are proven dead, or that an operator gave up
+   * @param needed stores that must reply before the vote begins: those that stay while live ones
+   *     are removed. A store that notices a partition late may want to keep the wrong ones
+   * @param lost stores whose processes are proven dead, or that an operator has forgotten
    * @return the messages to send
    */
-  public List<Sent> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
+  public List<Outgoing> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
     if (attempt.filter(one -> one.isFor(wanted, needed, lost)).isEmpty()) {
       setRepeatLimit(1);
     } else if (++attempt.get().repeats < repeatLimit) {
       return List.of();
-    } else if (answering.containsAll(needed) && roster().isDecidedBy(answering, lost)) {
-      setRepeatLimit(Math.min(2 * repeatLimit, MOST_REPEATS));
+    } else if (responders.containsAll(needed) && roster().isDecidedBy(responders, lost)) {
+      setRepeatLimit(Math.min(2 * repeatLimit, MAX_REPEATS));
     }
     Ballot ballot = new Ballot(++highestRound, self);
     attempt = Optional.of(new Attempt(ballot, wanted, needed, lost));
-    return toVoters(new Ask(self, roster(), ballot));
+    return toVoters(new Prepare(self, roster(), ballot));
   }
 
   /**
-   * Gives up this store's attempt, as the change is no longer wanted. If the vote has begun, the
+   * Abandons this store's attempt, as the change is no longer wanted. If the vote has begun, the
    * attempt continues: the change may have been decided.
    */
   public void withdraw() {
@@ -210,23 +209,23 @@ public class MembershipVote {
 
   private void setRepeatLimit(int calls) {
     repeatLimit = calls;
-    answering.clear();
+    responders.clear();
   }
 
-  /** Takes a message, and returns the messages to send after {@link #state} is stored. */
-  public List<Sent> receive(Message message) {
+  /** Handles a message, and returns the messages to send after {@link #state} is stored. */
+  public List<Outgoing> receive(Message message) {
     if (message.roster().isNewerThan(roster())) {
       adopt(message.roster());
     } else if (roster().isNewerThan(message.roster())) {
-      return message instanceof News && message.from().equals(self)
+      return message instanceof Decided && message.from().equals(self)
           ? List.of()
-          : List.of(new Sent(message.from(), new News(self, roster())));
+          : List.of(new Outgoing(message.from(), new Decided(self, roster())));
     }
     if (message instanceof Promise || message instanceof Voted || message instanceof Refused) {
-      answering.add(message.from());
+      responders.add(message.from());
     }
-    if (message instanceof Ask ask) {
-      return asked(ask);
+    if (message instanceof Prepare prepare) {
+      return onPrepare(prepare);
     } else if (message instanceof Promise promise) {
       return promised(promise);
     } else if (message instanceof Propose propose) {
@@ -249,48 +248,50 @@ public class MembershipVote {
     return state.promised().filter(promised -> promised.compareTo(ballot) > 0).isPresent();
   }
 
-  private List<Sent> refuse(Message message) {
+  private List<Outgoing> refuse(Message message) {
     Ballot promised = state.promised().orElseThrow();
-    return List.of(new Sent(message.from(), new Refused(self, roster(), promised)));
+    return List.of(new Outgoing(message.from(), new Refused(self, roster(), promised)));
   }
 
-  private List<Sent> asked(Ask ask) {
+  private List<Outgoing> onPrepare(Prepare prepare) {
     if (!isVoter()) {
       return List.of();
-    } else if (isTooLow(ask.ballot())) {
-      return refuse(ask);
+    } else if (isTooLow(prepare.ballot())) {
+      return refuse(prepare);
     }
-    state = state.promising(ask.ballot());
-    highestRound = Math.max(highestRound, ask.ballot().round());
-    return List.of(new Sent(ask.from(), new Promise(self, roster(), ask.ballot(), state.vote())));
+    state = state.promising(prepare.ballot());
+    highestRound = Math.max(highestRound, prepare.ballot().round());
+    return List.of(
+        new Outgoing(prepare.from(), new Promise(self, roster(), prepare.ballot(), state.vote())));
   }
 
-  private List<Sent> promised(Promise promise) {
+  private List<Outgoing> promised(Promise promise) {
     Attempt own = attempt.filter(one -> one.ballot.equals(promise.ballot())).orElse(null);
     if (own == null || own.proposed.isPresent()) {
       return List.of();
     }
     own.promises.put(promise.from(), promise.vote());
     boolean isFree = own.promises.values().stream().allMatch(Optional::isEmpty);
-    boolean areThere = !isFree || own.promises.keySet().containsAll(own.needed);
-    if (!areThere || !roster().isDecidedBy(own.promises.keySet(), own.lost)) {
+    boolean hasRequiredVoters = !isFree || own.promises.keySet().containsAll(own.needed);
+    if (!hasRequiredVoters || !roster().isDecidedBy(own.promises.keySet(), own.lost)) {
       return List.of();
     }
-    own.proposed = Optional.of(own.mayPropose());
+    own.proposed = Optional.of(own.changeToPropose());
     return toVoters(new Propose(self, roster(), new Vote(own.ballot, own.proposed.get())));
   }
 
-  private List<Sent> proposed(Propose propose) {
+  private List<Outgoing> proposed(Propose propose) {
     if (!isVoter()) {
       return List.of();
     } else if (isTooLow(propose.vote().ballot())) {
       return refuse(propose);
     }
     state = state.voting(propose.vote());
-    return List.of(new Sent(propose.from(), new Voted(self, roster(), propose.vote().ballot())));
+    return List.of(
+        new Outgoing(propose.from(), new Voted(self, roster(), propose.vote().ballot())));
   }
 
-  private List<Sent> voted(Voted voted) {
+  private List<Outgoing> voted(Voted voted) {
     Attempt own = attempt.filter(one -> one.ballot.equals(voted.ballot())).orElse(null);
     if (own == null || own.proposed.isEmpty()) {
       return List.of();
@@ -303,16 +304,16 @@ public class MembershipVote {
   }
 
   /** Applies a decided change, and returns the messages to the voters before and after it. */
-  protected final List<Sent> decided(Change change) {
+  protected final List<Outgoing> decided(Change change) {
     Set<Voter> concerned = new TreeSet<>(roster().voters());
     adopt(roster().after(change));
     concerned.addAll(roster().voters());
     concerned.remove(self);
-    Message news = new News(self, roster());
-    return concerned.stream().map(voter -> new Sent(voter, news)).toList();
+    Message news = new Decided(self, roster());
+    return concerned.stream().map(voter -> new Outgoing(voter, news)).toList();
   }
 
-  private List<Sent> toVoters(Message message) {
-    return roster().voters().stream().map(voter -> new Sent(voter, message)).toList();
+  private List<Outgoing> toVoters(Message message) {
+    return roster().voters().stream().map(voter -> new Outgoing(voter, message)).toList();
   }
 }

@@ -25,7 +25,7 @@ public record Roster(
   public static final Roster NONE = new Roster(0, new TreeSet<>(), List.of());
 
   /** The number of removals to remember: enough for every member to learn of them. */
-  private static final int MOST_REMOVED = 1_000;
+  private static final int MAX_REMOVED = 1_000;
 
   public Roster {
     voters = Collections.unmodifiableNavigableSet(new TreeSet<>(voters));
@@ -40,7 +40,7 @@ public record Roster(
     return new Roster(
         number + 1,
         change.voters(),
-        all.subList(Math.max(0, all.size() - MOST_REMOVED), all.size()));
+        all.subList(Math.max(0, all.size() - MAX_REMOVED), all.size()));
   }
 
   /**
@@ -48,10 +48,10 @@ public record Roster(
    * of them, including the one with the lowest id. Any two such sets have a store in common.
    *
    * <p>If all other voters are lost, the votes of the remaining ones are enough too. This is not
-   * safe if a store is alive that counts as lost; {@link #isNewerThan} then decides which part of
+   * safe if a store considered lost is still alive; {@link #isNewerThan} then decides which part of
    * the cluster joins the other.
    *
-   * @param lost stores whose processes are proven dead, or that an operator gave up
+   * @param lost stores whose processes are proven dead, or that an operator has forgotten
    */
   public boolean isDecidedBy(Collection<Voter> votes, Collection<Voter> lost) {
     long counted = voters.stream().filter(votes::contains).count();
@@ -63,7 +63,7 @@ public record Roster(
 
   /**
    * Whether this roster replaces another one. Two rosters with the same number and different voters
-   * are possible only after a living store was counted as lost: then the larger roster wins.
+   * are possible only after a live store was counted as lost: then the larger roster wins.
    */
   public boolean isNewerThan(Roster other) {
     if (number != other.number) {

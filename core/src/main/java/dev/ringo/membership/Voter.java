@@ -10,9 +10,8 @@ import java.util.Comparator;
  * @param store id of the node's directory, or of its memory. A node that lost its votes gets a new
  *     id
  */
-public record Voter(
-    @JsonProperty("node") NodeId node,
-    @JsonProperty("store") long store) implements Comparable<Voter> {
+public record Voter(@JsonProperty("node") NodeId node, @JsonProperty("store") long store)
+    implements Comparable<Voter> {
 
   private static final Comparator<Voter> ORDER =
       Comparator.comparing(Voter::node).thenComparingLong(Voter::store);

@@ -1,2 +1,4 @@
-/** The membership protocol as pure state machines, which both the actors and the simulation drive. */
+/**
+ * The membership protocol as pure state machines, which both the actors and the simulation drive.
+ */
 package dev.ringo.membership;

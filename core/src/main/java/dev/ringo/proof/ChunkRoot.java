@@ -22,7 +22,7 @@ public record ChunkRoot(
 
   public static final String NONE = Hex.of(new byte[MerkleTree.HASH_BYTES]);
 
-  /** Fails with an {@link IllegalArgumentException} if a part has another form. */
+  /** Fails with an {@link IllegalArgumentException} if a field is malformed. */
   public ChunkRoot {
     Hex.hash("root", root);
     Hex.hash("before", before);

@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 /**
  * The state of a domain at a time: all entries of its chunks up to one of them.
  *
- * @param domain the name of the domain, encoded as in forms of web pages
- * @param created a random number in hex, which tells the domain from a later one of the same name
+ * @param domain the name of the domain, URL-encoded
+ * @param created a random number in hex, which distinguishes the domain from a later one of the
+ *     same name
  * @param time of the statement, as {@code 2026-12-21T08:00:00Z}
  */
 public record DomainState(
@@ -22,7 +23,7 @@ public record DomainState(
   private static final Pattern CREATED = Pattern.compile("[0-9a-f]{16}");
   private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
 
-  /** Fails with an {@link IllegalArgumentException} if a part has another form. */
+  /** Fails with an {@link IllegalArgumentException} if a field is malformed. */
   public DomainState {
     Hex.check("domain", domain, NAME);
     Hex.check("created", created, CREATED);

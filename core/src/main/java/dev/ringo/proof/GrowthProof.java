@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The proof that nothing but new entries changed a domain since an earlier state.
+ * A consistency proof that a domain has only been appended to since an earlier state.
  *
  * @param earlier the end of the log in that state
  * @param path the proof of {@link MerkleTree#consistency} in the chunk of the earlier state, in hex
@@ -25,7 +25,7 @@ public record GrowthProof(
 
   /** Whether the later state has all entries of the earlier one. */
   @JsonIgnore
-  public boolean isRight() {
+  public boolean isValid() {
     ChunkRoot now = signed.state().log();
     ChunkRoot same = closed.isEmpty() ? now : closed.get(0);
     return same.chunk() == earlier.chunk()

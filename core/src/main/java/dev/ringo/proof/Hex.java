@@ -34,8 +34,8 @@ final class Hex {
     return path.stream().map(text -> hash("path", text)).toList();
   }
 
-  static void check(String name, String text, Pattern form) {
-    if (text == null || !form.matcher(text).matches()) {
+  static void check(String name, String text, Pattern pattern) {
+    if (text == null || !pattern.matcher(text).matches()) {
       throw new IllegalArgumentException("'" + name + "' is missing or malformed");
     }
   }

@@ -14,11 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An entry without its value, and its place in the tree of its chunk.
+ * An entry without its value, and its position in the tree of its chunk.
  *
  * @param index from 1
- * @param entry the bytes of the entry in hex, up to the value; all of them if the value is in a
- *     file of its own
+ * @param entry the bytes of the entry in hex, up to the value; all of them if the value is a blob
  * @param path the proof of {@link MerkleTree#inclusion}, in hex
  */
 public record ProvenEntry(
@@ -29,13 +28,13 @@ public record ProvenEntry(
   /**
    * Creates the proof of an entry.
    *
-   * @param entry the whole entry, with its notes
+   * @param entry the whole entry, with its metadata frames
    */
   public static ProvenEntry of(long index, byte[] entry, List<byte[]> path) {
     EntryScan scan = new EntryScan(entry, 0);
     scan.next();
     int length =
-        scan.isExternal()
+        scan.isBlob()
             ? entry.length
             : entry.length - scan.frame().valueLength() - Frame.MAGIC_BYTES;
     return new ProvenEntry(index, Hex.of(Arrays.copyOf(entry, length)), Hex.of(path));
@@ -48,29 +47,29 @@ public record ProvenEntry(
   public Optional<Frame> check(InputStream value, ChunkRoot chunk) throws IOException {
     byte[] known = Hex.bytes("entry", entry);
     try {
-      byte[] whole = isWhole(known) ? known : completed(known, value);
+      byte[] whole = isComplete(known) ? known : completed(known, value);
       EntryScan scan = new EntryScan(whole, 0);
       scan.next();
       int valueAt = whole.length - scan.frame().valueLength() - Frame.MAGIC_BYTES;
-      boolean isRight =
+      boolean isValid =
           scan.end() == whole.length
               && scan.frame().isIntact()
               // The frame of an erased entry names the entry's hash, and a forged one any hash.
               && !Frame.at(whole, 0).has(Frame.ERASED)
-              && (scan.isExternal()
+              && (scan.isBlob()
                   ? whole == known && hasDigests(scan, value)
                   : known.length == valueAt)
               && isIn(chunk, MerkleTree.leaf(ErasedEntry.hash(whole, 0, whole.length)));
-      return isRight ? Optional.of(scan.frame()) : Optional.empty();
+      return isValid ? Optional.of(scan.frame()) : Optional.empty();
     } catch (DamagedEntryException e) {
       return Optional.empty();
     }
   }
 
-  private static boolean isWhole(byte[] entry) {
+  private static boolean isComplete(byte[] entry) {
     try {
       EntryScan scan = new EntryScan(entry, 0);
-      return scan.next() && scan.isExternal();
+      return scan.next() && scan.isBlob();
     } catch (DamagedEntryException e) {
       return false;
     }
@@ -92,7 +91,7 @@ public record ProvenEntry(
     for (int read = value.read(buffer); read >= 0; read = value.read(buffer)) {
       digest.add(ByteBuffer.wrap(buffer, 0, read));
     }
-    return entry.externalValue().orElseThrow().isOf(digest.describe(entry.frame().id()));
+    return entry.blobRef().orElseThrow().hasSameContentAs(digest.describe(entry.frame().id()));
   }
 
   private boolean isIn(ChunkRoot chunk, byte[] leaf) {

@@ -5,5 +5,4 @@ import java.util.List;
 
 /** The proof that a domain had some values of a key, all of them in one chunk. */
 public record ValuesProof(
-    @JsonProperty("signed") SignedState signed,
-    @JsonProperty("values") List<ProvenEntry> values) {}
+    @JsonProperty("signed") SignedState signed, @JsonProperty("values") List<ProvenEntry> values) {}

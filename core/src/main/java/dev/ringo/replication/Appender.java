@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The handling of puts to a domain's chunk: recognises entries that the log already has, and
- * appends the new ones. Pure; one thread at a time.
+ * Handles puts to a domain's chunk: deduplicates entries and appends the new ones. Pure; not
+ * thread-safe.
  */
 public final class Appender {
 
   /** The state of the chunk that puts depend on. */
   public interface Chunk {
     /** Returns the newest entries of the log. */
-    KnownEntries known();
+    DeduplicationWindow deduplicationWindow();
 
     /** Returns {@link PutStatus#STORED} if so many bytes fit, else the reason to refuse them. */
-    PutStatus room(int bytes);
+    PutStatus admission(int bytes);
 
     /** Counts appended bytes, including those of large values. */
     void appended(long bytes);
@@ -44,7 +44,7 @@ public final class Appender {
       return -1;
     }
 
-    /** Whether the log has an entry that {@link KnownEntries} cannot tell. */
+    /** Whether the log contains an entry that is outside the {@link DeduplicationWindow}. */
     boolean isStored(Frame entry);
   }
 
@@ -54,11 +54,11 @@ public final class Appender {
     @CodecTag(0)
     WRITER,
     /**
-     * A returned copy. The idempotency keys of earlier chunks do not count for its entries, as they
-     * may have been read from that very copy.
+     * A returned replica. The idempotency keys of earlier chunks do not count for its entries, as
+     * they may have been read from that very replica.
      */
     @CodecTag(1)
-    COPY,
+    REPLICA,
     /** A writer that sends the entries for the first time. */
     @CodecTag(2)
     NEW
@@ -79,7 +79,7 @@ public final class Appender {
   private final long keySeconds;
 
   /** The idempotency keys of the domain's earlier chunks; empty until they are read. */
-  private Optional<List<KnownKeys>> earlier;
+  private Optional<List<IdempotencyKeyIndex>> earlier;
 
   /** The time after which all of these keys have expired. */
   private long earlierUntil = Long.MAX_VALUE;
@@ -107,41 +107,42 @@ public final class Appender {
 
     final long erasedUpTo;
 
-    /** Whether the entry is that of a copy that came back, and so was acknowledged. */
-    final boolean isHandedIn;
+    /** Whether the entry is that of a replica that came back, and so was acknowledged. */
+    final boolean isMerged;
 
     /** Whether the log has the entry, though it is not among the known ones. */
     boolean isFound;
 
-    Item(EntryScan scan, long erasedUpTo, boolean isHandedIn) {
+    Item(EntryScan scan, long erasedUpTo, boolean isMerged) {
       super(scan, scan.contentHash());
       this.erasedUpTo = erasedUpTo;
-      this.isHandedIn = isHandedIn;
+      this.isMerged = isMerged;
       key = scan.idempotencyKey();
       storedAs = id;
     }
 
     /** Whether this entry equals {@code first}, which was put with the same idempotency key. */
-    boolean isRepetitionOf(KnownEntries.Known first) {
+    boolean isDuplicateOf(DeduplicationWindow.Known first) {
       return first.contentHash() == contentHash;
     }
   }
 
-  private Item item(EntryScan scan, boolean isHandedIn) {
+  private Item item(EntryScan scan, boolean isMerged) {
     Frame entry = scan.frame();
     long erasedUpTo = entry.has(Frame.SKIP) ? Long.MAX_VALUE : chunk.erasedUpTo(entry);
-    Item item = new Item(scan, erasedUpTo, isHandedIn);
-    // Asked before any entry is taken, as the log may be damaged there.
+    Item item = new Item(scan, erasedUpTo, isMerged);
+    // Check before accepting any entry, since the log may be damaged there.
     item.isFound =
-        isHandedIn
+        isMerged
             && item.id.seconds() > erasedUpTo
-            && chunk.known().indexOf(item.id, item.contentHash) < KnownEntries.NEW
+            && chunk.deduplicationWindow().indexOf(item.id, item.contentHash)
+                < DeduplicationWindow.NEW
             && chunk.isStored(entry);
     return item;
   }
 
   /**
-   * Appends the entries that the log lacks.
+   * Appends the entries that are missing from the log.
    *
    * @param entries whole entries, as frames
    * @throws DamagedEntryException if an entry is damaged; then none is appended
@@ -149,24 +150,24 @@ public final class Appender {
   public Outcome put(byte[] entries, Origin origin) {
     List<Item> items = new ArrayList<>();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
-      items.add(item(scan, origin == Origin.COPY));
+      items.add(item(scan, origin == Origin.REPLICA));
     }
     long now = chunk.now();
     long next = ownership.log().last() + 1;
-    PutStatus room = room(entries.length);
+    PutStatus admission = admission(entries.length);
     long reached = 0;
-    long horizon = chunk.known().horizonSeconds();
+    long horizon = chunk.deduplicationWindow().horizonSeconds();
     PutStatus[] statuses = new PutStatus[items.size()];
     long[] ids = new long[items.size()];
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
-      judge(item, room, now);
+      classify(item, admission, now);
       if (item.status == PutStatus.FORGOTTEN) {
         horizon = Math.max(horizon, item.erasedUpTo);
       }
       if (origin == Origin.NEW && item.index > 0 && item.storedAs.equals(item.id)) {
-        // Of many equal entries in a second some get the same id.
-        item.status = PutStatus.EQUAL_HAS_ID;
+        // Identical entries written in the same second can collide on their id.
+        item.status = PutStatus.ID_TAKEN_BY_IDENTICAL;
         item.index = 0;
       }
       if (item.status == PutStatus.STORED && item.index == 0 && !item.isElsewhere) {
@@ -183,12 +184,12 @@ public final class Appender {
   }
 
   /**
-   * Appends the entries of a returned copy that the log lacks.
+   * Appends the entries of a returned replica that are missing from the log.
    *
-   * @return false if there is no room now
+   * @return false if there is no capacity now
    */
-  public boolean handIn(byte[] entries) {
-    if (room(entries.length) != PutStatus.STORED) {
+  public boolean merge(byte[] entries) {
+    if (admission(entries.length) != PutStatus.STORED) {
       return false;
     }
     byte[] missing = missing(entries);
@@ -206,13 +207,13 @@ public final class Appender {
     return true;
   }
 
-  /** Returns the entries of a returned copy that the log lacks. */
+  /** Returns the entries of a returned replica that are missing from the log. */
   public byte[] missing(byte[] entries) {
     long now = chunk.now();
     ByteArrayOutputStream missing = new ByteArrayOutputStream();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
       Item item = item(scan, true);
-      judge(item, PutStatus.SEALED, now);
+      classify(item, PutStatus.SEALED, now);
       if (item.status == PutStatus.SEALED) {
         missing.write(entries, item.start, item.end - item.start);
       }
@@ -220,66 +221,66 @@ public final class Appender {
     return missing.toByteArray();
   }
 
-  private PutStatus room(int bytes) {
-    return ownership.isSealed() ? PutStatus.SEALED : chunk.room(bytes);
+  private PutStatus admission(int bytes) {
+    return ownership.isSealed() ? PutStatus.SEALED : chunk.admission(bytes);
   }
 
   /**
-   * Decides whether to append, skip or refuse an entry. An entry of a returned copy was
+   * Decides whether to append, skip or refuse an entry. An entry of a returned replica was
    * acknowledged, so it is appended unless the log has it, even if another entry has its id or
    * idempotency key. The keys of earlier chunks do not count for it, as they may have been read
-   * from that very copy.
+   * from that very replica.
    */
-  private void judge(Item item, PutStatus room, long now) {
-    boolean asksEarlier = !item.isHandedIn;
-    KnownEntries entries = chunk.known();
-    Optional<KnownEntries.Known> withKey =
+  private void classify(Item item, PutStatus admission, long now) {
+    boolean checksEarlierChunks = !item.isMerged;
+    DeduplicationWindow entries = chunk.deduplicationWindow();
+    Optional<DeduplicationWindow.Known> withKey =
         item.key.flatMap(key -> entries.withKey(key, item.contentHash, now));
-    Optional<KnownEntries.Known> before =
-        asksEarlier ? item.key.flatMap(key -> earlier(key, item, now)) : Optional.empty();
+    Optional<DeduplicationWindow.Known> before =
+        checksEarlierChunks ? item.key.flatMap(key -> earlier(key, item, now)) : Optional.empty();
     long index = entries.indexOf(item.id, item.contentHash);
     if (index > 0) {
       item.index = index;
     } else if (item.id.seconds() <= item.erasedUpTo) {
-      if (asksEarlier) {
+      if (checksEarlierChunks) {
         // A writer whose clock is slow put the entry after the erasure.
         item.status = PutStatus.FORGOTTEN;
       } else {
         item.isElsewhere = true;
       }
-    } else if (withKey.filter(item::isRepetitionOf).isPresent()) {
+    } else if (withKey.filter(item::isDuplicateOf).isPresent()) {
       item.index = withKey.get().index();
       item.storedAs = withKey.get().id();
-    } else if (before.filter(item::isRepetitionOf).isPresent()) {
+    } else if (before.filter(item::isDuplicateOf).isPresent()) {
       item.isElsewhere = true;
       item.storedAs = before.get().id();
-    } else if (asksEarlier && (withKey.isPresent() || before.isPresent())) {
+    } else if (checksEarlierChunks && (withKey.isPresent() || before.isPresent())) {
       item.status = PutStatus.IDEMPOTENCY_KEY_REUSED;
     } else if (item.isFound) {
       item.index = ownership.log().last();
-    } else if (!item.isHandedIn && index == KnownEntries.TAKEN) {
+    } else if (!item.isMerged && index == DeduplicationWindow.TAKEN) {
       item.status = PutStatus.ID_TAKEN;
-    } else if (!item.isHandedIn && index == KnownEntries.FORGOTTEN) {
+    } else if (!item.isMerged && index == DeduplicationWindow.FORGOTTEN) {
       item.status = PutStatus.FORGOTTEN;
-    } else if (room == PutStatus.SEALED) {
-      item.status = room;
-    } else if (item.key.isPresent() && !hasRoomForKey(now)) {
+    } else if (admission == PutStatus.SEALED) {
+      item.status = admission;
+    } else if (item.key.isPresent() && !hasCapacityForKey(now)) {
       item.status = PutStatus.TOO_MANY_IDEMPOTENCY_KEYS;
     } else if (item.key.isPresent()
-        && ((asksEarlier && earlier.isEmpty()) || !entries.knowsKeys(now))) {
+        && ((checksEarlierChunks && earlier.isEmpty()) || !entries.knowsKeys(now))) {
       // Not known yet: this chunk or an earlier one may have an entry with this key.
       item.status = PutStatus.UNAVAILABLE;
     } else {
-      item.status = room;
+      item.status = admission;
     }
   }
 
-  private Optional<KnownEntries.Known> earlier(IdempotencyKey key, Item item, long now) {
+  private Optional<DeduplicationWindow.Known> earlier(IdempotencyKey key, Item item, long now) {
     forgetEarlier(now);
-    Optional<KnownEntries.Known> other = Optional.empty();
-    for (KnownKeys keys : earlier.orElse(List.of())) {
-      Optional<KnownEntries.Known> found = keys.find(key, item.contentHash);
-      if (found.isPresent() && item.isRepetitionOf(found.get())) {
+    Optional<DeduplicationWindow.Known> other = Optional.empty();
+    for (IdempotencyKeyIndex keys : earlier.orElse(List.of())) {
+      Optional<DeduplicationWindow.Known> found = keys.find(key, item.contentHash);
+      if (found.isPresent() && item.isDuplicateOf(found.get())) {
         return found;
       } else if (found.isPresent()) {
         other = found;
@@ -298,45 +299,49 @@ public final class Appender {
    * Sets the keys of earlier chunks, those of the newest one first. Until then, new entries with a
    * key are refused.
    */
-  public void earlierKeys(List<KnownKeys> keys) {
+  public void earlierKeys(List<IdempotencyKeyIndex> keys) {
     earlier = Optional.of(keys);
     earlierUntil = chunk.now() + keySeconds;
   }
 
-  /** Whether there is room for a new key. Drops keys that have probably expired, if necessary. */
-  private boolean hasRoomForKey(long now) {
-    if (!chunk.known().hasRoomForKey(chunk.otherKeys() + earlierKeys(), now)) {
+  /**
+   * Whether there is capacity for a new key. Drops keys that have probably expired, if necessary.
+   */
+  private boolean hasCapacityForKey(long now) {
+    if (!chunk.deduplicationWindow().hasCapacityForKey(chunk.otherKeys() + earlierKeys(), now)) {
       earlier =
-          earlier.map(all -> all.stream().filter(k -> !k.areLikelyOver(keySeconds, now)).toList());
+          earlier.map(
+              all -> all.stream().filter(k -> !k.areLikelyExpired(keySeconds, now)).toList());
     }
-    return chunk.known().hasRoomForKey(chunk.otherKeys() + earlierKeys(), now);
+    return chunk.deduplicationWindow().hasCapacityForKey(chunk.otherKeys() + earlierKeys(), now);
   }
 
   private long earlierKeys() {
-    return earlier.orElse(List.of()).stream().mapToLong(KnownKeys::size).sum();
+    return earlier.orElse(List.of()).stream().mapToLong(IdempotencyKeyIndex::size).sum();
   }
 
   /** Returns the number of idempotency keys that are kept for new entries of the chunk. */
   public long keys() {
     long now = chunk.now();
     forgetEarlier(now);
-    return ownership.isSealed() ? 0 : chunk.known().keys(now) + earlierKeys();
+    return ownership.isSealed() ? 0 : chunk.deduplicationWindow().keys(now) + earlierKeys();
   }
 
   private void remember(Item item, long now) {
-    chunk.known().add(item.id, item.contentHash, item.index);
-    KnownEntries.Known entry = new KnownEntries.Known(item.id, item.contentHash, item.index);
-    item.key.ifPresent(key -> chunk.known().addKey(key, entry, now));
+    chunk.deduplicationWindow().add(item.id, item.contentHash, item.index);
+    DeduplicationWindow.Known entry =
+        new DeduplicationWindow.Known(item.id, item.contentHash, item.index);
+    item.key.ifPresent(key -> chunk.deduplicationWindow().addKey(key, entry, now));
   }
 
   private void appended(byte[] entries) {
     if (entries.length > 0) {
-      chunk.appended(entries.length + externalBytes(entries));
+      chunk.appended(entries.length + blobBytes(entries));
     }
   }
 
-  /** Returns the bytes of the values that are stored in separate files. */
-  private static long externalBytes(byte[] entries) {
+  /** Returns the total size of the entries' blobs. */
+  private static long blobBytes(byte[] entries) {
     long bytes = 0;
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
       bytes += scan.storedBytes() - scan.frame().length();

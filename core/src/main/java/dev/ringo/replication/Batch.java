@@ -21,11 +21,11 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   public enum Kind {
     @CodecTag(0)
     DATA,
-    /** The first entry of an ownership, with the list of copies. */
+    /** The first entry of an ownership, with the replica set. */
     @CodecTag(1)
     BARRIER,
     @CodecTag(2)
-    COPIES,
+    REPLICA_SET,
     /** Ends the chunk: no data follow. */
     @CodecTag(3)
     SEAL,
@@ -40,18 +40,18 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
       return this == DATA || this == COMPACTED;
     }
 
-    public boolean listsCopies() {
-      return this == BARRIER || this == COPIES;
+    public boolean hasReplicaSet() {
+      return this == BARRIER || this == REPLICA_SET;
     }
   }
 
-  /** Returns the first entry of an ownership, which states the list of copies in force. */
-  static Batch barrier(CopiesAt copies) {
-    return listing(Kind.BARRIER, Frame.BARRIER, copies);
+  /** Returns the first entry of an ownership, which states the current replica set. */
+  static Batch barrier(ReplicaSetAt replicaSet) {
+    return encodeReplicaSet(Kind.BARRIER, Frame.BARRIER, replicaSet);
   }
 
-  static Batch copies(CopiesAt copies) {
-    return listing(Kind.COPIES, Frame.COPIES, copies);
+  static Batch replicaSet(ReplicaSetAt replicaSet) {
+    return encodeReplicaSet(Kind.REPLICA_SET, Frame.REPLICA_SET, replicaSet);
   }
 
   static Batch seal(LogPosition at) {
@@ -67,12 +67,12 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
   }
 
-  private static Batch listing(Kind kind, int flag, CopiesAt copies) {
-    List<ReplicaId> members = copies.copies().members();
+  private static Batch encodeReplicaSet(Kind kind, int flag, ReplicaSetAt replicaSet) {
+    List<ReplicaId> members = replicaSet.replicas().members();
     ByteBuffer list = ByteBuffer.allocate((3 + members.size() * 4) * Long.BYTES);
-    list.putLong(copies.forced().epoch().number());
-    list.putLong(copies.forced().epoch().claimant());
-    list.putLong(copies.forced().index());
+    list.putLong(replicaSet.forced().epoch().number());
+    list.putLong(replicaSet.forced().epoch().claimant());
+    list.putLong(replicaSet.forced().index());
     for (ReplicaId member : members) {
       list.putLong(member.node().position().high());
       list.putLong(member.node().position().low());
@@ -80,12 +80,14 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
       list.putLong(member.copy());
     }
     byte[] frame = Frame.control(flag, list.array());
-    LogPosition at = copies.position();
+    LogPosition at = replicaSet.position();
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
   }
 
-  /** Returns the list of copies in a batch of kind {@link Kind#BARRIER} or {@link Kind#COPIES}. */
-  CopiesAt copies() {
+  /**
+   * Returns the replica set in a batch of kind {@link Kind#BARRIER} or {@link Kind#REPLICA_SET}.
+   */
+  ReplicaSetAt replicaSet() {
     ByteBuffer list = ByteBuffer.wrap(Frame.at(bytes, 0).value());
     Epoch forcedBy = new Epoch(list.getLong(), list.getLong());
     LogPosition forced = new LogPosition(forcedBy, list.getLong());
@@ -94,7 +96,7 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
       NodeId node = new NodeId(new RingPosition(list.getLong(), list.getLong()));
       members.add(new ReplicaId(node, list.getLong(), list.getLong()));
     }
-    return new CopiesAt(new LogPosition(epoch, first), new Copies(members), forced);
+    return new ReplicaSetAt(new LogPosition(epoch, first), new ReplicaSet(members), forced);
   }
 
   public long last() {
@@ -129,7 +131,7 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   }
 
   /** Whether {@code next} directly continues this batch, so that the two can be joined. */
-  boolean joins(Batch next) {
+  boolean canJoin(Batch next) {
     return kind == Kind.DATA
         && next.kind == Kind.DATA
         && epoch.equals(next.epoch)

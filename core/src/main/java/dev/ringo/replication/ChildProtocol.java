@@ -4,9 +4,9 @@ import dev.ringo.replication.Protocol.Granted;
 import java.util.List;
 
 /**
- * The messages between a chunk's owner ({@link CopyFeeds}) and its replica children, each of which
- * runs one {@link CopyFeed}. Messages are immutable and never leave the node. They may be delayed,
- * but must be delivered in order and without loss while both sides are running.
+ * The messages between a chunk's owner ({@link Replicators}) and its replica children, each of
+ * which runs one {@link Replicator}. Messages are immutable and never leave the node. They may be
+ * delayed, but must be delivered in order and without loss while both sides are running.
  */
 public final class ChildProtocol {
   private ChildProtocol() {}
@@ -68,35 +68,35 @@ public final class ChildProtocol {
     }
   }
 
-  /** A message from a child to the owner. {@link CopyFeed.Effects} describes the events. */
+  /** A message from a child to the owner. {@link Replicator.Effects} describes the events. */
   public sealed interface Report {
-    void applyTo(Ownership ownership, CopyFeeds.Link sender);
+    void applyTo(Ownership ownership, Replicators.Link sender);
   }
 
   public record ClaimGranted(Granted grant) implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       ownership.granted(sender.replica(), grant);
     }
   }
 
   public record ReplicaLost() implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       ownership.gone(sender.replica());
     }
   }
 
   public record Fenced(Epoch by) implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       ownership.refused(by);
     }
   }
 
   public record Matched(long index, boolean full) implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       sender.onMatched(index, full);
       ownership.matched(sender.replica(), index, full);
     }
@@ -104,21 +104,21 @@ public final class ChildProtocol {
 
   public record RoundConfirmed(long round) implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       ownership.confirmed(sender.replica(), round);
     }
   }
 
   public record EntriesMissing(long from) implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       sender.onEntriesMissing(ownership, from);
     }
   }
 
   public record EntriesFetched(long bytes) implements Report {
     @Override
-    public void applyTo(Ownership ownership, CopyFeeds.Link sender) {
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
       sender.onFetched(bytes);
     }
   }
@@ -127,8 +127,8 @@ public final class ChildProtocol {
    * The child's side of the protocol, which turns the replicator's events into reports. The actor
    * and the simulation implement it and add the network.
    */
-  public interface Child extends CopyFeed.Effects {
-    CopyFeed replicator();
+  public interface Child extends Replicator.Effects {
+    Replicator replicator();
 
     /** Sends a report to the owner. */
     void report(Report report);

@@ -25,17 +25,12 @@ public record ChunkInfo(
   /** The maximum replication factor, other than {@link #ALL}. */
   public static final int MAX_REPLICAS = 100;
 
-  /** A copy on every node: this is more than any cluster has nodes. */
+  /** A replica on every node: this is more than any cluster has nodes. */
   public static final int ALL = 0xffff;
 
   /** Creates the properties of a domain's chunk. */
   public ChunkInfo(
-      DomainName domain,
-      long number,
-      int nrepl,
-      boolean keycache,
-      boolean noindex,
-      long creation) {
+      DomainName domain, long number, int nrepl, boolean keycache, boolean noindex, long creation) {
     this(domain, number, nrepl, keycache, noindex, creation, 0);
   }
 
@@ -64,7 +59,9 @@ public record ChunkInfo(
     return partitions > 0;
   }
 
-  /** Returns the least number of chunks, given this one. A table has all partitions at once. */
+  /**
+   * Returns a lower bound on the number of chunks. A table has all its partitions from the start.
+   */
   public long chunksAtLeast() {
     return isTable() ? partitions : number + 1;
   }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries that compaction left of a span of a table's log: a batch of kind {@link
+ * The entries that survive compaction in a span of a table's log: a batch of kind {@link
  * Batch.Kind#COMPACTED}.
  *
  * @param completeFrom index from which on the live map equals that of an uncompacted log: omitted
@@ -15,10 +15,10 @@ import java.util.List;
  * @param newestSecond the newest second in the ids of all entries up to there, also omitted ones
  * @param entries the remaining entries, in the order of their indexes
  */
-public record CompactedSpan(long completeFrom, long newestSecond, List<Left> entries) {
+public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry> entries) {
 
-  /** An entry, as whole frames, and its index. */
-  public record Left(long index, byte[] entry) {}
+  /** An entry, as complete frames, and its index. */
+  public record LiveEntry(long index, byte[] entry) {}
 
   private static final int HEAD_BYTES = 2 * Long.BYTES;
 
@@ -33,9 +33,9 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<Left> ent
 
   /** Returns the batch that spans the indexes from {@code first} to {@code last}, both included. */
   public Batch batch(Epoch epoch, long first, long last) {
-    int bytes = HEAD_BYTES + entries.stream().mapToInt(left -> bytesOf(left.entry())).sum();
+    int bytes = HEAD_BYTES + entries.stream().mapToInt(live -> bytesOf(live.entry())).sum();
     ByteBuffer value = ByteBuffer.allocate(bytes).putLong(completeFrom).putLong(newestSecond);
-    entries.forEach(left -> value.putLong(left.index()).put(left.entry()));
+    entries.forEach(live -> value.putLong(live.index()).put(live.entry()));
     byte[] frame = Frame.control(Frame.COMPACTED, value.array());
     return new Batch(epoch, first, Math.toIntExact(last - first + 1), Batch.Kind.COMPACTED, frame);
   }
@@ -50,14 +50,14 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<Left> ent
     ByteBuffer in = ByteBuffer.wrap(value);
     long completeFrom = in.getLong();
     long newestSecond = in.getLong();
-    List<Left> entries = new ArrayList<>();
+    List<LiveEntry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       long index = in.getLong();
       EntryScan scan = new EntryScan(value, in.position());
       scan.next();
       byte[] entry = new byte[scan.end() - scan.start()];
       in.get(entry);
-      entries.add(new Left(index, entry));
+      entries.add(new LiveEntry(index, entry));
     }
     return new CompactedSpan(completeFrom, newestSecond, entries);
   }
@@ -67,6 +67,6 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<Left> ent
     return new CompactedSpan(
         completeFrom,
         newestSecond,
-        entries.stream().filter(left -> left.index() >= from && left.index() <= to).toList());
+        entries.stream().filter(live -> live.index() >= from && live.index() <= to).toList());
   }
 }

@@ -7,35 +7,36 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A read that its client confirms itself, in one round trip. One copy answers with an epoch and its
- * committed entries, and enough copies answer, after the read began, that they follow that epoch.
- * So no later owner acknowledged anything before the read began, and the answer is complete. This
- * is Raft's read without a log entry (Ongaro 2014, section 6.4) with the client in place of the
- * leader.
+ * A read that its client confirms itself, in one round trip. One replica answers with an epoch and
+ * its committed entries, and enough replicas answer, after the read began, that they follow that
+ * epoch. So no later owner acknowledged anything before the read began, and the reply is complete.
+ * This is Raft's ReadIndex (Ongaro 2014, section 6.4) with the client in place of the leader.
  *
- * <p>A table needs a majority of the copies. The owner of a domain's chunk may go on with less than
- * that, so a domain needs every copy that its owner counts.
+ * <p>A table needs a majority of the replicas. The owner of a domain's chunk may continue with
+ * fewer, so a domain needs every replica that its owner counts.
  *
- * <p>Pure. Open to be extended only so that a test can break a rule and see the simulation find it.
+ * <p>Pure. Non-final only so that tests can inject a bug and check that the simulation finds it.
  */
 public class ConfirmedRead {
 
   /**
-   * The copy that answered, and the epoch and list of copies that its answer is based on.
+   * The replica that answered, and the epoch and replica set that its reply is based on.
    *
-   * @param epoch that the copy follows and its owner serves in
-   * @param copy the copy that answered, a member of {@code copies}
-   * @param copies see {@link OwnedLog}
+   * @param epoch that the replica follows and its owner serves in
+   * @param replica the replica that answered, a member of {@code replicas}
+   * @param replicas see {@link OwnedLog}
    */
-  public record Standing(Epoch epoch, ReplicaId copy, Copies copies) {
+  public record ReadBasis(Epoch epoch, ReplicaId replica, ReplicaSet replicas) {
 
-    /** Returns empty if the copy lacks a committed entry, a vote, or the owner's epoch. */
-    public static Optional<Standing> of(
-        OwnedLog owned, ReplicaId copy, Epoch promised, EpochRuns log) {
-      boolean isInStep =
-          promised.equals(owned.epoch()) && owned.isHeldBy(log) && owned.copies().contains(copy);
-      return isInStep
-          ? Optional.of(new Standing(owned.epoch(), copy, owned.copies()))
+    /** Returns empty if the replica lacks a committed entry, a vote, or the owner's epoch. */
+    public static Optional<ReadBasis> of(
+        OwnedLog owned, ReplicaId replica, Epoch promised, EpochRuns log) {
+      boolean isInSync =
+          promised.equals(owned.epoch())
+              && owned.isHeldBy(log)
+              && owned.replicas().contains(replica);
+      return isInSync
+          ? Optional.of(new ReadBasis(owned.epoch(), replica, owned.replicas()))
           : Optional.empty();
     }
   }
@@ -43,61 +44,60 @@ public class ConfirmedRead {
   public enum State {
     WAITING,
     CONFIRMED,
-    /** A copy follows a later epoch. */
-    OVERTAKEN
+    /** A replica follows a later epoch. */
+    SUPERSEDED
   }
 
-  private final boolean isOfTable;
-  private Optional<Standing> standing = Optional.empty();
+  private final boolean isTable;
+  private Optional<ReadBasis> basis = Optional.empty();
   private final Map<ReplicaId, Epoch> following = new HashMap<>();
 
-  public ConfirmedRead(boolean isOfTable) {
-    this.isOfTable = isOfTable;
+  public ConfirmedRead(boolean isTable) {
+    this.isTable = isTable;
   }
 
-  public void answered(Standing by) {
-    standing = Optional.of(by);
-    confirmed(by.copy(), by.epoch());
+  public void onReply(ReadBasis by) {
+    basis = Optional.of(by);
+    confirmed(by.replica(), by.epoch());
   }
 
-  public void confirmed(ReplicaId copy, Epoch promised) {
-    following.put(copy, promised);
+  public void confirmed(ReplicaId replica, Epoch promised) {
+    following.put(replica, promised);
   }
 
   public State state() {
-    return standing.map(this::state).orElse(State.WAITING);
+    return basis.map(this::state).orElse(State.WAITING);
   }
 
-  private State state(Standing by) {
+  private State state(ReadBasis by) {
     Set<ReplicaId> agreeing = new HashSet<>();
     for (Map.Entry<ReplicaId, Epoch> answer : following.entrySet()) {
       if (answer.getValue().equals(by.epoch())) {
         agreeing.add(answer.getKey());
       } else if (answer.getValue().compareTo(by.epoch()) > 0) {
-        return State.OVERTAKEN;
+        return State.SUPERSEDED;
       }
     }
-    return isEnough(by.copies(), agreeing) ? State.CONFIRMED : State.WAITING;
+    return isQuorum(by.replicas(), agreeing) ? State.CONFIRMED : State.WAITING;
   }
 
-  /** Whether the copies that follow the epoch are enough to confirm the read. */
-  protected boolean isEnough(Copies copies, Set<ReplicaId> agreeing) {
-    return isOfTable ? copies.hasMajority(agreeing) : agreeing.containsAll(copies.members());
+  /** Whether the replicas that follow the epoch are enough to confirm the read. */
+  protected boolean isQuorum(ReplicaSet replicas, Set<ReplicaId> agreeing) {
+    return isTable ? replicas.hasMajority(agreeing) : agreeing.containsAll(replicas.members());
   }
 
-  /** Whether a copy answered that it follows the epoch of the standing. */
-  public boolean isFollowing(ReplicaId copy) {
-    return standing.filter(by -> by.epoch().equals(following.get(copy))).isPresent();
+  /** Whether a replica answered that it follows the epoch of the read basis. */
+  public boolean isFollowing(ReplicaId replica) {
+    return basis.filter(by -> by.epoch().equals(following.get(replica))).isPresent();
   }
 
-  /** Whether a copy follows an older epoch, so that its answer does not count. */
-  public boolean isBehind(ReplicaId copy) {
-    Epoch promised = following.get(copy);
-    return promised != null
-        && standing.filter(by -> promised.compareTo(by.epoch()) < 0).isPresent();
+  /** Whether a replica follows an older epoch, so that its reply does not count. */
+  public boolean isBehind(ReplicaId replica) {
+    Epoch promised = following.get(replica);
+    return promised != null && basis.filter(by -> promised.compareTo(by.epoch()) < 0).isPresent();
   }
 
-  public Optional<Standing> standing() {
-    return standing;
+  public Optional<ReadBasis> basis() {
+    return basis;
   }
 }

@@ -10,17 +10,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The election of the log that a claimant continues, from the grants of the copies. */
+/** Elects, from the replicas' grants, the log that a claimant continues. */
 final class Election {
 
-  record Grant(ReplicaId copy, Granted granted) {
-    Copies list() {
-      return granted.copies().copies();
+  record Grant(ReplicaId replica, Granted granted) {
+    ReplicaSet replicaSet() {
+      return granted.replicaSet().replicas();
     }
   }
 
-  /** The copy whose log is the reference, and the list of copies that the barrier states. */
-  record Elected(Grant reference, CopiesAt copies) {}
+  /** The replica whose log is the reference, and the replica set that the barrier states. */
+  record Elected(Grant reference, ReplicaSetAt replicaSet) {}
 
   private static final Comparator<Grant> BY_LOG =
       Comparator.comparing(grant -> grant.granted().log().lastPosition());
@@ -31,7 +31,7 @@ final class Election {
   /** The last known forced recovery. */
   private LogPosition forced;
 
-  /** The copies that were found before the claim. */
+  /** The replicas that were found before the claim. */
   private Set<ReplicaId> found = Set.of();
 
   private boolean mayForce;
@@ -47,45 +47,46 @@ final class Election {
   }
 
   /** See {@link Ownership#start}. */
-  void begin(Set<ReplicaId> others, boolean mayGoOnFromTheRest) {
+  void begin(Set<ReplicaId> others, boolean allowUncleanElection) {
     found = Set.copyOf(others);
-    // Two parts of a table that both went on alone could not be merged.
-    mayForce = mayGoOnFromTheRest && !info.isTable();
+    // Two sides of a table that both continued independently could not be merged.
+    mayForce = allowUncleanElection && !info.isTable();
   }
 
-  void add(ReplicaId copy, Granted granted) {
-    grants.put(copy, new Grant(copy, granted));
+  void add(ReplicaId replica, Granted granted) {
+    grants.put(replica, new Grant(replica, granted));
     forced = granted.forced().compareTo(forced) > 0 ? granted.forced() : forced;
   }
 
-  boolean has(ReplicaId copy) {
-    return grants.containsKey(copy);
+  boolean has(ReplicaId replica) {
+    return grants.containsKey(replica);
   }
 
-  Granted of(ReplicaId copy) {
-    return grants.get(copy).granted();
+  Granted of(ReplicaId replica) {
+    return grants.get(replica).granted();
   }
 
   /**
-   * Whether the log of a copy that granted, and another log, have forked: the other log lacks the
-   * copy's last forced recovery, or the copy lacks that of the other log and has later epochs.
+   * Whether the log of a replica that granted, and another log, have diverged: the other log lacks
+   * the replica's last forced recovery, or the replica lacks that of the other log and has later
+   * epochs.
    *
    * @param logForced the last forced recovery in the other log
    */
-  boolean haveForked(ReplicaId copy, EpochRuns log, LogPosition logForced) {
-    EpochRuns own = of(copy).log();
-    boolean wentOnLater = own.lastPosition().epoch().compareTo(logForced.epoch()) > 0;
-    return !log.holds(of(copy).forced()) || (wentOnLater && !own.holds(logForced));
+  boolean haveDiverged(ReplicaId replica, EpochRuns log, LogPosition logForced) {
+    EpochRuns own = of(replica).log();
+    boolean hasLaterEpoch = own.lastPosition().epoch().compareTo(logForced.epoch()) > 0;
+    return !log.holds(of(replica).forced()) || (hasLaterEpoch && !own.holds(logForced));
   }
 
-  private boolean haveForked(ReplicaId copy, Grant other) {
-    return haveForked(copy, other.granted().log(), other.granted().forced());
+  private boolean haveDiverged(ReplicaId replica, Grant other) {
+    return haveDiverged(replica, other.granted().log(), other.granted().forced());
   }
 
-  /** Returns the newest list of copies. Needs at least one grant. */
-  CopiesAt newestCopies() {
+  /** Returns the newest replica set. Needs at least one grant. */
+  ReplicaSetAt newestReplicaSet() {
     return grants.values().stream()
-        .map(grant -> grant.granted().copies())
+        .map(grant -> grant.granted().replicaSet())
         .max(Comparator.naturalOrder())
         .orElseThrow();
   }
@@ -104,7 +105,7 @@ final class Election {
 
   /**
    * Whether a log has the last forced recovery, or a committed entry of a later epoch. Uncommitted
-   * later entries, of copies that had been given up, were never acknowledged.
+   * later entries, of replicas that had been forgotten, were never acknowledged.
    */
   private boolean isNotBeforeForced(Grant grant) {
     EpochRuns log = grant.granted().log();
@@ -113,10 +114,10 @@ final class Election {
   }
 
   /**
-   * Elects the newest log of a majority or, in a forced recovery, of all copies that are left.
+   * Elects the newest log of a majority or, in a forced recovery, of all replicas that are left.
    *
    * @param epoch of the claimant
-   * @param asked copies that were claimed
+   * @param asked replicas that were claimed
    */
   Optional<Elected> elect(Epoch epoch, Set<ReplicaId> asked, Set<ReplicaId> gone) {
     Optional<Grant> reference = reference();
@@ -125,15 +126,17 @@ final class Election {
         : survivor(asked, gone).map(newest -> elected(epoch, newest, true));
   }
 
-  /** Restates the list, so that every log that may be a reference holds its own list. */
+  /**
+   * Restates the replica set, so that every log that may be a reference holds its own replica set.
+   */
   private Elected elected(Epoch epoch, Grant newest, boolean isForced) {
     LogPosition barrier = new LogPosition(epoch, newest.granted().log().last() + 1);
-    CopiesAt before = newest.granted().copies();
+    ReplicaSetAt before = newest.granted().replicaSet();
     return new Elected(
         newest,
         isForced
-            ? new CopiesAt(barrier, left(newest), barrier)
-            : new CopiesAt(barrier, before.copies(), before.forced()));
+            ? new ReplicaSetAt(barrier, remaining(newest), barrier)
+            : new ReplicaSetAt(barrier, before.replicas(), before.forced()));
   }
 
   /** Whether only a forced recovery can help, and this claim may not do one. */
@@ -144,52 +147,60 @@ final class Election {
         && survivor(asked, gone).isPresent();
   }
 
-  /** Whether a forced recovery is safe: a copy that is gone since it was found may have moved. */
+  /**
+   * Whether a forced recovery is safe: a replica that is gone since it was found may have moved.
+   */
   private boolean mayForce(Set<ReplicaId> gone) {
     return mayForce && found.stream().noneMatch(gone::contains);
   }
 
   /**
-   * Returns the newest log that a majority of its own list of copies can elect: they granted the
-   * epoch, and have neither a newer log nor a forked one. Logs that ended before the last forced
-   * recovery are excluded. Entries of forked logs are handed in later.
+   * Returns the newest log that a majority of its own replica set can elect: they granted the
+   * epoch, and have neither a newer log nor a divergent one. Logs that ended before the last forced
+   * recovery are excluded. Entries of divergent logs are merged later.
    */
   private Optional<Grant> reference() {
     return grants.values().stream()
         .filter(this::isNotBeforeForced)
-        .filter(candidate -> candidate.list().hasMajority(notNewerThan(candidate)))
+        .filter(candidate -> candidate.replicaSet().hasMajority(notNewerThan(candidate)))
         .max(BY_LOG);
   }
 
   /**
-   * Returns the newest log, if all copies that did not grant are gone: no majority may ever come
-   * together. The log has all committed entries, as long as a copy that held them is left.
+   * Returns the newest log, if all replicas that did not grant are gone: no majority may ever form.
+   * The log has all committed entries, as long as a replica that held them is left.
    */
   private Optional<Grant> survivor(Set<ReplicaId> asked, Set<ReplicaId> gone) {
-    return newest().filter(newest -> isAll(asked, gone) && isAll(newest.list().members(), gone));
+    return newest()
+        .filter(
+            newest ->
+                allGrantedOrGone(asked, gone)
+                    && allGrantedOrGone(newest.replicaSet().members(), gone));
   }
 
-  private boolean isAll(Collection<ReplicaId> copies, Set<ReplicaId> gone) {
-    return copies.stream().allMatch(copy -> has(copy) || gone.contains(copy));
+  private boolean allGrantedOrGone(Collection<ReplicaId> replicaSet, Set<ReplicaId> gone) {
+    return replicaSet.stream().allMatch(replica -> has(replica) || gone.contains(replica));
   }
 
-  /** Returns the remaining members of the survivor's list; if there are none, the survivor. */
-  private Copies left(Grant survivor) {
-    List<ReplicaId> left =
-        survivor.list().members().stream()
+  /**
+   * Returns the remaining members of the survivor's replica set; if there are none, the survivor.
+   */
+  private ReplicaSet remaining(Grant survivor) {
+    List<ReplicaId> remaining =
+        survivor.replicaSet().members().stream()
             .filter(this::has)
-            .filter(member -> !haveForked(member, survivor))
+            .filter(member -> !haveDiverged(member, survivor))
             .toList();
-    return new Copies(left.isEmpty() ? List.of(survivor.copy()) : left);
+    return new ReplicaSet(remaining.isEmpty() ? List.of(survivor.replica()) : remaining);
   }
 
   private Set<ReplicaId> notNewerThan(Grant candidate) {
     Set<ReplicaId> voters = new TreeSet<>();
     grants.forEach(
-        (copy, grant) -> {
+        (replica, grant) -> {
           boolean isNotNewer = BY_LOG.compare(grant, candidate) <= 0;
-          if (isNotNewer && !haveForked(copy, candidate)) {
-            voters.add(copy);
+          if (isNotNewer && !haveDiverged(replica, candidate)) {
+            voters.add(replica);
           }
         });
     return voters;

@@ -1,7 +1,7 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ExternalValue;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,8 +34,8 @@ record Entries(List<byte[]> each) {
     return bytes.toByteArray();
   }
 
-  /** Returns the values that are stored in separate files. */
-  List<ExternalValue> values() {
+  /** Returns the entries' blob references. */
+  List<BlobRef> values() {
     return each.stream().flatMap(entry -> valueOf(entry).stream()).toList();
   }
 
@@ -47,8 +47,8 @@ record Entries(List<byte[]> each) {
             .toList());
   }
 
-  private static Optional<ExternalValue> valueOf(byte[] entry) {
+  private static Optional<BlobRef> valueOf(byte[] entry) {
     EntryScan scan = new EntryScan(entry, 0);
-    return scan.next() ? scan.externalValue() : Optional.empty();
+    return scan.next() ? scan.blobRef() : Optional.empty();
   }
 }

@@ -1,8 +1,8 @@
 package dev.ringo.replication;
 
 /**
- * The number of an ownership. Claimants that take the same number differ in {@code claimant}, a
- * random number, so all epochs are ordered and no two ownerships share one.
+ * Identifies an ownership, like a term in Raft. Claimants that take the same number differ in
+ * {@code claimant}, a random number, so all epochs are ordered and no two ownerships share one.
  */
 public record Epoch(long number, long claimant) implements Comparable<Epoch> {
 

@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The shape of a log: which epoch wrote which indexes, as runs in rising order. Immutable. Two logs
- * that have an entry of the same epoch at the same index are equal up to there (the log matching
- * property of Raft, Ongaro and Ousterhout 2014), so the shapes alone show where two logs diverge.
+ * The epoch history of a log: which epoch wrote which indexes, as runs in ascending order.
+ * Immutable. Two logs that have an entry of the same epoch at the same index are equal up to there
+ * (the log matching property of Raft, Ongaro and Ousterhout 2014), so the histories alone show
+ * where two logs diverge.
  *
  * @param runs first index and epoch of each run
  * @param last index of the last entry, 0 if there is none

@@ -12,25 +12,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * The rules of one ownership of a chunk, from its claim to its loss: when it may serve, which
- * entries are committed, and when a read is confirmed. Each copy has its own {@link CopyFeed}.
+ * The state machine of one ownership of a chunk, from its claim to its loss: when it may serve,
+ * which entries are committed, and when a read is confirmed. Each replica has its own {@link
+ * Replicator}.
  *
  * <pre>
  *   CLAIMING ──majority granted, or all that are left──> RECOVERING ──barrier committed──> SERVING
- *       └──── a copy follows a higher epoch, or most copies are gone ──> LOST &lt;────┘
+ *       └──── a replica follows a higher epoch, or most replicas are gone ──> LOST &lt;────┘
  * </pre>
  *
  * The rules are those of Raft (Ongaro and Ousterhout 2014) for a leader that holds no log of its
- * own: it adopts the newest log among a majority of that log's own list of copies, and commits by
- * counting only entries of its own epoch. Lists of copies change by one replica at a time and only
+ * own: it adopts the newest log among a majority of that log's own replica set, and commits by
+ * counting only entries of its own epoch. Replica sets change by one replica at a time and only
  * after the epoch's barrier is committed (Ongaro's correction of 2015).
  *
- * <p>Unlike in Raft, a commit or a confirmation needs not only a majority of the copies, but also
- * every other copy that is not excused ({@link Quorum}). So when a majority is lost, the remaining
- * copies hold all committed entries, and the next owner can continue from them.
+ * <p>Unlike in Raft, a commit or a confirmation needs not only a majority of the replicas, but also
+ * every other replica that is not excused ({@link Quorum}). So when a majority is lost, the
+ * remaining replicas hold all committed entries, and the next owner can continue from them.
  *
- * <p>Pure; one thread at a time. Open to be extended only so that a test can break a rule and see
- * the simulation find it.
+ * <p>Pure; not thread-safe. Non-final only so that tests can inject a bug and check that the
+ * simulation finds it.
  */
 public class Ownership extends OwnershipState {
 
@@ -43,29 +44,31 @@ public class Ownership extends OwnershipState {
 
   /** The effects of an ownership. An effect must not call back into it. */
   public interface Effects {
-    void open(ReplicaId copy, Claim claim);
+    void open(ReplicaId replica, Claim claim);
 
-    void close(ReplicaId copy);
+    void close(ReplicaId replica);
 
-    /** Erases a copy that is in no list any more and holds nothing that the others lack. */
-    void drop(ReplicaId copy);
+    /**
+     * Erases a replica that is no longer in any replica set and holds nothing that the others lack.
+     */
+    void drop(ReplicaId replica);
 
-    /** Calls {@link CopyFeed#begin} of the copy's feed. */
-    void begin(ReplicaId copy, EpochRuns log);
+    /** Calls {@link Replicator#begin} of the replica's replicator. */
+    void begin(ReplicaId replica, EpochRuns log);
 
-    /** Calls {@link CopyFeed#offer} of every feed. */
+    /** Calls {@link Replicator#offer} of every replicator. */
     void offer(Batch batch);
 
-    /** Calls {@link CopyFeed#confirm} of every feed. */
+    /** Calls {@link Replicator#confirm} of every replicator. */
     void confirm(long round);
 
     /** Reports that the barrier is committed, so that the ownership serves. */
     void serving();
 
     /** Publishes the state of the log for readers, before any new entry in it is acknowledged. */
-    void show(OwnedLog log);
+    void publish(OwnedLog log);
 
-    /** Reports the index up to which the log is committed, and the index that all copies hold. */
+    /** Reports the index up to which the log is committed, and the index that all replicas hold. */
     void committed(long committed, long byAll);
 
     /** Reports that reads of this round and earlier ones may be answered. */
@@ -87,11 +90,11 @@ public class Ownership extends OwnershipState {
    * Creates an ownership that is about to be claimed.
    *
    * @param epoch above every epoch known for the chunk
-   * @param copies the newest list known, or for a new chunk its first list, at index 0 of this
-   *     epoch
+   * @param replicas the newest replica set known, or for a new chunk its first set, at index 0 of
+   *     this epoch
    */
-  public Ownership(Epoch epoch, ChunkInfo info, CopiesAt copies, Effects effects) {
-    this(epoch, info, new Quorum(copies), effects);
+  public Ownership(Epoch epoch, ChunkInfo info, ReplicaSetAt replicas, Effects effects) {
+    this(epoch, info, new Quorum(replicas), effects);
   }
 
   /** Creates an ownership with a quorum that a test has changed. */
@@ -99,29 +102,29 @@ public class Ownership extends OwnershipState {
     super(epoch, quorum);
     this.info = info;
     this.effects = effects;
-    this.election = new Election(info, quorum.inForce().forced());
+    this.election = new Election(info, quorum.current().forced());
     this.rounds = new ReadRounds(quorum, effects);
   }
 
   /**
-   * Claims the copies.
+   * Claims the replicas.
    *
-   * @param others all replicas that were found, even if the list lacks them: one may be the only
-   *     one left
+   * @param others all replicas that were found, even if they are not in the replica set: one may be
+   *     the only one left
    * @param mayForce whether a forced recovery is allowed: all members of the cluster have reported
-   *     their copies, and those without a copy have promised this epoch
+   *     their replicas, and those without a replica have reserved this epoch
    */
   public void start(Set<ReplicaId> others, boolean mayForce) {
     election.begin(others, mayForce);
-    open(copies().members(), copiesAt());
-    open(new TreeSet<>(others), copiesAt());
+    open(replicas().members(), replicaSetAt());
+    open(new TreeSet<>(others), replicaSetAt());
   }
 
-  /** Opens feeds for copies that have none, with the list that their claims carry. */
-  private void open(Collection<ReplicaId> copies, CopiesAt list) {
-    for (ReplicaId copy : copies) {
-      if (quorum.fed.add(copy)) {
-        effects.open(copy, new Claim(copy, epoch, info, list));
+  /** Opens replicators for replicas that have none. Their claims carry the given replica set. */
+  private void open(Collection<ReplicaId> replicas, ReplicaSetAt replicaSet) {
+    for (ReplicaId replica : replicas) {
+      if (quorum.tracked.add(replica)) {
+        effects.open(replica, new Claim(replica, epoch, info, replicaSet));
       }
     }
   }
@@ -131,42 +134,42 @@ public class Ownership extends OwnershipState {
     effects.offer(batch);
   }
 
-  public void granted(ReplicaId copy, Granted grant) {
+  public void granted(ReplicaId replica, Granted grant) {
     if (phase == Phase.CLAIMING) {
-      election.add(copy, grant);
+      election.add(replica, grant);
       if (!elect()) {
-        CopiesAt newest = election.newestCopies();
-        open(newest.copies().members(), newest);
+        ReplicaSetAt newest = election.newestReplicaSet();
+        open(newest.replicas().members(), newest);
       }
-    } else if (phase != Phase.LOST && quorum.isWanted(copy)) {
-      election.add(copy, grant);
-      if (hasForked(copy)) {
-        gone(copy);
+    } else if (phase != Phase.LOST && quorum.isWanted(replica)) {
+      election.add(replica, grant);
+      if (hasDiverged(replica)) {
+        gone(replica);
       } else {
-        effects.begin(copy, log());
+        effects.begin(replica, log());
       }
     }
   }
 
-  /** Whether the copy's log and this log have forked. */
-  private boolean hasForked(ReplicaId copy) {
-    return election.haveForked(copy, log(), copiesAt().forced());
+  /** Whether the replica's log and this log have diverged. */
+  private boolean hasDiverged(ReplicaId replica) {
+    return election.haveDiverged(replica, log(), replicaSetAt().forced());
   }
 
   /**
-   * Records that a copy is lost for good: it will never grant or hold anything again. If no
-   * majority is left, a forced recovery continues from the remaining copies.
+   * Records that a replica is lost permanently: it will never grant or hold anything again. If no
+   * majority is left, a forced recovery continues from the remaining replicas.
    */
-  public void gone(ReplicaId copy) {
-    if (!quorum.gone.add(copy) || phase == Phase.LOST) {
+  public void gone(ReplicaId replica) {
+    if (!quorum.gone.add(replica) || phase == Phase.LOST) {
       return;
     }
     if (phase == Phase.CLAIMING) {
       elect();
-    } else if (quorum.isStranded(copies())) {
+    } else if (quorum.hasLostMajority(replicas())) {
       resign();
     } else {
-      reconsider();
+      reevaluate();
     }
   }
 
@@ -177,65 +180,66 @@ public class Ownership extends OwnershipState {
   }
 
   private boolean elect() {
-    Optional<Elected> elected = election.elect(epoch, quorum.fed, quorum.gone);
+    Optional<Elected> elected = election.elect(epoch, quorum.tracked, quorum.gone);
     elected.ifPresent(this::recover);
     return elected.isPresent();
   }
 
   /** Whether only a forced recovery can help, and this claim may not do one. */
   public boolean needsForce() {
-    return phase == Phase.CLAIMING && election.needsForce(quorum.fed, quorum.gone);
+    return phase == Phase.CLAIMING && election.needsForce(quorum.tracked, quorum.gone);
   }
 
   private void recover(Elected elected) {
     phase = Phase.RECOVERING;
     Granted reference = elected.reference().granted();
-    takeOver(reference.log(), reference.end());
-    quorum.begin(elected.copies());
-    open(copies().members(), copiesAt());
-    // Feeds the elected copy even if the list lacks it, as it alone may have the newest entries.
-    // Feeds no other copy outside the list: its entries beyond this log would be truncated.
-    Set<ReplicaId> fed = new TreeSet<>(copies().members());
-    fed.add(elected.reference().copy());
-    for (ReplicaId copy : fed) {
-      if (election.has(copy) && hasForked(copy)) {
-        quorum.gone.add(copy);
-      } else if (election.has(copy) && !isGone(copy)) {
-        effects.begin(copy, log());
+    adoptLog(reference.log(), reference.end());
+    quorum.begin(elected.replicaSet());
+    open(replicas().members(), replicaSetAt());
+    // Replicate to the elected replica even if it is not in the set, since it alone may have the
+    // newest entries. Skip all other non-members: their entries beyond this log would be truncated.
+    Set<ReplicaId> targets = new TreeSet<>(replicas().members());
+    targets.add(elected.reference().replica());
+    for (ReplicaId replica : targets) {
+      if (election.has(replica) && hasDiverged(replica)) {
+        quorum.gone.add(replica);
+      } else if (election.has(replica) && !isGone(replica)) {
+        effects.begin(replica, log());
       }
     }
-    offer(Batch.barrier(copiesAt()));
+    offer(Batch.barrier(replicaSetAt()));
   }
 
-  private void close(ReplicaId copy) {
-    quorum.close(copy);
-    rounds.forget(copy);
-    effects.close(copy);
-    // The log of a copy that never granted is unknown; the copy's node will report it.
-    if (election.has(copy) && isContained(election.of(copy).log(), election.of(copy).forced())) {
-      effects.drop(copy);
+  private void close(ReplicaId replica) {
+    quorum.close(replica);
+    rounds.forget(replica);
+    effects.close(replica);
+    // The log of a replica that never granted is unknown; the replica's node will report it.
+    if (election.has(replica)
+        && isContained(election.of(replica).log(), election.of(replica).forced())) {
+      effects.drop(replica);
     }
   }
 
   /**
-   * Whether a copy that its node reported may be dropped: it is in no list, and its entries are in
-   * this log, or all handed in.
+   * Whether a replica that its node reported may be dropped: it is in no replica set, and its
+   * entries are in this log, or have all been merged.
    */
   public boolean mayDrop(
       ReplicaId returned,
       Epoch promised,
       EpochRuns log,
       LogPosition forced,
-      BooleanSupplier isTakenOver) {
-    if (fed().contains(returned)) {
+      BooleanSupplier isMerged) {
+    if (tracked().contains(returned)) {
       return false;
     }
-    // The copy may have promised a higher epoch to a claimant that failed.
+    // The replica may have granted a higher epoch to a claimant that failed.
     refused(promised);
-    return phase == Phase.SERVING && (isContained(log, forced) || isTakenOver.getAsBoolean());
+    return phase == Phase.SERVING && (isContained(log, forced) || isMerged.getAsBoolean());
   }
 
-  /** Ends the ownership if a copy follows a higher epoch. */
+  /** Ends the ownership if a replica follows a higher epoch. */
   public void refused(Epoch promised) {
     if (phase != Phase.LOST && promised.compareTo(epoch) > 0) {
       phase = Phase.LOST;
@@ -247,43 +251,43 @@ public class Ownership extends OwnershipState {
     return phase == Phase.RECOVERING || phase == Phase.SERVING;
   }
 
-  public void matched(ReplicaId copy, long index, boolean isFull) {
-    if (hasLog() && quorum.fed.contains(copy)) {
-      if (quorum.matched(copy, index, isFull)) {
-        show();
+  public void matched(ReplicaId replica, long index, boolean isFull) {
+    if (hasLog() && quorum.tracked.contains(replica)) {
+      if (quorum.matched(replica, index, isFull)) {
+        publish();
       }
       commit();
     }
   }
 
   /**
-   * Sets which copies are excused: commits and confirmations do not wait for them. These are the
-   * unreachable copies and, if the other copies are a majority, the slow ones. Otherwise the slow
-   * copies may be all that remains when the others are given up.
+   * Sets which replicas are excused: commits and confirmations do not wait for them. These are the
+   * unreachable replicas and, if the other replicas are a majority, the slow ones. Otherwise the
+   * slow replicas may be all that remains when the others are forgotten.
    *
-   * @param outOfReach copies that do not count for a majority, whether or not they are excused
-   * @param mayBeLeftOut whether a copy is known to be down, or most of the cluster can be reached.
-   *     An owner that is cut off itself must not go on
-   * @return the copies that are excused
+   * @param unreachable replicas that do not count for a majority, whether or not they are excused
+   * @param mayBeExcluded whether a replica is known to be down, or most of the cluster can be
+   *     reached. An owner that is itself partitioned away must not continue
+   * @return the replicas that are excused
    */
   public Set<ReplicaId> excuse(
-      Set<ReplicaId> outOfReach, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeLeftOut) {
-    Set<ReplicaId> excused = quorum.excuse(outOfReach, slow, mayBeLeftOut);
-    reconsider();
+      Set<ReplicaId> unreachable, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeExcluded) {
+    Set<ReplicaId> excused = quorum.excuse(unreachable, slow, mayBeExcluded);
+    reevaluate();
     return excused;
   }
 
-  private void reconsider() {
+  private void reevaluate() {
     if (hasLog()) {
-      show();
+      publish();
       commit();
       rounds.confirm();
     }
   }
 
-  private void show() {
+  private void publish() {
     if (phase == Phase.SERVING) {
-      effects.show(shown(info.isTable()));
+      effects.publish(publishedState(info.isTable()));
     }
   }
 
@@ -295,18 +299,18 @@ public class Ownership extends OwnershipState {
       phase = Phase.SERVING;
       effects.serving();
     }
-    show();
+    publish();
     effects.committed(committed(), byAll());
-    if (isListCommitted()) {
+    if (isReplicaSetCommitted()) {
       quorum.unwanted().forEach(this::close);
     }
   }
 
-  /** Feeds a replica that has no vote, so that it can get one later. */
+  /** Adds a non-voting replica that can be promoted once it has caught up. */
   public void addLearner(ReplicaId replica) {
-    if (phase == Phase.SERVING && !quorum.fed.contains(replica)) {
+    if (phase == Phase.SERVING && !quorum.tracked.contains(replica)) {
       quorum.addLearner(replica, committed());
-      open(List.of(replica), copiesAt());
+      open(List.of(replica), replicaSetAt());
       effects.committed(committed(), byAll());
     }
   }
@@ -314,36 +318,36 @@ public class Ownership extends OwnershipState {
   public void dropLearner(ReplicaId replica) {
     if (quorum.learners.remove(replica) && phase != Phase.LOST) {
       close(replica);
-      reconsider();
+      reevaluate();
     }
   }
 
   /**
-   * Proposes a list of copies that differs from the one in force by one replica. It is in force at
-   * once and stays so if it is committed.
+   * Proposes a replica set that differs from the current one by one replica. It takes effect
+   * immediately and remains in effect if it is committed.
    *
    * @return false if the epoch's barrier or the change before this one is not committed, the step
-   *     is too large, or most copies of the list are gone
+   *     is too large, or most replicas of the set are gone
    */
-  public boolean changeCopies(Copies next) {
+  public boolean changeReplicaSet(ReplicaSet next) {
     if (phase != Phase.SERVING
-        || !isListCommitted()
-        || !copies().isOneStepFrom(next)
-        || quorum.isStranded(next)) {
+        || !isReplicaSetCommitted()
+        || !replicas().isOneStepFrom(next)
+        || quorum.hasLostMajority(next)) {
       return false;
     }
-    quorum.propose(new CopiesAt(nextPosition(), next, copiesAt().forced()));
-    open(next.members(), copiesAt());
-    offer(Batch.copies(copiesAt()));
-    reconsider();
-    // A copy that is new to the list was not asked when the round began.
-    rounds.askAgain();
+    quorum.propose(new ReplicaSetAt(nextPosition(), next, replicaSetAt().forced()));
+    open(next.members(), replicaSetAt());
+    offer(Batch.replicaSet(replicaSetAt()));
+    reevaluate();
+    // A replica that is new to the set was not asked when the round began.
+    rounds.resend();
     return true;
   }
 
-  private void checkServes(String wish) {
+  private void checkServing(String operation) {
     if (phase != Phase.SERVING) {
-      throw new IllegalStateException(wish + " while " + phase);
+      throw new IllegalStateException(operation + " while " + phase);
     }
   }
 
@@ -354,7 +358,7 @@ public class Ownership extends OwnershipState {
    * @return the index of the first entry
    */
   public long append(byte[] bytes, int count) {
-    checkServes("append");
+    checkServing("append");
     if (isSealed()) {
       throw new IllegalStateException("append after the seal");
     }
@@ -363,9 +367,9 @@ public class Ownership extends OwnershipState {
     return first;
   }
 
-  /** Seals the chunk, which then takes no more data. Allowed only while serving. */
+  /** Seals the chunk, which then accepts no more data. Allowed only while serving. */
   public void seal() {
-    checkServes("seal");
+    checkServing("seal");
     if (!isSealed()) {
       offer(Batch.seal(nextPosition()));
     }
@@ -376,7 +380,7 @@ public class Ownership extends OwnershipState {
    * committed: so no next chunk exists while this one may take data.
    */
   public void next() {
-    checkServes("the next chunk");
+    checkServing("the next chunk");
     if (!isSealCommitted()) {
       throw new IllegalStateException("the next chunk before the seal is committed");
     }
@@ -391,14 +395,14 @@ public class Ownership extends OwnershipState {
    * @return the round whose confirmation the read waits for: it begins after this call
    */
   public long read() {
-    checkServes("read");
+    checkServing("read");
     return rounds.join();
   }
 
-  /** Takes a copy's confirmation that it still followed this epoch after a round began. */
-  public void confirmed(ReplicaId copy, long round) {
-    if (phase != Phase.LOST && quorum.fed.contains(copy)) {
-      rounds.answered(copy, round);
+  /** Handles a replica's confirmation that it still followed this epoch after a round began. */
+  public void confirmed(ReplicaId replica, long round) {
+    if (phase != Phase.LOST && quorum.tracked.contains(replica)) {
+      rounds.onReply(replica, round);
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The log and the copies of an {@link Ownership}, with queries about them. */
+/** The log and the replicas of an {@link Ownership}, with queries about them. */
 abstract class OwnershipState {
 
   final Epoch epoch;
@@ -27,7 +27,7 @@ abstract class OwnershipState {
   private long committed;
   private long byAll;
 
-  /** Batches of users' entries that are not committed yet. */
+  /** Batches of user entries that are not committed yet. */
   private final Deque<Batch> uncommitted = new ArrayDeque<>();
 
   private long uncommittedBytes;
@@ -38,12 +38,12 @@ abstract class OwnershipState {
   }
 
   /** Returns the state of the log to publish for readers. */
-  final OwnedLog shown(boolean isOfTable) {
-    return new OwnedLog(epoch, committed, isOfTable ? copies() : quorum.confirming());
+  final OwnedLog publishedState(boolean isTable) {
+    return new OwnedLog(epoch, committed, isTable ? replicas() : quorum.confirming());
   }
 
-  /** Adopts the log of the elected copy; the next entry is the barrier. */
-  final void takeOver(EpochRuns reference, ChunkEnd itsEnd) {
+  /** Adopts the log of the elected replica; the next entry is the barrier. */
+  final void adoptLog(EpochRuns reference, ChunkEnd itsEnd) {
     log = reference;
     end = itsEnd;
     barrier = reference.last() + 1;
@@ -63,17 +63,17 @@ abstract class OwnershipState {
   }
 
   /**
-   * Commits the entries that enough copies have. Copies are counted only for entries of this epoch;
-   * earlier entries are committed with them.
+   * Commits the entries that enough replicas have. Replicas are counted only for entries of this
+   * epoch; earlier entries are committed with them.
    *
-   * @return whether the committed index, or the index that all copies hold, has risen
+   * @return whether the commit index, or the index that all replicas hold, has risen
    */
   final boolean commitReached() {
     long reached = quorum.settled(quorum::matchOf);
     for (ReplicaId learner : quorum.awaited) {
       reached = Math.min(reached, matchOf(learner));
     }
-    long all = copies().reachedByAll(quorum::matchOf);
+    long all = replicas().reachedByAll(quorum::matchOf);
     boolean isMore = reached >= barrier && reached > committed;
     if (isMore) {
       committed = reached;
@@ -82,9 +82,9 @@ abstract class OwnershipState {
         uncommittedBytes -= uncommitted.removeFirst().bytes().length;
       }
     }
-    boolean isNews = isMore || all > byAll;
+    boolean hasAdvanced = isMore || all > byAll;
     byAll = Math.max(byAll, all);
-    return isNews;
+    return hasAdvanced;
   }
 
   /** Whether the barrier is committed, and with it the whole adopted log. */
@@ -100,7 +100,7 @@ abstract class OwnershipState {
     return epoch;
   }
 
-  /** Returns the shape of the owner's log; empty while claiming. */
+  /** Returns the epoch history of the owner's log; empty while claiming. */
   public EpochRuns log() {
     return log;
   }
@@ -109,17 +109,17 @@ abstract class OwnershipState {
     return committed;
   }
 
-  /** Returns the index up to which all copies in force hold the log. */
+  /** Returns the index up to which all current replicas hold the log. */
   public long byAll() {
     return byAll;
   }
 
   /**
-   * Returns the index up to which the log is committed, and held by every copy that has a feed,
-   * learners included. No other existing copy is ever fed again.
+   * Returns the index up to which the log is committed and held by every tracked replica, including
+   * learners. No other existing replica ever receives appends again.
    */
-  public long heldByFed() {
-    return Math.min(committed, Copies.lowest(quorum.fed, this::matchOf));
+  public long heldByTracked() {
+    return Math.min(committed, ReplicaSet.lowest(quorum.tracked, this::matchOf));
   }
 
   /** Returns the bytes that are appended and not committed yet, which the caller has to limit. */
@@ -152,28 +152,31 @@ abstract class OwnershipState {
     return isClosed() && index >= end.seal();
   }
 
-  /** Returns the list of copies in force. */
-  public Copies copies() {
-    return copiesAt().copies();
+  /** Returns the current replica set. */
+  public ReplicaSet replicas() {
+    return replicaSetAt().replicas();
   }
 
-  public CopiesAt copiesAt() {
-    return quorum.inForce();
+  public ReplicaSetAt replicaSetAt() {
+    return quorum.current();
   }
 
-  /** Whether the list of copies in force is committed, so that another change may follow. */
-  public boolean isListCommitted() {
-    return copiesAt().position().index() <= committed;
+  /** Whether the current replica set is committed, so that another change may follow. */
+  public boolean isReplicaSetCommitted() {
+    return replicaSetAt().position().index() <= committed;
   }
 
-  /** Returns the copies that must store an entry before its commit, unless they are excused. */
+  /** Returns the replicas that must store an entry before its commit, unless they are excused. */
   public List<ReplicaId> required() {
     return quorum.required();
   }
 
-  /** Returns the copies that have a feed: those of all lists that may count, and the learners. */
-  public Set<ReplicaId> fed() {
-    return new TreeSet<>(quorum.fed);
+  /**
+   * Returns the replicas that have a replicator: the members of all replica sets that may count,
+   * and the learners.
+   */
+  public Set<ReplicaId> tracked() {
+    return new TreeSet<>(quorum.tracked);
   }
 
   /** Returns the learners, and the index up to which each holds the log. */
@@ -183,61 +186,63 @@ abstract class OwnershipState {
     return matches;
   }
 
-  /** Whether entries are committed without a copy: it is excused, lost or full. */
-  public boolean isExcused(ReplicaId copy) {
-    return quorum.isExcused(copy);
+  /** Whether entries are committed without a replica: it is excused, lost or full. */
+  public boolean isExcused(ReplicaId replica) {
+    return quorum.isExcused(replica);
   }
 
   /**
-   * Whether puts wait for a copy: the chunk is open, and the copies ahead of it are no majority.
+   * Whether puts wait for a replica: the chunk is open, and the replicas ahead of it are not a
+   * majority.
    */
-  public boolean isNeeded(ReplicaId copy) {
-    return !isClosed() && quorum.isNeeded(copy);
+  public boolean isNeeded(ReplicaId replica) {
+    return !isClosed() && quorum.isNeeded(replica);
   }
 
-  public boolean isGone(ReplicaId copy) {
-    return quorum.gone.contains(copy);
+  public boolean isGone(ReplicaId replica) {
+    return quorum.gone.contains(replica);
   }
 
   /**
-   * Whether the ownership needs no attention until something changes: it serves, and every copy
-   * counts and holds the whole log. An excused copy needs attention, as its excuse must end.
+   * Whether the ownership needs no attention until something changes: it serves, and every replica
+   * counts and holds the whole log. An excused replica needs attention, as its excuse must end.
    */
   public boolean isSettled() {
     return phase == Phase.SERVING
-        && isListCommitted()
-        && copies().members().stream()
-            .allMatch(copy -> quorum.isInStep(copy) && matchOf(copy) >= log.last());
+        && isReplicaSetCommitted()
+        && replicas().members().stream()
+            .allMatch(replica -> quorum.isInSync(replica) && matchOf(replica) >= log.last());
   }
 
-  /** Returns the index up to which a copy is known to have persisted the owner's log. */
-  public long matchOf(ReplicaId copy) {
-    return quorum.matchOf(copy);
+  /** Returns the index up to which a replica is known to have persisted the owner's log. */
+  public long matchOf(ReplicaId replica) {
+    return quorum.matchOf(replica);
   }
 
-  public boolean hasRoom() {
-    return quorum.hasRoom();
+  public boolean hasCapacity() {
+    return quorum.hasCapacity();
   }
 
   /**
-   * Whether the next commit waits for room in full copies. A new claim would not help: it would
-   * elect a log with the entries that they refuse, and could not serve before they take them.
+   * Whether the next commit waits for capacity in full replicas. A new claim would not help: it
+   * would elect a log with the entries that they refuse, and could not serve before they accept
+   * them.
    */
-  public boolean waitsForRoom() {
-    return quorum.waitsForRoom(Math.max(barrier, committed + 1));
+  public boolean waitsForCapacity() {
+    return quorum.waitsForCapacity(Math.max(barrier, committed + 1));
   }
 
-  /** Returns the copies that hold the owner's log at least up to an index. */
+  /** Returns the replicas that hold the owner's log at least up to an index. */
   public List<ReplicaId> holding(long index) {
-    return copies().members().stream().filter(copy -> matchOf(copy) >= index).toList();
+    return replicas().members().stream().filter(replica -> matchOf(replica) >= index).toList();
   }
 
   /**
-   * Returns another copy that has the entries from an index on. Each call returns a different copy,
-   * as some of them may be gone.
+   * Returns another replica that has the entries from an index on. Each call returns a different
+   * replica, as some of them may be gone.
    */
-  public Optional<Source> source(ReplicaId copy, long from) {
-    return quorum.source(copy, Math.max(from, liveUpTo(copy)));
+  public Optional<Source> source(ReplicaId replica, long from) {
+    return quorum.source(replica, Math.max(from, liveUpTo(replica)));
   }
 
   /** Whether {@link #source} would return a replica. */
@@ -246,17 +251,17 @@ abstract class OwnershipState {
   }
 
   /**
-   * Returns the index up to which a copy that started empty is fed only from logs that reach that
-   * index, without overwritten entries: their deletions may be compacted away in shorter logs.
+   * Returns the index up to which a replica that started empty catches up only from logs that reach
+   * that index, without overwritten entries: their deletions may be compacted away in shorter logs.
    */
-  public long liveUpTo(ReplicaId copy) {
-    return quorum.liveUpTo(copy);
+  public long liveUpTo(ReplicaId replica) {
+    return quorum.liveUpTo(replica);
   }
 
   /**
    * Whether the owner's log holds every entry of another log that may have been acknowledged. It
-   * holds all committed entries, unless a forced recovery gave up a copy that had more, or that
-   * copy went on after one.
+   * holds all committed entries, unless a forced recovery forgot a replica that had more, or that
+   * replica continued after one.
    *
    * @param forced the last forced recovery in the other log
    */
@@ -264,18 +269,19 @@ abstract class OwnershipState {
     long common = log.commonWith(other);
     // A log without a common entry comes from another creation, which went unnoticed.
     return common == other.last()
-        || (common > 0 && common >= copiesAt().forced().index() && log.holds(forced));
+        || (common > 0 && common >= replicaSetAt().forced().index() && log.holds(forced));
   }
 
   /**
-   * Whether the owner serves, and a copy in no list belongs to another creation of the chunk.
+   * Whether the owner serves, and a replica in no replica set belongs to another creation of the
+   * chunk.
    *
-   * @param other the copy's log; empty if it has no entries of users. These follow a committed
+   * @param other the replica's log; empty if it has no user entries. These follow a committed
    *     barrier, which every later log of the same creation holds
    */
-  public boolean isRival(ReplicaId copy, EpochRuns other) {
+  public boolean isConflictingCreation(ReplicaId replica, EpochRuns other) {
     return phase == Phase.SERVING
-        && !quorum.fed.contains(copy)
+        && !quorum.tracked.contains(replica)
         && other.last() > 0
         && log.commonWith(other) == 0;
   }

@@ -29,13 +29,13 @@ public enum PutStatus {
   SEALED,
   @CodecTag(9)
   UNAVAILABLE,
-  /** The domain exists, but no node has a copy of the chunk. */
+  /** The domain exists, but no node has a replica of the chunk. */
   @CodecTag(10)
-  NO_COPY,
+  NO_REPLICA,
   /** An entry with another key or value was put with this idempotency key. */
   @CodecTag(11)
   IDEMPOTENCY_KEY_REUSED,
   /** Another entry with the same contents has the id of one that is {@link Appender.Origin#NEW}. */
   @CodecTag(12)
-  EQUAL_HAS_ID
+  ID_TAKEN_BY_IDENTICAL
 }

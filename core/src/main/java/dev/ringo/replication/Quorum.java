@@ -12,128 +12,138 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The owner's view of a chunk's copies: which are fed, how far each has come, and which count. An
- * index or a round is settled when enough copies have reached it: a majority of the list in force,
- * and every other copy of the list that is not excused.
+ * The owner's view of a chunk's replicas: which are tracked, the progress of each, and which count.
+ * An index or a round is settled when enough replicas have reached it: a majority of the current
+ * replica set, and every other replica of the set that is not excused.
  *
- * <p>Pure; one thread at a time. Open to be extended only so that a test can break a rule and see
- * the simulation find it.
+ * <p>Pure; not thread-safe. Non-final only so that tests can inject a bug and check that the
+ * simulation finds it.
  */
 public class Quorum {
 
-  /** Another copy, whose log equals the owner's up to {@code upTo}. */
-  public record Source(ReplicaId copy, long upTo) {}
+  /** Another replica, whose log equals the owner's up to {@code upTo}. */
+  public record Source(ReplicaId replica, long upTo) {}
 
-  /** Copies that have a feed: those of all lists that may count, and the learners. */
-  final Set<ReplicaId> fed = new TreeSet<>();
+  /**
+   * Replicas that have a replicator: the members of all replica sets that may count, and the
+   * learners.
+   */
+  final Set<ReplicaId> tracked = new TreeSet<>();
 
-  /** Copies that are fed but have no vote yet. */
+  /** Replicas that receive the log but do not vote yet. */
   final Set<ReplicaId> learners = new TreeSet<>();
 
-  /** Learners that commits wait for, so that they can catch up while writes go on. */
+  /** Learners that commits wait for, so that they can catch up while writes continue. */
   final Set<ReplicaId> awaited = new TreeSet<>();
 
   final Set<ReplicaId> gone = new TreeSet<>();
 
   /** The index up to which the log was committed when a learner began. */
-  private final Map<ReplicaId, Long> begun = new TreeMap<>();
+  private final Map<ReplicaId, Long> learnerStart = new TreeMap<>();
 
-  /** The index up to which each copy has persisted the owner's log. */
+  /** The index up to which each replica has persisted the owner's log. */
   private final Map<ReplicaId, Long> matched = new TreeMap<>();
 
   private final Set<ReplicaId> full = new TreeSet<>();
 
-  /** The number of sources that each copy was given, so that it gets a different one each time. */
-  private final Map<ReplicaId, Integer> sourcesNamed = new TreeMap<>();
+  /**
+   * The number of sources that each replica was given, so that it gets a different one each time.
+   */
+  private final Map<ReplicaId, Integer> sourceRotation = new TreeMap<>();
 
-  private Set<ReplicaId> outOfReach = Set.of();
+  private Set<ReplicaId> unreachable = Set.of();
   private Set<ReplicaId> excused = Set.of();
-  private CopiesAt inForce;
+  private ReplicaSetAt current;
   private List<ReplicaId> required;
 
   /**
-   * Creates the quorum of a list of copies.
+   * Creates the quorum of a replica set.
    *
-   * @param newest the newest list known
+   * @param newest the newest replica set known
    */
-  public Quorum(CopiesAt newest) {
+  public Quorum(ReplicaSetAt newest) {
     begin(newest);
   }
 
-  /** Puts the first list of an ownership into force. */
-  final void begin(CopiesAt list) {
-    inForce = list;
-    required = list.copies().members();
+  /** Installs the first replica set of an ownership. */
+  final void begin(ReplicaSetAt replicaSet) {
+    current = replicaSet;
+    required = replicaSet.replicas().members();
   }
 
   /**
-   * Puts the next list into force. A removed copy must still store entries until the list is
-   * committed. Otherwise, if the network is cut during a removal, the removed copy and the others
-   * could go on without each other.
+   * Installs the next replica set. A removed replica must still store entries until the set is
+   * committed. Otherwise, after a network partition during a removal, the removed replica and the
+   * others could continue independently.
    */
-  final void propose(CopiesAt list) {
-    List<ReplicaId> all = new ArrayList<>(list.copies().members());
-    inForce.copies().members().stream().filter(copy -> !all.contains(copy)).forEach(all::add);
-    inForce = list;
+  final void propose(ReplicaSetAt replicaSet) {
+    List<ReplicaId> all = new ArrayList<>(replicaSet.replicas().members());
+    current.replicas().members().stream()
+        .filter(replica -> !all.contains(replica))
+        .forEach(all::add);
+    current = replicaSet;
     required = all;
-    learners.removeAll(list.copies().members());
+    learners.removeAll(replicaSet.replicas().members());
     awaited.retainAll(learners);
   }
 
   final void committed(long index) {
-    if (inForce.position().index() <= index) {
-      required = inForce.copies().members();
+    if (current.position().index() <= index) {
+      required = current.replicas().members();
     }
   }
 
-  final CopiesAt inForce() {
-    return inForce;
+  final ReplicaSetAt current() {
+    return current;
   }
 
   public final List<ReplicaId> required() {
     return required;
   }
 
-  final boolean isWanted(ReplicaId copy) {
-    return required.contains(copy) || learners.contains(copy);
+  final boolean isWanted(ReplicaId replica) {
+    return required.contains(replica) || learners.contains(replica);
   }
 
-  /** Returns the copies that are still fed, although they neither count nor learn. */
+  /** Returns the tracked replicas that are neither required nor learners. */
   final List<ReplicaId> unwanted() {
-    List<ReplicaId> unwanted = new ArrayList<>(fed);
+    List<ReplicaId> unwanted = new ArrayList<>(tracked);
     unwanted.removeIf(this::isWanted);
     return unwanted;
   }
 
-  /** Adds a copy as a learner, which is going to be fed. */
-  final void addLearner(ReplicaId copy, long committed) {
-    learners.add(copy);
-    begun.put(copy, committed);
+  /** Adds a learner. */
+  final void addLearner(ReplicaId replica, long committed) {
+    learners.add(replica);
+    learnerStart.put(replica, committed);
   }
 
   /** See {@link Ownership#liveUpTo}. */
-  final long liveUpTo(ReplicaId copy) {
-    return begun.getOrDefault(copy, 0L);
+  final long liveUpTo(ReplicaId replica) {
+    return learnerStart.getOrDefault(replica, 0L);
   }
 
-  final void close(ReplicaId copy) {
-    fed.remove(copy);
-    awaited.remove(copy);
-    begun.remove(copy);
-    matched.remove(copy);
-    full.remove(copy);
-    sourcesNamed.remove(copy);
+  final void close(ReplicaId replica) {
+    tracked.remove(replica);
+    awaited.remove(replica);
+    learnerStart.remove(replica);
+    matched.remove(replica);
+    full.remove(replica);
+    sourceRotation.remove(replica);
   }
 
-  /** Records what a copy has persisted. Returns whether the copy became full, or got room. */
-  final boolean matched(ReplicaId copy, long index, boolean isFull) {
-    matched.put(copy, index);
-    return isFull ? full.add(copy) : full.remove(copy);
+  /**
+   * Records what a replica has persisted. Returns whether the replica became full, or stopped being
+   * full.
+   */
+  final boolean matched(ReplicaId replica, long index, boolean isFull) {
+    matched.put(replica, index);
+    return isFull ? full.add(replica) : full.remove(replica);
   }
 
-  /** Returns the index up to which a copy is known to have persisted the owner's log. */
-  public final long matchOf(ReplicaId copy) {
-    return matched.getOrDefault(copy, 0L);
+  /** Returns the index up to which a replica is known to have persisted the owner's log. */
+  public final long matchOf(ReplicaId replica) {
+    return matched.getOrDefault(replica, 0L);
   }
 
   /** Returns the other replicas that have the entry at an index. */
@@ -145,108 +155,118 @@ public class Quorum {
   }
 
   /** See {@link Ownership#source}. */
-  final Optional<Source> source(ReplicaId copy, long from) {
-    List<Source> sources = sources(copy, from);
+  final Optional<Source> source(ReplicaId replica, long from) {
+    List<Source> sources = sources(replica, from);
     return sources.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            sources.get(Math.floorMod(sourcesNamed.merge(copy, 1, Integer::sum), sources.size())));
+            sources.get(
+                Math.floorMod(sourceRotation.merge(replica, 1, Integer::sum), sources.size())));
   }
 
   /**
-   * Returns the copies that must all confirm an epoch before a read of a domain: nothing is
+   * Returns the replicas that must all confirm an epoch before a read of a domain: nothing is
    * committed without them.
    */
-  final Copies confirming() {
+  final ReplicaSet confirming() {
     List<ReplicaId> counting = new ArrayList<>(required);
-    counting.removeIf(this::mayLack);
-    Copies list = inForce.copies();
-    if (counting.equals(list.members())) {
-      return list;
+    counting.removeIf(this::canCommitWithout);
+    ReplicaSet replicaSet = current.replicas();
+    if (counting.equals(replicaSet.members())) {
+      return replicaSet;
     }
-    return list.hasMajority(Set.copyOf(counting)) ? new Copies(counting) : new Copies(required);
+    return replicaSet.hasMajority(Set.copyOf(counting))
+        ? new ReplicaSet(counting)
+        : new ReplicaSet(required);
   }
 
-  /** Whether no copy is full, or the others that can be reached are a majority. */
-  final boolean hasRoom() {
-    Copies list = inForce.copies();
-    return Collections.disjoint(full, list.members())
-        || list.members().stream().filter(this::takesEntries).count() >= list.majority();
+  /** Whether no replica is full, or the others that can be reached are a majority. */
+  final boolean hasCapacity() {
+    ReplicaSet replicaSet = current.replicas();
+    return Collections.disjoint(full, replicaSet.members())
+        || replicaSet.members().stream().filter(this::acceptsEntries).count()
+            >= replicaSet.majority();
   }
 
-  private boolean takesEntries(ReplicaId copy) {
-    return !full.contains(copy) && !outOfReach.contains(copy) && !gone.contains(copy);
+  private boolean acceptsEntries(ReplicaId replica) {
+    return !full.contains(replica) && !unreachable.contains(replica) && !gone.contains(replica);
   }
 
   /** See {@link Ownership#isNeeded}. */
-  final boolean isNeeded(ReplicaId copy) {
-    Copies list = inForce.copies();
+  final boolean isNeeded(ReplicaId replica) {
+    ReplicaSet replicaSet = current.replicas();
     long ahead =
-        list.members().stream()
-            .filter(other -> takesEntries(other) && matchOf(other) > matchOf(copy))
+        replicaSet.members().stream()
+            .filter(other -> acceptsEntries(other) && matchOf(other) > matchOf(replica))
             .count();
-    return list.contains(copy) && takesEntries(copy) && ahead < list.majority();
+    return replicaSet.contains(replica) && acceptsEntries(replica) && ahead < replicaSet.majority();
   }
 
-  /** Whether some copies hold an entry, and are a majority only together with the full ones. */
-  final boolean waitsForRoom(long index) {
-    Copies list = inForce.copies();
-    List<ReplicaId> inStep = list.members().stream().filter(this::isInStep).toList();
-    long holders = inStep.stream().filter(copy -> matchOf(copy) >= index).count();
+  /** Whether some replicas hold an entry, and are a majority only together with the full ones. */
+  final boolean waitsForCapacity(long index) {
+    ReplicaSet replicaSet = current.replicas();
+    List<ReplicaId> inSync = replicaSet.members().stream().filter(this::isInSync).toList();
+    long holders = inSync.stream().filter(replica -> matchOf(replica) >= index).count();
     long withFull =
-        inStep.stream().filter(copy -> matchOf(copy) >= index || full.contains(copy)).count();
-    return holders > 0 && holders < list.majority() && withFull >= list.majority();
+        inSync.stream()
+            .filter(replica -> matchOf(replica) >= index || full.contains(replica))
+            .count();
+    return holders > 0 && holders < replicaSet.majority() && withFull >= replicaSet.majority();
   }
 
-  final boolean isStranded(Copies list) {
-    return list.members().stream().filter(copy -> !gone.contains(copy)).count() < list.majority();
+  final boolean hasLostMajority(ReplicaSet replicaSet) {
+    return replicaSet.members().stream().filter(replica -> !gone.contains(replica)).count()
+        < replicaSet.majority();
   }
 
   /** See {@link Ownership#excuse}. */
   final Set<ReplicaId> excuse(
-      Set<ReplicaId> away, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeLeftOut) {
-    outOfReach = Set.copyOf(away);
-    Copies list = inForce.copies();
-    long inStep =
-        list.members().stream().filter(c -> !away.contains(c) && !slow.contains(c)).count();
+      Set<ReplicaId> away, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeExcluded) {
+    unreachable = Set.copyOf(away);
+    ReplicaSet replicaSet = current.replicas();
+    long inSync =
+        replicaSet.members().stream().filter(c -> !away.contains(c) && !slow.contains(c)).count();
     Set<ReplicaId> out = new TreeSet<>(away);
-    if (inStep >= list.majority()) {
+    if (inSync >= replicaSet.majority()) {
       out.addAll(slow);
     }
-    out.removeIf(mayBeLeftOut.negate());
+    out.removeIf(mayBeExcluded.negate());
     excused = Set.copyOf(out);
     return excused;
   }
 
-  /** Whether entries are committed without a copy: it is excused, lost or full. */
-  public final boolean isExcused(ReplicaId copy) {
-    return excused.contains(copy) || gone.contains(copy) || full.contains(copy);
+  /** Whether entries are committed without a replica: it is excused, lost or full. */
+  public final boolean isExcused(ReplicaId replica) {
+    return excused.contains(replica) || gone.contains(replica) || full.contains(replica);
   }
 
-  /** Whether a copy counts for a majority: it is reachable, not excused and not lost. */
-  final boolean isInStep(ReplicaId copy) {
-    return !outOfReach.contains(copy) && !excused.contains(copy) && !gone.contains(copy);
+  /** Whether a replica counts for a majority: it is reachable, not excused and not lost. */
+  final boolean isInSync(ReplicaId replica) {
+    return !unreachable.contains(replica) && !excused.contains(replica) && !gone.contains(replica);
   }
 
   /**
-   * Returns the number that enough copies have reached. An unreachable copy does not count for the
-   * majority, whatever it answered before: it may be lost.
+   * Returns the number that enough replicas have reached. An unreachable replica does not count for
+   * the majority, whatever it answered before: it may be lost.
    */
   final long settled(ToLongFunction<ReplicaId> reached) {
     long byAll =
-        Copies.lowest(required, copy -> mayLack(copy) ? Long.MAX_VALUE : reached.applyAsLong(copy));
+        ReplicaSet.lowest(
+            required,
+            replica -> canCommitWithout(replica) ? Long.MAX_VALUE : reached.applyAsLong(replica));
     long byMajority =
-        reachedByMajority(inForce.copies(), copy -> isInStep(copy) ? reached.applyAsLong(copy) : 0);
+        reachedByMajority(
+            current.replicas(), replica -> isInSync(replica) ? reached.applyAsLong(replica) : 0);
     return Math.min(byAll, byMajority);
   }
 
-  /** Whether an entry may be committed without a copy. */
-  protected boolean mayLack(ReplicaId copy) {
-    return isExcused(copy);
+  /** Whether an entry may be committed without a replica. */
+  protected boolean canCommitWithout(ReplicaId replica) {
+    return isExcused(replica);
   }
 
-  /** Returns the highest number that a majority of the list has reached. Learners have no vote. */
-  protected long reachedByMajority(Copies list, ToLongFunction<ReplicaId> reached) {
-    return list.reachedByMajority(reached);
+  /** Returns the highest number that a majority of the set has reached. Learners have no vote. */
+  protected long reachedByMajority(ReplicaSet replicaSet, ToLongFunction<ReplicaId> reached) {
+    return replicaSet.reachedByMajority(reached);
   }
 }

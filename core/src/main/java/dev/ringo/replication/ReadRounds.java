@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Rounds of questions to the copies whether they still follow an epoch, one round at a time. A read
- * waits for a round that begins after its arrival, and one round serves all waiting reads.
+ * Epoch confirmation rounds for reads, one round at a time. A read waits for a round that begins
+ * after its arrival, and one round serves all waiting reads.
  */
 final class ReadRounds {
 
@@ -18,8 +18,8 @@ final class ReadRounds {
   private long wanted;
   private long confirmed;
 
-  /** The newest round that each copy answered. */
-  private final Map<ReplicaId, Long> answers = new TreeMap<>();
+  /** The newest round that each replica answered. */
+  private final Map<ReplicaId, Long> replies = new TreeMap<>();
 
   ReadRounds(Quorum quorum, Ownership.Effects effects) {
     this.quorum = quorum;
@@ -41,18 +41,18 @@ final class ReadRounds {
     }
   }
 
-  void answered(ReplicaId copy, long round) {
-    answers.merge(copy, round, Math::max);
+  void onReply(ReplicaId replica, long round) {
+    replies.merge(replica, round, Math::max);
     confirm();
   }
 
-  void forget(ReplicaId copy) {
-    answers.remove(copy);
+  void forget(ReplicaId replica) {
+    replies.remove(replica);
   }
 
-  /** Confirms the rounds that enough copies have answered. */
+  /** Confirms the rounds that enough replicas have answered. */
   void confirm() {
-    long reached = quorum.settled(copy -> answers.getOrDefault(copy, 0L));
+    long reached = quorum.settled(replica -> replies.getOrDefault(replica, 0L));
     if (reached > confirmed) {
       confirmed = reached;
       effects.confirmed(reached);
@@ -60,8 +60,8 @@ final class ReadRounds {
     }
   }
 
-  /** Repeats the question of an unconfirmed round, for a copy that is new to the list. */
-  void askAgain() {
+  /** Resends an unconfirmed round, for a replica that is new to the set. */
+  void resend() {
     if (confirmed < begun) {
       effects.confirm(begun);
     }

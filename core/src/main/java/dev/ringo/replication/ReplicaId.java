@@ -4,11 +4,12 @@ import dev.ringo.ring.NodeId;
 import java.util.Comparator;
 
 /**
- * The identity of a replica: its node, the node's store id, and a number of the copy. A store that
- * lost its contents gets a new id, and a dropped copy never comes back under its number. So a
- * replica that forgot its promises is never mistaken for the one that made them.
+ * The identity of a replica: its node, the node's store id, and a number of the replica. A store
+ * that lost its contents gets a new id, and a dropped replica never comes back under its number. So
+ * a replica that forgot its epoch grants is never mistaken for the one that made them.
  *
- * @param copy a random number, chosen by the owner that created the copy
+ * @param copy a random number, chosen by the owner that created the replica. The component's name
+ *     is part of the stored format
  */
 public record ReplicaId(NodeId node, long store, long copy) implements Comparable<ReplicaId> {
 

@@ -16,32 +16,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules of a replica: its promises, and its copy of a chunk's log. Pure: it returns the event
- * that a request causes, applies the event once that is persisted, and only then returns the reply.
+ * The state machine of a replica: its epoch grant and its copy of a chunk's log. Pure: it returns
+ * the event that a request causes, applies the event once that is persisted, and only then returns
+ * the reply.
  *
  * <pre>
  *   request ──> claimed / appended ──> event to persist, or none ──> apply ──> reply
  * </pre>
  *
- * <p>One thread at a time. Open to be extended only so that a test can break a rule and see the
- * simulation find it.
+ * <p>Not thread-safe. Non-final only so that tests can inject a bug and check that the simulation
+ * finds it.
  */
 public class ReplicaLog {
 
   /** A change to persist before the reply that depends on it. */
   public sealed interface Event permits Claimed, Appended, Closed {
 
-    /** Whether the event has users' entries. Only control records are stored without room. */
-    default boolean needsRoom() {
+    /**
+     * Whether the event has user entries. Control records are stored even when the store is full.
+     */
+    default boolean needsCapacity() {
       return false;
     }
   }
 
   /**
    * The grant of an epoch. A replica without a log also takes its id, the chunk's properties and
-   * the first list of copies from the claim.
+   * the first replica set from the claim.
    */
-  public record Claimed(ReplicaId copy, Epoch epoch, ChunkInfo info, CopiesAt copies)
+  public record Claimed(ReplicaId replica, Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet)
       implements Event {}
 
   /** A truncation of the log after {@code keep}, followed by these batches. */
@@ -52,7 +55,7 @@ public class ReplicaLog {
     }
 
     @Override
-    public boolean needsRoom() {
+    public boolean needsCapacity() {
       for (Batch batch : batches) {
         if (batch.kind().hasEntries()) {
           return true;
@@ -63,15 +66,15 @@ public class ReplicaLog {
   }
 
   /**
-   * The end of the chunk: the seal and the record of the next chunk are committed. The copy has all
-   * data, as these come before the seal, so it may answer reads without an owner.
+   * The end of the chunk: the seal and the record of the next chunk are committed. The replica has
+   * all data, as these come before the seal, so it may answer reads without an owner.
    */
   public record Closed(ChunkEnd end) implements Event {}
 
   /**
    * The whole state of a replica, which replaces its earlier events.
    *
-   * @param copies the list of copies in force and earlier ones, the newest first
+   * @param replicaSet the current replica set and earlier ones, the newest first
    */
   public record Snapshot(
       ReplicaId self,
@@ -81,7 +84,7 @@ public class ReplicaLog {
       long committed,
       ChunkEnd end,
       boolean closed,
-      List<CopiesAt> copies) {}
+      List<ReplicaSetAt> replicaSet) {}
 
   private ReplicaId self;
   private ChunkInfo info;
@@ -94,14 +97,14 @@ public class ReplicaLog {
   private boolean closed;
 
   /**
-   * The list of copies in force and earlier ones, the newest first: a truncation restores an older
-   * one. The last one came with the first claim and is never removed. For a learner, it is the
-   * newest until its log gets there.
+   * The current replica set and earlier ones, the newest first: a truncation restores an older one.
+   * The last one came with the first claim and is never removed. For a learner, it is the newest
+   * until its log gets there.
    */
-  private final Deque<CopiesAt> copies = new ArrayDeque<>();
+  private final Deque<ReplicaSetAt> replicaSet = new ArrayDeque<>();
 
   public Snapshot snapshot() {
-    return new Snapshot(self, info, promised, log, committed, end, closed, List.copyOf(copies));
+    return new Snapshot(self, info, promised, log, committed, end, closed, List.copyOf(replicaSet));
   }
 
   /** Restores the state of a replica. Must come before all events. */
@@ -113,7 +116,7 @@ public class ReplicaLog {
     committed = snapshot.committed();
     end = snapshot.end();
     closed = snapshot.closed();
-    copies.addAll(snapshot.copies());
+    replicaSet.addAll(snapshot.replicaSet());
   }
 
   public boolean exists() {
@@ -125,7 +128,9 @@ public class ReplicaLog {
     return !exists() || self.equals(replica);
   }
 
-  /** Whether an owner of this epoch may erase the replica, which is in no list any more. */
+  /**
+   * Whether an owner of this epoch may erase the replica, which is no longer in any replica set.
+   */
   public boolean mayBeDroppedBy(Epoch epoch) {
     return exists() && epoch.compareTo(promised) >= 0;
   }
@@ -147,9 +152,9 @@ public class ReplicaLog {
     return log;
   }
 
-  public CopiesAt copies() {
-    CopiesAt last = copies.getLast();
-    return copies.getFirst().compareTo(last) > 0 ? copies.getFirst() : last;
+  public ReplicaSetAt replicaSet() {
+    ReplicaSetAt last = replicaSet.getLast();
+    return replicaSet.getFirst().compareTo(last) > 0 ? replicaSet.getFirst() : last;
   }
 
   /**
@@ -160,14 +165,14 @@ public class ReplicaLog {
     return committed;
   }
 
-  /** Returns the owner's committed index, as last received. Not persisted. */
+  /** Returns the owner's commit index, as last received. Not persisted. */
   public long ownersCommitted() {
     return ownersCommitted;
   }
 
   /**
-   * Returns an index up to which every copy that may ever be fed holds the log. Not persisted:
-   * after a restart, the owner sends it again.
+   * Returns an index up to which every replica that may ever receive appends holds the log. Not
+   * persisted: after a restart, the owner sends it again.
    */
   public long heldByAll() {
     return heldByAll;
@@ -183,7 +188,9 @@ public class ReplicaLog {
     return closed;
   }
 
-  /** Returns the event that closes this copy; empty if the copy is closed, or may not be yet. */
+  /**
+   * Returns the event that closes this replica; empty if the replica is closed, or may not be yet.
+   */
   public Optional<Event> closing() {
     return !closed && end.isClosedBy(committed) ? Optional.of(new Closed(end)) : Optional.empty();
   }
@@ -191,20 +198,20 @@ public class ReplicaLog {
   /** Returns the event that grants a claim; empty if the claim is refused, or granted already. */
   public Optional<Event> claimed(Claim claim) {
     return claim.epoch().compareTo(promised) > 0
-        ? Optional.of(new Claimed(claim.copy(), claim.epoch(), claim.info(), claim.copies()))
+        ? Optional.of(new Claimed(claim.replica(), claim.epoch(), claim.info(), claim.replicaSet()))
         : Optional.empty();
   }
 
-  /** Returns the answer to a claim whose event is persisted. */
+  /** Returns the reply to a claim whose event is persisted. */
   public ClaimReply reply(Claim claim) {
     return exists() && claim.epoch().equals(promised)
-        ? new Granted(promised, claim.round(), log, copies(), committed, end)
+        ? new Granted(promised, claim.round(), log, replicaSet(), committed, end)
         : new ClaimRefused(claim.epoch(), promised);
   }
 
   /**
    * Returns the event that stores an append's new entries; empty if the append is refused, does not
-   * fit the log, or has no new entries.
+   * match the log, or has no new entries.
    */
   public Optional<Event> appended(Append append) {
     if (!follows(append) || !log.holds(append.previous())) {
@@ -226,10 +233,13 @@ public class ReplicaLog {
     if (fresh.isEmpty()) {
       return Optional.empty();
     }
-    long kept = Math.max(committed, copies().forcedIn(log).index());
+    long kept = Math.max(committed, replicaSet().forcedIn(log).index());
     if (keep < kept) {
       throw new IllegalStateException(
-          "an append would truncate entries that may be acknowledged, up to " + kept + ": " + append);
+          "an append would truncate entries that may be acknowledged, up to "
+              + kept
+              + ": "
+              + append);
     }
     return Optional.of(new Appended(keep, fresh));
   }
@@ -241,7 +251,7 @@ public class ReplicaLog {
         : 0;
   }
 
-  /** Returns the answer to an append whose event is persisted, and updates the committed index. */
+  /** Returns the reply to an append whose event is persisted, and updates the commit index. */
   public AppendReply reply(Append append, boolean full) {
     if (!follows(append)) {
       return new AppendRefused(append.epoch(), promised);
@@ -256,7 +266,7 @@ public class ReplicaLog {
     return new Accepted(append.epoch(), index, committed, full);
   }
 
-  /** Takes the owner's committed index from an append that there is no room for. */
+  /** Records the owner's commit index from an append that was rejected for lack of capacity. */
   public void refused(Append append) {
     if (follows(append)) {
       ownersCommitted = append.committed();
@@ -264,11 +274,11 @@ public class ReplicaLog {
   }
 
   /**
-   * Whether an owner may be unable to serve until this replica takes an append: the owner has not
+   * Whether an owner may be unable to serve until this replica accepts an append: the owner has not
    * committed its barrier yet, and the replica has a vote.
    */
-  public boolean mayHoldUpTakeover(Append append) {
-    return append.committed() == 0 && copies().copies().contains(self);
+  public boolean mayBlockTakeover(Append append) {
+    return append.committed() == 0 && replicaSet().replicas().contains(self);
   }
 
   private boolean follows(Append append) {
@@ -290,22 +300,22 @@ public class ReplicaLog {
   private void apply(Claimed claimed) {
     promised = claimed.epoch();
     if (!exists()) {
-      self = claimed.copy();
+      self = claimed.replica();
       info = claimed.info();
-      copies.addFirst(claimed.copies());
+      replicaSet.addFirst(claimed.replicaSet());
     }
   }
 
   private void apply(Appended appended) {
     log = log.upTo(appended.keep());
     end = end.upTo(appended.keep());
-    while (copies.size() > 1 && copies.getFirst().position().index() > appended.keep()) {
-      copies.removeFirst();
+    while (replicaSet.size() > 1 && replicaSet.getFirst().position().index() > appended.keep()) {
+      replicaSet.removeFirst();
     }
     for (Batch batch : appended.batches()) {
       log = log.plus(batch.epoch(), batch.count());
-      if (batch.kind().listsCopies()) {
-        copies.addFirst(batch.copies());
+      if (batch.kind().hasReplicaSet()) {
+        replicaSet.addFirst(batch.replicaSet());
       }
       end = end.with(batch);
     }

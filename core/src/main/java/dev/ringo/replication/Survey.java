@@ -13,28 +13,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The answers that a claimant collects before its claim: whether the chunk exists, its newest list
- * of copies, and the highest epoch. It takes the answers of all members to say that no chunk
- * exists.
+ * The replies that a claimant collects before its claim: whether the chunk exists, its newest
+ * replica set, and the highest epoch. Concluding that the chunk does not exist requires replies
+ * from all members.
  *
- * <p>A survey that may create the chunk carries the claimant's epoch, and a member without a copy
- * that answers it refuses every lower epoch from then on (the promise of Paxos, Lamport 1998). So
- * of two creators, the later one sees the earlier one's chunk, or the earlier one fails.
+ * <p>A survey that may create the chunk carries the claimant's epoch, and a member without a
+ * replica that answers it refuses every lower epoch from then on (the promise of Paxos, Lamport
+ * 1998). So of two creators, the later one sees the earlier one's chunk, or the earlier one fails.
  *
  * <p>Two parts of a split cluster may each create a table. The two logs of a partition cannot be
- * merged, so the survey chooses a list, and the copies of the other log are not claimed: otherwise
- * the order of the grants would decide each takeover.
+ * merged, so the survey chooses a replica set, and the replicas of the other log are not claimed:
+ * otherwise the order of the grants would decide each takeover.
  *
- * <p>Pure; one thread at a time.
+ * <p>Pure; not thread-safe.
  */
 public final class Survey {
 
-  public record Found(ChunkInfo info, CopiesAt copies, Epoch promised) {}
+  public record Found(ChunkInfo info, ReplicaSetAt replicaSet, Epoch promised) {}
 
   /**
-   * A member's answer.
+   * A member's reply.
    *
-   * @param promised the epoch that a member without a copy promised for a creation
+   * @param promised the epoch that a member without a replica reserved for a creation
    */
   public record Answer(ReplicaId replica, Optional<Found> found, Epoch promised) {}
 
@@ -44,95 +44,98 @@ public final class Survey {
   /**
    * Creates a survey of some members.
    *
-   * @param members all members of the cluster that can hold copies, as objects of the caller's
+   * @param members all members of the cluster that can hold replicas, as objects of the caller's
    *     choice. A member that returns without its store counts as another one: it knows of no
-   *     promise, so its answer belongs to a new survey
+   *     reservation, so its reply belongs to a new survey
    */
   public Survey(Collection<?> members) {
     awaited = new HashSet<>(members);
   }
 
-  public void answered(Object member, Answer answer) {
+  public void onReply(Object member, Answer answer) {
     awaited.remove(member);
     answers.put(answer.replica(), answer);
   }
 
   /**
-   * Returns the newest list of copies once most of its copies are found, as a claim would fail
-   * without them; or once all members have answered, as no newer list can exist then, and the
-   * missing copies may be gone.
+   * Returns the newest replica set once most of its replicas are found, as a claim would fail
+   * without them; or once all members have answered, as no newer set can exist then, and the
+   * missing replicas may be gone.
    */
   public Optional<Found> found() {
-    return finds()
-        .max((a, b) -> a.copies().compareTo(b.copies()))
-        .map(this::orRival)
-        .filter(newest -> complete() || listOf(newest).hasMajority(holdersOf(any -> true)));
+    return allFound()
+        .max((a, b) -> a.replicaSet().compareTo(b.replicaSet()))
+        .map(this::resolveConflict)
+        .filter(newest -> complete() || replicaSetOf(newest).hasMajority(holdersOf(any -> true)));
   }
 
   /**
-   * Prefers a list of another creation of the table if it is longer, as the larger part of the
-   * cluster made it, or if the newest list has lost its majority. An earlier list of the same log
-   * never qualifies: each majority of it has a copy that stored the next list. The chosen list is
+   * Prefers a replica set of another creation of the table if it is larger, as the larger part of
+   * the cluster made it, or if the newest set has lost its majority. An earlier set of the same log
+   * never qualifies: each majority of it has a replica that stored the next set. The chosen set is
    * the newest after the takeover, so it wins again.
    */
-  private Found orRival(Found newest) {
-    Comparator<Found> byLength = Comparator.comparingInt(found -> listOf(found).members().size());
-    boolean isLost = complete() && !listOf(newest).hasMajority(holdersOf(any -> true));
-    return finds()
-        .filter(rival -> areApart(rival, newest) && (isLost || byLength.compare(rival, newest) > 0))
-        .filter(rival -> isHeldByMajority(listOf(rival)))
-        .max(byLength.thenComparing(Found::copies))
+  private Found resolveConflict(Found newest) {
+    Comparator<Found> byLength =
+        Comparator.comparingInt(found -> replicaSetOf(found).members().size());
+    boolean isLost = complete() && !replicaSetOf(newest).hasMajority(holdersOf(any -> true));
+    return allFound()
+        .filter(
+            other -> areDisjoint(other, newest) && (isLost || byLength.compare(other, newest) > 0))
+        .filter(other -> isHeldByMajority(replicaSetOf(other)))
+        .max(byLength.thenComparing(Found::replicaSet))
         .orElse(newest);
   }
 
-  private boolean isHeldByMajority(Copies list) {
-    return list.hasMajority(holdersOf(found -> listOf(found).equals(list)));
+  private boolean isHeldByMajority(ReplicaSet members) {
+    return members.hasMajority(holdersOf(found -> replicaSetOf(found).equals(members)));
   }
 
-  /** Whether two copies of a table have lists without a common member. */
-  private static boolean areApart(Found one, Found other) {
+  /** Whether two replicas of a table have disjoint replica sets. */
+  private static boolean areDisjoint(Found one, Found other) {
     return one.info().isTable()
         && other.info().isTable()
-        && Collections.disjoint(listOf(one).members(), listOf(other).members());
+        && Collections.disjoint(replicaSetOf(one).members(), replicaSetOf(other).members());
   }
 
-  private static Copies listOf(Found found) {
-    return found.copies().copies();
+  private static ReplicaSet replicaSetOf(Found found) {
+    return found.replicaSet().replicas();
   }
 
-  /** Whether no member has a copy, so that the chunk does not exist. */
-  public boolean nowhere() {
-    return complete() && finds().findAny().isEmpty();
+  /** Whether no member has a replica, so that the chunk does not exist. */
+  public boolean isNotFound() {
+    return complete() && allFound().findAny().isEmpty();
   }
 
   public boolean complete() {
     return awaited.isEmpty() && !answers.isEmpty();
   }
 
-  private Stream<Found> finds() {
+  private Stream<Found> allFound() {
     return answers.values().stream().flatMap(answer -> answer.found().stream());
   }
 
-  /** Returns the highest epoch in all answers. */
+  /** Returns the highest epoch in all replies. */
   public Epoch highestEpoch() {
     return Stream.concat(
-            answers.values().stream().map(Answer::promised), finds().map(Found::promised))
+            answers.values().stream().map(Answer::promised), allFound().map(Found::promised))
         .max(Epoch::compareTo)
         .orElse(Epoch.NONE);
   }
 
-  /** Returns the replicas that answered: a new chunk's first copies are chosen from them. */
+  /** Returns the replicas that answered: a new chunk's first replicas are chosen from them. */
   public Set<ReplicaId> replicas() {
     return Set.copyOf(answers.keySet());
   }
 
   /**
-   * Returns the copies to claim. Omits a table's copies whose lists are apart from the list that is
-   * found: they belong to another creation, or were replaced long ago. Their nodes report them.
+   * Returns the replicas to claim. Omits a table's replicas whose replica sets are disjoint from
+   * the chosen one: they belong to another creation, or were replaced long ago. Their nodes report
+   * them.
    */
   public Set<ReplicaId> holders() {
     Optional<Found> chosen = found();
-    return holdersOf(copy -> chosen.filter(list -> areApart(copy, list)).isEmpty());
+    return holdersOf(replica -> chosen.filter(members -> areDisjoint(replica, members)).isEmpty());
   }
 
   private Set<ReplicaId> holdersOf(Predicate<Found> isWanted) {

@@ -10,15 +10,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The preparation of a claim: asks all nodes for their copies of the chunk, or chooses the copies
- * of a new chunk.
+ * Prepares a claim: asks all nodes for their replicas of the chunk, or chooses the replicas of a
+ * new chunk.
  *
- * <p>If a claim finds that most copies are gone, the chunk may have moved since the nodes were
- * asked. So they are asked once more, and nodes without a copy promise the epoch of the next claim:
- * no owner of a lower epoch can put a copy on them any more. Only then may the next claim continue
- * from the copies that are left.
+ * <p>If a claim finds that most replicas are gone, the chunk may have moved since the nodes were
+ * asked. So they are asked once more, and nodes without a replica reserve the epoch of the next
+ * claim: no owner of a lower epoch can put a replica on them any more. Only then may the next claim
+ * continue from the replicas that are left.
  *
- * <p>Pure; one thread at a time.
+ * <p>Pure; not thread-safe.
  */
 public final class Takeover {
 
@@ -26,22 +26,22 @@ public final class Takeover {
   public interface Nodes {
 
     /**
-     * Returns the members that can hold copies, each with a value that changes when the node
-     * restarts: a restarted node knows of no promise, so its answer belongs to another survey.
+     * Returns the members that can hold replicas, each with a value that changes when the node
+     * restarts: a restarted node knows of no reservation, so its reply belongs to another survey.
      */
     Map<NodeId, ?> members();
 
     boolean isReachable(NodeId node);
 
     /**
-     * Asks a node for its copy.
+     * Asks a node for its replica.
      *
-     * @param survey returned with the answer
-     * @param epoch the epoch that a node without a copy has to promise, if any
+     * @param survey returned with the reply
+     * @param epoch the epoch that a node without a replica has to reserve, if any
      */
     void ask(NodeId node, long survey, Optional<Epoch> epoch);
 
-    /** Returns the nodes that the ring assigns to the copies of a chunk, the best first. */
+    /** Returns the nodes that the ring assigns to the replicas of a chunk, the best first. */
     List<NodeId> placement(ChunkInfo info);
 
     /** Returns the elapsed time, in the caller's unit. */
@@ -51,14 +51,14 @@ public final class Takeover {
     long newNumber();
   }
 
-  /** The result of the nodes' answers so far. */
+  /** The result of the nodes' replies so far. */
   public sealed interface Finding {}
 
-  /** Not enough answers yet. */
-  public record NotYet() implements Finding {}
+  /** Not enough replies yet. */
+  public record Pending() implements Finding {}
 
   /** The chunk does not exist, and no request wants to create it. */
-  public record Nowhere() implements Finding {}
+  public record NotFound() implements Finding {}
 
   /**
    * A chunk that can be claimed.
@@ -67,29 +67,31 @@ public final class Takeover {
    * @param mayForce see {@link Ownership#start}
    */
   public record Claimable(
-      Epoch epoch, ChunkInfo info, CopiesAt copies, Set<ReplicaId> others, boolean mayForce)
+      Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet, Set<ReplicaId> others, boolean mayForce)
       implements Finding {}
 
-  private static final int MOST_TICKS = 5;
+  private static final int MAX_BACKOFF_TICKS = 5;
 
-  /** A wait for answers begins again after a pause of more than this part of its limit. */
-  private static final int PART_OF_WAIT = 5;
+  /**
+   * A gap longer than the timeout divided by this does not count as time spent waiting for replies.
+   */
+  private static final int GAP_DIVISOR = 5;
 
-  /** The number of claims in quick succession after which each further one waits for the pause. */
-  private static final int PROMPT_CLAIMS = 6;
+  /** The number of claims in quick succession after which further ones back off. */
+  private static final int CLAIMS_BEFORE_BACKOFF = 6;
 
   private final Nodes nodes;
-  private final long heardWithin;
-  private final long claimPause;
+  private final long replyTimeout;
+  private final long claimBackoff;
   private Map<NodeId, ?> members = Map.of();
 
-  /** The survey under way; null if there is none. */
+  /** The survey in flight; null if there is none. */
   private Survey survey;
 
-  /** The number of surveys so far: an answer to an earlier one may be out of date. */
+  /** The number of surveys so far: a reply to an earlier one may be out of date. */
   private long surveys;
 
-  /** The number of times that missing answers were requested, and the ticks until the next time. */
+  /** The number of times that missing replies were requested, and the ticks until the next time. */
   private int timesAsked;
 
   private int ticksUntilAsked;
@@ -106,16 +108,13 @@ public final class Takeover {
   /** The highest epoch that is known to be taken. */
   private Epoch floor = Epoch.NONE;
 
-  /** The epoch that nodes without a copy promise. */
+  /** The epoch that nodes without a replica reserve. */
   private Epoch promised = Epoch.NONE;
 
-  /**
-   * The time since when a chunk is found and answers are still missing, later by the time in which
-   * no node was asked.
-   */
+  /** When the wait for missing replies began, shifted by any time in which no node was asked. */
   private OptionalLong foundSince = OptionalLong.empty();
 
-  /** The last time when the takeover had reason to wait for missing answers. */
+  /** The last time when the takeover had reason to wait for missing replies. */
   private long lastWaited;
 
   /** The time of the last claim, and the number of claims in quick succession up to it. */
@@ -126,39 +125,40 @@ public final class Takeover {
   /**
    * Creates a takeover without a survey.
    *
-   * @param heardWithin the longest wait for missing answers once a chunk is found
-   * @param claimPause the least time between claims that keep failing at once, as when two owners
-   *     compete: each claim is a write on every copy
+   * @param replyTimeout the timeout for missing replies once a chunk is found
+   * @param claimBackoff the minimum time between claims that keep failing immediately, as when two
+   *     owners compete: each claim is a write on every replica
    */
-  public Takeover(Nodes nodes, long heardWithin, long claimPause) {
+  public Takeover(Nodes nodes, long replyTimeout, long claimBackoff) {
     this.nodes = nodes;
-    this.heardWithin = heardWithin;
-    this.claimPause = claimPause;
+    this.replyTimeout = replyTimeout;
+    this.claimBackoff = claimBackoff;
   }
 
   /**
-   * Starts a survey unless one is under way. During a pause, leaves that to a later {@link #tick}.
+   * Starts a survey unless one is in flight. During a backoff, leaves that to a later {@link
+   * #tick}.
    */
   public void survey(Optional<ChunkInfo> wanted) {
-    if (survey == null && !isPausing()) {
+    if (survey == null && !isBackingOff()) {
       restart(wanted, floor);
     }
   }
 
-  private boolean isPausing() {
-    return quickClaims >= PROMPT_CLAIMS && nodes.now() - lastClaimed < claimPause;
+  private boolean isBackingOff() {
+    return quickClaims >= CLAIMS_BEFORE_BACKOFF && nodes.now() - lastClaimed < claimBackoff;
   }
 
   public void stop() {
     survey = null;
   }
 
-  /** Makes later claims exceed this epoch: a copy refused a lower one because of it. */
+  /** Makes later claims exceed this epoch: a replica refused a lower one because of it. */
   public void claimAbove(Epoch taken) {
     floor = taken.compareTo(floor) > 0 ? taken : floor;
   }
 
-  /** Lets the next claim do a forced recovery if it must: a claim found most copies gone. */
+  /** Lets the next claim do a forced recovery if it must: a claim found most replicas gone. */
   public void force() {
     isForced = true;
   }
@@ -184,9 +184,9 @@ public final class Takeover {
     askAwaited();
   }
 
-  /** Asks less and less often: on a large and busy cluster, the questions are a load themselves. */
+  /** Backs off, because the requests themselves add load to a large, busy cluster. */
   private void askAwaited() {
-    timesAsked = Math.min(timesAsked + 1, MOST_TICKS);
+    timesAsked = Math.min(timesAsked + 1, MAX_BACKOFF_TICKS);
     ticksUntilAsked = timesAsked;
     Optional<Epoch> epoch =
         creation.isPresent() || isForced ? Optional.of(promised) : Optional.empty();
@@ -197,19 +197,19 @@ public final class Takeover {
         .forEach(node -> nodes.ask(node, surveys, epoch));
   }
 
-  /** Takes a node's answer to the survey with a number. */
-  public Finding answered(long number, Survey.Answer answer) {
+  /** Handles a node's reply to the survey with the given number. */
+  public Finding onReply(long number, Survey.Answer answer) {
     if (survey == null || number != surveys) {
-      return new NotYet();
+      return new Pending();
     }
-    survey.answered(answer.replica().node(), answer);
+    survey.onReply(answer.replica().node(), answer);
     return finding();
   }
 
   /** Asks nodes that have not answered again. Must be called at a fixed period. */
   public Finding tick(Optional<ChunkInfo> wanted) {
-    if (isPausing()) {
-      return new NotYet();
+    if (isBackingOff()) {
+      return new Pending();
     }
     boolean isOutdated =
         survey == null
@@ -227,9 +227,10 @@ public final class Takeover {
   }
 
   /**
-   * Whether to wait for more answers. Copies that were given up and came back may be most of an old
-   * list, so reachable nodes, which may have a newer list, get time to answer. If a claim has found
-   * most copies gone, all nodes do: with the same copies, the next claim would fail too.
+   * Whether to wait for more replies. Replicas that were forgotten and came back may be a majority
+   * of an old replica set, so reachable nodes, which may have a newer set, get time to answer. If a
+   * claim has found most replicas gone, all nodes do: with the same replicas, the next claim would
+   * fail too.
    */
   private boolean mustWait() {
     boolean isIncomplete =
@@ -240,30 +241,30 @@ public final class Takeover {
       return false;
     }
     long now = nodes.now();
-    long pause = now - lastWaited;
+    long gap = now - lastWaited;
     if (foundSince.isEmpty()) {
       foundSince = OptionalLong.of(now);
-    } else if (pause > heardWithin / PART_OF_WAIT) {
-      // Clients had given up for a while, and no node was asked meanwhile.
-      foundSince = OptionalLong.of(foundSince.getAsLong() + pause);
+    } else if (gap > replyTimeout / GAP_DIVISOR) {
+      // Clients had forgotten for a while, and no node was asked meanwhile.
+      foundSince = OptionalLong.of(foundSince.getAsLong() + gap);
     }
     lastWaited = now;
-    return now - foundSince.getAsLong() < heardWithin;
+    return now - foundSince.getAsLong() < replyTimeout;
   }
 
   private Finding finding() {
     Optional<Survey.Found> found = survey.found();
     boolean isCurrent = survey.complete() && members.equals(nodes.members());
-    if ((found.isPresent() && mustWait()) || (found.isEmpty() && !survey.nowhere())) {
-      return new NotYet();
+    if ((found.isPresent() && mustWait()) || (found.isEmpty() && !survey.isNotFound())) {
+      return new Pending();
     } else if (found.isEmpty() && creation.isEmpty()) {
       survey = null;
-      return new Nowhere();
+      return new NotFound();
     }
-    boolean needsPromise = found.isEmpty() || (isForced && isCurrent);
-    if (needsPromise && survey.highestEpoch().compareTo(promised) > 0) {
+    boolean needsReservation = found.isEmpty() || (isForced && isCurrent);
+    if (needsReservation && survey.highestEpoch().compareTo(promised) > 0) {
       restart(creation, survey.highestEpoch());
-      return new NotYet();
+      return new Pending();
     }
     return found.isPresent() ? claim(found.get(), isCurrent) : create(creation.orElseThrow());
   }
@@ -277,9 +278,9 @@ public final class Takeover {
     survey = null;
     isForced = false;
     wasComplete = isComplete;
-    quickClaims = nodes.now() - lastClaimed < 2 * claimPause ? quickClaims + 1 : 1;
+    quickClaims = nodes.now() - lastClaimed < 2 * claimBackoff ? quickClaims + 1 : 1;
     lastClaimed = nodes.now();
-    return new Claimable(epoch, found.info(), found.copies(), holders, mayForce);
+    return new Claimable(epoch, found.info(), found.replicaSet(), holders, mayForce);
   }
 
   private Finding create(ChunkInfo info) {
@@ -290,11 +291,11 @@ public final class Takeover {
     List<ReplicaId> chosen =
         nodes.placement(info).stream().filter(replicas::containsKey).map(replicas::get).toList();
     if (chosen.isEmpty() || !members.equals(nodes.members())) {
-      return new NotYet();
+      return new Pending();
     }
     survey = null;
-    CopiesAt copies = CopiesAt.first(promised, new Copies(chosen));
+    ReplicaSetAt replicaSet = ReplicaSetAt.first(promised, new ReplicaSet(chosen));
     wasComplete = false;
-    return new Claimable(promised, info, copies, Set.of(), false);
+    return new Claimable(promised, info, replicaSet, Set.of(), false);
   }
 }

@@ -1,2 +1,4 @@
-/** The replication protocol as pure state machines, which both the actors and the simulation drive. */
+/**
+ * The replication protocol as pure state machines, which both the actors and the simulation drive.
+ */
 package dev.ringo.replication;

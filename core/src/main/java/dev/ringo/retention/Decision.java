@@ -1,6 +1,6 @@
 package dev.ringo.retention;
 
-/** The outcome of deleting a domain or table, or of changing or asking for its rules. */
+/** The outcome of deleting a domain or table, or of changing or reading its retention policy. */
 public enum Decision {
   DONE,
   NO_SUCH_DOMAIN,
@@ -14,7 +14,7 @@ public enum Decision {
   /** A legal hold forbids the change. */
   HELD,
 
-  /** The keys of the domain that are or were held have too many bytes. */
+  /** The total size of the domain's current and former held keys exceeds the limit. */
   TOO_MANY_HOLDS,
 
   /** No majority of the nodes answered, and nothing was changed. */

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** The id of a chunk, {@code md5("<chunk number> <domain name>")}, and its place on the ring. */
+/** The id of a chunk, {@code md5("<chunk number> <domain name>")}, and its position on the ring. */
 public record ChunkId(RingPosition position) implements Comparable<ChunkId> {
 
   /** Prefix of the names of all chunks' directories, as in Ringo. */
@@ -52,12 +52,12 @@ public record ChunkId(RingPosition position) implements Comparable<ChunkId> {
     return new ChunkId(RingPosition.parse(hex));
   }
 
-  /** Returns the name of the directory of a copy of this chunk. */
+  /** Returns the name of the directory of a replica of this chunk. */
   public String directoryName() {
     return DIRECTORY_PREFIX + this;
   }
 
-  /** Returns the chunk whose copy has a directory of this name; empty for another directory. */
+  /** Returns the chunk whose replica has a directory of this name; empty for another directory. */
   public static Optional<ChunkId> ofDirectory(String name) {
     return after(DIRECTORY_PREFIX, name);
   }

@@ -66,7 +66,7 @@ public record DomainName(String latin1) {
     return latin1.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Returns the given name read as UTF-8, for people. */
+  /** Returns the given name read as UTF-8, for display. */
   @Override
   public String toString() {
     return new String(given().bytes(), StandardCharsets.UTF_8);

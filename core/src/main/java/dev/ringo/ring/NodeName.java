@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 /** The id and host of a node, written as {@code ringo-<32 lower-case hex digits>@<host>}. */
 public record NodeName(NodeId id, String host) {
 
-  private static final Pattern FORM = Pattern.compile("ringo-(\\p{XDigit}{32})@(.+)");
+  private static final Pattern PATTERN = Pattern.compile("ringo-(\\p{XDigit}{32})@(.+)");
 
   /** Parses the written form; throws an {@link IllegalArgumentException} for other text. */
   public static NodeName parse(String text) {
-    Matcher matcher = FORM.matcher(text);
+    Matcher matcher = PATTERN.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
           "'" + text + "' is not a node: expected ringo-<32 hex digits>@<host>");

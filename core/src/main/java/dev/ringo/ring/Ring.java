@@ -14,21 +14,21 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The ring of one membership: says which node owns a shard, and which nodes store a chunk's copies.
- * A pure function of the nodes, so that every member computes the same ring. Thread-safe.
+ * The ring of one membership: says which node owns a shard, and which nodes store a chunk's
+ * replicas. A pure function of the nodes, so that every member computes the same ring. Thread-safe.
  * Consistent hashing (Karger et al. 1997) with tokens and bounded loads (Mirrokni, Thorup,
  * Zadimoghaddam 2018): once a node has its share of the shards, further ones go to other nodes.
  */
 public final class Ring {
 
-  /** Largest number of shards of a node, as a multiple of its fair share. */
+  /** Maximum number of shards of a node, as a multiple of its fair share. */
   private static final double LOAD_BOUND = 1.25;
 
-  /** Length of an order when it is first computed; a longer one is computed on demand. */
-  private static final int USUAL_COPIES = 8;
+  /** Initial length of a preference list; a longer one is computed on demand. */
+  private static final int INITIAL_LIST_LENGTH = 8;
 
-  /** The first nodes that should store copies of a shard's chunks, in their order. */
-  private record Order(List<NodeId> nodes) {}
+  /** A shard's preference list: the first nodes that should store replicas of its chunks. */
+  private record PreferenceList(List<NodeId> nodes) {}
 
   private final SortedMap<NodeId, String> hosts;
   private final List<NodeId> nodes;
@@ -36,7 +36,7 @@ public final class Ring {
   private final int[] shardOwners;
 
   /** Computed on demand. Racing threads compute the same order, so either result may stay. */
-  private final Order[] orders = new Order[ChunkId.SHARDS];
+  private final PreferenceList[] orders = new PreferenceList[ChunkId.SHARDS];
 
   private Ring(SortedMap<NodeId, String> hosts, int tokensPerNode) {
     this.hosts = hosts;
@@ -49,7 +49,7 @@ public final class Ring {
    * Creates the ring of some nodes.
    *
    * @param hosts the nodes of the ring, and the host of each
-   * @param tokensPerNode how many places a node has on the ring, at least 1
+   * @param tokensPerNode how many positions a node has on the ring, at least 1
    */
   public static Ring of(Map<NodeId, String> hosts, int tokensPerNode) {
     if (tokensPerNode < 1) {
@@ -59,12 +59,12 @@ public final class Ring {
   }
 
   private int[] assignShards() {
-    int[] room = quotas();
+    int[] remaining = quotas();
     int[] owners = new int[ChunkId.SHARDS];
     for (int shard = 0; shard < owners.length; shard++) {
       RingPosition start = ChunkId.startOfShard(shard);
-      owners[shard] = tokens.firstBackwards(start, node -> room[node] > 0).orElseThrow();
-      room[owners[shard]]--;
+      owners[shard] = tokens.firstBackwards(start, node -> remaining[node] > 0).orElseThrow();
+      remaining[owners[shard]]--;
     }
     return owners;
   }
@@ -119,19 +119,21 @@ public final class Ring {
   }
 
   /**
-   * Returns the nodes that should store a chunk's copies: first the owner of its shard, then the
-   * nodes before it on the ring, those on unused hosts first. Shorter than {@code copies} if the
+   * Returns the nodes that should store a chunk's replicas: first the owner of its shard, then the
+   * nodes before it on the ring, those on unused hosts first. Shorter than {@code replicas} if the
    * ring has fewer nodes.
    */
-  public List<NodeId> placement(ChunkId chunk, int copies) {
-    int count = Math.min(copies, nodes.size());
+  public List<NodeId> placement(ChunkId chunk, int replicas) {
+    int count = Math.min(replicas, nodes.size());
     if (count == 0) {
       return List.of();
     }
     int shard = chunk.shard();
-    Order order = orders[shard];
+    PreferenceList order = orders[shard];
     if (order == null || order.nodes().size() < count) {
-      order = new Order(order(shard, Math.min(nodes.size(), Math.max(count, USUAL_COPIES))));
+      order =
+          new PreferenceList(
+              order(shard, Math.min(nodes.size(), Math.max(count, INITIAL_LIST_LENGTH))));
       orders[shard] = order;
     }
     return order.nodes().subList(0, count);

@@ -8,9 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** A point of the ring: an unsigned 128-bit number. */
-public record RingPosition(
-    @JsonProperty("high") long high,
-    @JsonProperty("low") long low) implements Comparable<RingPosition> {
+public record RingPosition(@JsonProperty("high") long high, @JsonProperty("low") long low)
+    implements Comparable<RingPosition> {
 
   private static final int HEX_DIGITS = 32;
 

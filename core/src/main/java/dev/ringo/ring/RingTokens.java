@@ -84,7 +84,7 @@ final class RingTokens {
     private final Token[] tokens;
     private final int[] before;
     private final int[] after;
-    private final boolean[] given;
+    private final boolean[] removed;
     private final long[] arcs;
 
     /** The indexes of each node's remaining tokens, in the order of their numbers. */
@@ -99,7 +99,7 @@ final class RingTokens {
               .toArray(Token[]::new);
       before = IntStream.range(0, count).map(i -> (i + count - 1) % count).toArray();
       after = IntStream.range(0, count).map(i -> (i + 1) % count).toArray();
-      given = new boolean[count];
+      removed = new boolean[count];
       arcs = new long[nodes.size()];
       kept = new ArrayList<>();
       nodes.forEach(node -> kept.add(new ArrayList<>()));
@@ -123,12 +123,12 @@ final class RingTokens {
       OptionalInt heaviest = heaviestAbove(bound);
       while (heaviest.isPresent()) {
         List<Integer> its = kept.get(heaviest.getAsInt());
-        giveUp(its.remove(its.size() - 1));
+        remove(its.remove(its.size() - 1));
         heaviest = heaviestAbove(bound);
       }
       Token[] left =
           IntStream.range(0, tokens.length)
-              .filter(i -> !given[i])
+              .filter(i -> !removed[i])
               .mapToObj(i -> tokens[i])
               .toArray(Token[]::new);
       return new RingTokens(left, arcs);
@@ -147,13 +147,13 @@ final class RingTokens {
       return heaviest < 0 ? OptionalInt.empty() : OptionalInt.of(heaviest);
     }
 
-    private void giveUp(int token) {
+    private void remove(int token) {
       long arc = arc(token);
       arcs[tokens[token].node()] -= arc;
       arcs[tokens[before[token]].node()] += arc;
       after[before[token]] = after[token];
       before[after[token]] = before[token];
-      given[token] = true;
+      removed[token] = true;
     }
   }
 }

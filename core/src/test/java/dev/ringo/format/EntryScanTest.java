@@ -17,14 +17,14 @@ class EntryScanTest {
 
   private static byte[] twoEntries() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(KEY.note());
+    bytes.writeBytes(KEY.metadataFrame());
     bytes.writeBytes(entry(1));
     bytes.writeBytes(entry(2));
     return bytes.toByteArray();
   }
 
   @Test
-  void aNoteBelongsToTheEntryAfterIt() {
+  void metadataBelongsToTheEntryAfterIt() {
     EntryScan scan = new EntryScan(twoEntries(), 0);
     assertThat(scan.next()).isTrue();
     assertThat(scan.start()).isZero();
@@ -39,9 +39,9 @@ class EntryScanTest {
   }
 
   @Test
-  void anEntryThatIsCutIsDamaged() {
+  void aTruncatedEntryIsDamaged() {
     byte[] bytes = twoEntries();
-    EntryScan scan = new EntryScan(Arrays.copyOf(bytes, KEY.note().length), 0);
+    EntryScan scan = new EntryScan(Arrays.copyOf(bytes, KEY.metadataFrame().length), 0);
     assertThatThrownBy(scan::next).isInstanceOf(DamagedEntryException.class);
   }
 }

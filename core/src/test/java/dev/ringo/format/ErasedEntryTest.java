@@ -22,7 +22,7 @@ final class ErasedEntryTest {
     random.nextBytes(key);
     random.nextBytes(value);
     byte[] frame = Frame.encode(EntryId.at(random.nextInt(1000)), 0, key, value);
-    byte[] note = isNoted ? IdempotencyKey.of(key).note() : new byte[0];
+    byte[] note = isNoted ? IdempotencyKey.of(key).metadataFrame() : new byte[0];
     byte[] entry = Arrays.copyOf(note, note.length + frame.length);
     System.arraycopy(frame, 0, entry, note.length, frame.length);
 

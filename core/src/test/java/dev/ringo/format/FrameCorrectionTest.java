@@ -32,7 +32,7 @@ final class FrameCorrectionTest {
 
   /** Two wrong bytes may look like a single one, but in less than one of 10,000 frames. */
   @Test
-  void ofMoreDamageHardlyEverSomethingWrongIsMade() {
+  void multiByteDamageIsRarelyMiscorrected() {
     int wrong = 0;
     for (int seed = 0; seed < 5_000; seed++) {
       Random random = new Random(seed);
@@ -49,14 +49,14 @@ final class FrameCorrectionTest {
   }
 
   @Test
-  void usersDataIsLeftToThoseWhoHaveItAsItWas() {
+  void userDataIsNotCorrected() {
     byte[] damaged = frame(new Random(1), 0);
     damaged[60] ^= 1;
     assertThat(FrameCorrection.of(damaged)).isEmpty();
   }
 
   @Test
-  void whatIsIntactHasNothingToBeMended() {
+  void anIntactFrameNeedsNoCorrection() {
     assertThat(FrameCorrection.of(frame(new Random(1), Frame.SKIP))).isEmpty();
     assertThat(FrameCorrection.of(new byte[100])).isEmpty();
     assertThat(FrameCorrection.of(new byte[3])).isEmpty();

@@ -63,7 +63,7 @@ class FrameTest {
     for (int flag = 1; flag <= 16; flag *= 2) {
       assertThat(frame.has(flag)).isEqualTo((flags & flag) != 0);
     }
-    assertThat(frame.endsEntry()).isEqualTo((flags & Frame.NOTE) == 0);
+    assertThat(frame.endsEntry()).isEqualTo((flags & Frame.METADATA) == 0);
   }
 
   @Property
@@ -80,7 +80,8 @@ class FrameTest {
   }
 
   @Property
-  void anyCutIsNoticed(@ForAll @Size(max = 20) byte[] key, @ForAll @Size(max = 20) byte[] value) {
+  void anyTruncationIsDetected(
+      @ForAll @Size(max = 20) byte[] key, @ForAll @Size(max = 20) byte[] value) {
     byte[] frame = Frame.encode(ID, 0, key, value);
     for (int length = 0; length < frame.length; length++) {
       byte[] cut = Arrays.copyOf(frame, length);

@@ -2,8 +2,8 @@ package dev.ringo.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.membership.MembershipVote.News;
-import dev.ringo.membership.MembershipVote.Sent;
+import dev.ringo.membership.MembershipVote.Decided;
+import dev.ringo.membership.MembershipVote.Outgoing;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
@@ -50,18 +50,18 @@ final class MembershipVoteTest {
 
   private static MembershipVote knowing(Voter self, Roster roster) {
     MembershipVote vote = new MembershipVote(self, State.NEW);
-    vote.receive(new News(voter(99), roster));
+    vote.receive(new Decided(voter(99), roster));
     return vote;
   }
 
   /** Delivers messages between some of the stores until there are none. */
-  private void deliver(List<Sent> first, int... reached) {
+  private void deliver(List<Outgoing> first, int... reached) {
     Set<Voter> there = voters(reached);
-    Queue<Sent> underWay = new ArrayDeque<>(first);
-    while (!underWay.isEmpty()) {
-      Sent sent = underWay.remove();
+    Queue<Outgoing> inFlight = new ArrayDeque<>(first);
+    while (!inFlight.isEmpty()) {
+      Outgoing sent = inFlight.remove();
       if (there.contains(sent.to())) {
-        underWay.addAll(stores.get(sent.to()).receive(sent.message()));
+        inFlight.addAll(stores.get(sent.to()).receive(sent.message()));
       }
     }
   }
@@ -86,7 +86,7 @@ final class MembershipVoteTest {
   void aMemberThatIsReachedAgainIsNotRemovedByLateAnswers() {
     start(3);
     Change without3 = new Change(voters(1, 2), Set.of(33L));
-    List<Sent> questions = stores.get(voter(1)).propose(without3, Set.of(), Set.of());
+    List<Outgoing> questions = stores.get(voter(1)).propose(without3, Set.of(), Set.of());
     stores.get(voter(1)).withdraw();
     deliver(questions, 1, 2, 3);
     assertThat(stores.get(voter(1)).roster().number()).isEqualTo(1);
@@ -120,14 +120,14 @@ final class MembershipVoteTest {
     assertThat(stores.values()).allMatch(store -> store.roster().number() == 1);
   }
 
-  /** Otherwise it would be in a long pause when the cut ends. */
+  /** Otherwise it would be in a long backoff when the partition heals. */
   @Test
   void aMinorityNeverSkipsAnAttempt() {
     start(5);
     Change change = new Change(voters(1, 2), Set.of(3L));
     for (int i = 0; i < 20; i++) {
-      List<Sent> first = stores.get(voter(1)).propose(change, voters(1, 2), Set.of());
-      List<Sent> second = stores.get(voter(2)).propose(change, voters(1, 2), Set.of());
+      List<Outgoing> first = stores.get(voter(1)).propose(change, voters(1, 2), Set.of());
+      List<Outgoing> second = stores.get(voter(2)).propose(change, voters(1, 2), Set.of());
       assertThat(List.of(first, second)).noneMatch(List::isEmpty);
       deliver(second, 1, 2);
       deliver(first, 1, 2);
@@ -140,7 +140,7 @@ final class MembershipVoteTest {
   void storesWithSlowDisksDecide(int count, int writeMillis, int limitMillis) {
     start(count);
     Change change = new Change(voters(IntStream.range(1, count).toArray()), Set.of(99L));
-    Map<Sent, Integer> arrivals = new LinkedHashMap<>();
+    Map<Outgoing, Integer> arrivals = new LinkedHashMap<>();
     int[] freeAt = new int[count];
     int[] dueAt = IntStream.range(0, count).map(i -> 150 * i).toArray();
     for (int now = 0; now < limitMillis && stores.get(voter(1)).roster().number() == 1; now += 10) {
@@ -148,13 +148,13 @@ final class MembershipVoteTest {
         Voter self = voter(i);
         MembershipVote store = stores.get(self);
         State before = store.state();
-        List<Sent> messages = List.of();
+        List<Outgoing> messages = List.of();
         if (now >= freeAt[i] && now >= dueAt[i] && store.roster().number() == 1) {
           dueAt[i] = now + 500;
           messages = store.propose(change, Set.of(), Set.of());
         } else if (now >= freeAt[i]) {
           int time = now;
-          Optional<Sent> next =
+          Optional<Outgoing> next =
               arrivals.keySet().stream()
                   .filter(sent -> sent.to().equals(self) && arrivals.get(sent) <= time)
                   .min(Comparator.comparing(arrivals::get));
@@ -162,7 +162,7 @@ final class MembershipVoteTest {
           messages = next.map(sent -> store.receive(sent.message())).orElse(List.of());
           freeAt[i] = store.state().equals(before) ? now : now + writeMillis;
         }
-        for (Sent sent : messages) {
+        for (Outgoing sent : messages) {
           if (change.voters().contains(sent.to())) {
             arrivals.putIfAbsent(sent, Math.max(now, freeAt[i]));
           }
@@ -174,7 +174,7 @@ final class MembershipVoteTest {
 
   /** Store 2 has not noticed yet that it cannot reach 3. It would remove 1 to keep 3. */
   @Test
-  void nobodyIsRemovedForOneWhoIsNotThere() {
+  void noMemberIsRemovedInFavorOfAnUnreachableOne() {
     start(3);
     Change without1 = new Change(voters(2, 3), Set.of(11L));
     deliver(stores.get(voter(2)).propose(without1, voters(2, 3), Set.of()), 1, 2);
@@ -189,10 +189,10 @@ final class MembershipVoteTest {
   void whatMayHaveBeenDecidedIsProposedAgain() {
     start(3);
     Change first = new Change(voters(1, 2), Set.of(33L));
-    List<Sent> asks = stores.get(voter(1)).propose(first, Set.of(), Set.of());
-    for (Sent ask : asks.subList(0, 2)) {
-      for (Sent promise : stores.get(ask.to()).receive(ask.message())) {
-        for (Sent propose : stores.get(voter(1)).receive(promise.message())) {
+    List<Outgoing> asks = stores.get(voter(1)).propose(first, Set.of(), Set.of());
+    for (Outgoing ask : asks.subList(0, 2)) {
+      for (Outgoing promise : stores.get(ask.to()).receive(ask.message())) {
+        for (Outgoing propose : stores.get(voter(1)).receive(promise.message())) {
           if (propose.to().equals(voter(2))) {
             stores.get(voter(2)).receive(propose.message());
           }

@@ -96,7 +96,7 @@ final class MerkleTreeTest {
   }
 
   @Property(tries = 300)
-  void aListBeginsOnlyWithItsOwnBeginning(
+  void aListIsConsistentOnlyWithItsOwnPrefixes(
       @ForAll @IntRange(min = 1, max = 300) int size, @ForAll long seed) {
     List<byte[]> leaves = leaves(size, seed);
     byte[] root = MerkleTree.root(leaves);

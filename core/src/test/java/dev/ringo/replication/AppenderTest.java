@@ -7,7 +7,7 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.replication.Appender.Origin;
-import dev.ringo.replication.KnownEntries.Known;
+import dev.ringo.replication.DeduplicationWindow.Known;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,7 +18,8 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
 
   private static final IdempotencyKey KEY = new IdempotencyKey(1, 2);
 
-  private final KnownEntries known = new KnownEntries(new KnownEntries.Limits(10, 10, 600), 0);
+  private final DeduplicationWindow known =
+      new DeduplicationWindow(new DeduplicationWindow.Limits(10, 10, 600), 0);
   private final Appender appender = new Appender(ownership, true, 600, this);
 
   @BeforeEach
@@ -37,9 +38,9 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   }
 
   @Test
-  void aPutAndAHandedInEntryWithTheSameKeyCanBothBeRepeated() {
+  void aPutAndAMergedEntryWithTheSameKeyCanBothBeRepeated() {
     appender.put(entry(1, 'a'), Origin.WRITER);
-    assertThat(appender.handIn(entry(2, 'b'))).isTrue();
+    assertThat(appender.merge(entry(2, 'b'))).isTrue();
     assertIsStoredAs('a', 1);
     assertIsStoredAs('b', 2);
     assertThat(appender.put(entry(3, 'c'), Origin.WRITER).statuses())
@@ -48,9 +49,9 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
 
   @Test
   void putsWithTheSameKeyInTwoEarlierChunksCanBothBeRepeated() {
-    KnownKeys older = new KnownKeys();
+    IdempotencyKeyIndex older = new IdempotencyKeyIndex();
     older.add(KEY, stored(1, 'a'), now(), now());
-    KnownKeys newer = new KnownKeys();
+    IdempotencyKeyIndex newer = new IdempotencyKeyIndex();
     newer.add(KEY, stored(2, 'b'), now(), now());
     appender.earlierKeys(List.of(newer, older));
     assertIsStoredAs('a', 1);
@@ -70,7 +71,7 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   }
 
   private static byte[] entry(int second, char value) {
-    byte[] note = KEY.note();
+    byte[] note = KEY.metadataFrame();
     byte[] frame = Frame.encode(id(second), 0, new byte[] {'k'}, new byte[] {(byte) value});
     return ByteBuffer.allocate(note.length + frame.length).put(note).put(frame).array();
   }
@@ -82,12 +83,12 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   }
 
   @Override
-  public KnownEntries known() {
+  public DeduplicationWindow deduplicationWindow() {
     return known;
   }
 
   @Override
-  public PutStatus room(int bytes) {
+  public PutStatus admission(int bytes) {
     return PutStatus.STORED;
   }
 

@@ -34,8 +34,8 @@ class BatchTest {
   }
 
   @Test
-  void notesGoWithTheEntryTheyBelongTo() {
-    byte[] note = IdempotencyKey.of(new byte[] {7}).note();
+  void metadataStaysWithItsEntry() {
+    byte[] note = IdempotencyKey.of(new byte[] {7}).metadataFrame();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.writeBytes(frames(1, 1));
     bytes.writeBytes(note);
@@ -56,17 +56,17 @@ class BatchTest {
   @Test
   void onlyDataOfOneEpochThatFollowsIsJoined() {
     Batch batch = data(1, 1, 2);
-    assertThat(batch.joins(data(1, 3, 1))).isTrue();
-    assertThat(batch.joins(data(1, 4, 1))).isFalse();
-    assertThat(batch.joins(data(2, 3, 1))).isFalse();
-    assertThat(batch.joins(Batch.copies(listed(1, 3, A)))).isFalse();
-    assertThat(Batch.barrier(listed(1, 1, A)).joins(data(1, 2, 1))).isFalse();
+    assertThat(batch.canJoin(data(1, 3, 1))).isTrue();
+    assertThat(batch.canJoin(data(1, 4, 1))).isFalse();
+    assertThat(batch.canJoin(data(2, 3, 1))).isFalse();
+    assertThat(batch.canJoin(Batch.replicaSet(listed(1, 3, A)))).isFalse();
+    assertThat(Batch.barrier(listed(1, 1, A)).canJoin(data(1, 2, 1))).isFalse();
   }
 
   @Test
-  void aListOfCopiesSurvivesTheFrame() {
-    CopiesAt list = new CopiesAt(at(4, 9), new Copies(List.of(B, A)), at(3, 5));
-    assertThat(Batch.copies(list).copies()).isEqualTo(list);
-    assertThat(Batch.barrier(list).copies()).isEqualTo(list);
+  void aReplicaSetSurvivesTheFrame() {
+    ReplicaSetAt list = new ReplicaSetAt(at(4, 9), new ReplicaSet(List.of(B, A)), at(3, 5));
+    assertThat(Batch.replicaSet(list).replicaSet()).isEqualTo(list);
+    assertThat(Batch.barrier(list).replicaSet()).isEqualTo(list);
   }
 }

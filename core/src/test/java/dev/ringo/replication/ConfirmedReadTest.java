@@ -2,7 +2,7 @@ package dev.ringo.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.replication.ConfirmedRead.Standing;
+import dev.ringo.replication.ConfirmedRead.ReadBasis;
 import dev.ringo.replication.ConfirmedRead.State;
 import dev.ringo.ring.NodeId;
 import java.util.List;
@@ -16,7 +16,7 @@ class ConfirmedReadTest {
   private final ReplicaId owners = replica();
   private final ReplicaId second = replica();
   private final ReplicaId third = replica();
-  private final Copies copies = new Copies(List.of(owners, second, third));
+  private final ReplicaSet replicas = new ReplicaSet(List.of(owners, second, third));
   private final ConfirmedRead read = new ConfirmedRead(true);
 
   private static ReplicaId replica() {
@@ -24,8 +24,8 @@ class ConfirmedReadTest {
   }
 
   @Test
-  void theAnswerAndOneMoreOfThreeCopiesAreEnough() {
-    read.answered(new Standing(EPOCH, owners, copies));
+  void theAnswerAndOneMoreOfThreeReplicasAreEnough() {
+    read.onReply(new ReadBasis(EPOCH, owners, replicas));
     assertThat(read.state()).isEqualTo(State.WAITING);
     read.confirmed(owners, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
@@ -34,9 +34,9 @@ class ConfirmedReadTest {
   }
 
   @Test
-  void aDomainIsReadWithTheWordOfEveryCopyThatItsOwnerCounts() {
+  void aDomainReadNeedsConfirmationFromEveryCountedReplica() {
     ConfirmedRead ofDomain = new ConfirmedRead(false);
-    ofDomain.answered(new Standing(EPOCH, owners, copies));
+    ofDomain.onReply(new ReadBasis(EPOCH, owners, replicas));
     ofDomain.confirmed(third, EPOCH);
     assertThat(ofDomain.state()).isEqualTo(State.WAITING);
     ofDomain.confirmed(second, EPOCH);
@@ -48,13 +48,13 @@ class ConfirmedReadTest {
     read.confirmed(second, EPOCH);
     read.confirmed(third, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
-    read.answered(new Standing(EPOCH, owners, copies));
+    read.onReply(new ReadBasis(EPOCH, owners, replicas));
     assertThat(read.state()).isEqualTo(State.CONFIRMED);
   }
 
   @Test
-  void copiesThatAreNotInForceDoNotCount() {
-    read.answered(new Standing(EPOCH, owners, copies));
+  void replicasThatAreNotInForceDoNotCount() {
+    read.onReply(new ReadBasis(EPOCH, owners, replicas));
     read.confirmed(replica(), EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
   }
@@ -62,15 +62,15 @@ class ConfirmedReadTest {
   @Test
   void aLaterEpochEndsIt() {
     read.confirmed(second, NEXT);
-    read.answered(new Standing(EPOCH, owners, copies));
-    assertThat(read.state()).isEqualTo(State.OVERTAKEN);
+    read.onReply(new ReadBasis(EPOCH, owners, replicas));
+    assertThat(read.state()).isEqualTo(State.SUPERSEDED);
     read.confirmed(third, EPOCH);
-    assertThat(read.state()).isEqualTo(State.OVERTAKEN);
+    assertThat(read.state()).isEqualTo(State.SUPERSEDED);
   }
 
   @Test
-  void aCopyThatFollowsAnOlderEpochDoesNotCount() {
-    read.answered(new Standing(NEXT, owners, copies));
+  void aReplicaThatFollowsAnOlderEpochDoesNotCount() {
+    read.onReply(new ReadBasis(NEXT, owners, replicas));
     read.confirmed(second, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
     assertThat(read.isBehind(second)).isTrue();
@@ -80,13 +80,13 @@ class ConfirmedReadTest {
 
   @Test
   void theOwnersNodeAnswersOnlyWithAllThatIsCommitted() {
-    OwnedLog owned = new OwnedLog(EPOCH, 5, copies);
+    OwnedLog owned = new OwnedLog(EPOCH, 5, replicas);
     EpochRuns old = EpochRuns.EMPTY.plus(new Epoch(2, 1), 7);
     EpochRuns whole = EpochRuns.EMPTY.plus(new Epoch(2, 1), 4).plus(EPOCH, 1);
-    assertThat(Standing.of(owned, owners, EPOCH, whole)).isPresent();
-    assertThat(Standing.of(owned, owners, EPOCH, whole.upTo(4))).isEmpty();
-    assertThat(Standing.of(owned, owners, EPOCH, old)).isEmpty();
-    assertThat(Standing.of(owned, owners, NEXT, whole)).isEmpty();
-    assertThat(Standing.of(owned, replica(), EPOCH, whole)).isEmpty();
+    assertThat(ReadBasis.of(owned, owners, EPOCH, whole)).isPresent();
+    assertThat(ReadBasis.of(owned, owners, EPOCH, whole.upTo(4))).isEmpty();
+    assertThat(ReadBasis.of(owned, owners, EPOCH, old)).isEmpty();
+    assertThat(ReadBasis.of(owned, owners, NEXT, whole)).isEmpty();
+    assertThat(ReadBasis.of(owned, replica(), EPOCH, whole)).isEmpty();
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ElectionTest extends OwnershipScript {
 
   @Test
-  void ifTheMajorityIsGoneItGoesOnFromAllThatIsLeft() {
+  void ifTheMajorityIsGoneItContinuesFromAllThatIsLeft() {
     ownership.start(Set.of(), true);
     ownership.granted(B, granted(5, log(1, 1), first(A, B, C)));
     ownership.gone(A);
@@ -32,8 +32,8 @@ final class ElectionTest extends OwnershipScript {
 
     ownership.gone(C);
     assertThat(ownership.phase()).isEqualTo(Phase.RECOVERING);
-    assertThat(ownership.copies().members()).containsExactly(B);
-    assertThat(ownership.copiesAt().forced()).isEqualTo(Scripts.at(5, 3));
+    assertThat(ownership.replicas().members()).containsExactly(B);
+    assertThat(ownership.replicaSetAt().forced()).isEqualTo(Scripts.at(5, 3));
     ownership.matched(B, 3, false);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
   }
@@ -49,46 +49,46 @@ final class ElectionTest extends OwnershipScript {
     assertThat(five.phase()).isEqualTo(Phase.CLAIMING);
     five.granted(D, granted(5, log(1, 1), first(A, B, C, D, Scripts.replica(5))));
     assertThat(five.log().last()).isEqualTo(3);
-    assertThat(five.copies().members()).containsExactly(B, D);
+    assertThat(five.replicas().members()).containsExactly(B, D);
   }
 
   @Test
   void whatComesAfterAForcedRecoveryRemembersIt() {
     ownership.start(Set.of(), true);
-    CopiesAt recovered =
-        new CopiesAt(Scripts.at(3, 2), new Copies(List.of(A, B)), Scripts.at(3, 2));
+    ReplicaSetAt recovered =
+        new ReplicaSetAt(Scripts.at(3, 2), new ReplicaSet(List.of(A, B)), Scripts.at(3, 2));
     ownership.granted(A, granted(5, log(1, 3), recovered));
     ownership.granted(B, granted(5, log(1, 3), recovered));
-    assertThat(ownership.copiesAt().forced()).isEqualTo(Scripts.at(3, 2));
+    assertThat(ownership.replicaSetAt().forced()).isEqualTo(Scripts.at(3, 2));
   }
 
-  private static Protocol.Granted wentOnAlone(EpochRuns log, long forced, ReplicaId... members) {
+  private static Protocol.Granted continuedAlone(EpochRuns log, long forced, ReplicaId... members) {
     LogPosition barrier = log.positionAt(forced);
-    return granted(5, log, new CopiesAt(barrier, new Copies(List.of(members)), barrier));
+    return granted(5, log, new ReplicaSetAt(barrier, new ReplicaSet(List.of(members)), barrier));
   }
 
   @Test
-  void aCopyThatWentOnAloneDoesNotSpeakForALogWithoutThat() {
+  void aForciblyRecoveredReplicaDoesNotVoteForALogWithoutTheRecovery() {
     ownership.start(Set.of(), true);
     ownership.granted(A, granted(5, log(1, 1, 3, 3), first(A, B, C)));
-    ownership.granted(B, wentOnAlone(log(1, 1, 2), 3, B));
+    ownership.granted(B, continuedAlone(log(1, 1, 2), 3, B));
     assertThat(ownership.log()).isEqualTo(log(1, 1, 2, 5));
-    assertThat(ownership.copies().members()).containsExactly(B);
+    assertThat(ownership.replicas().members()).containsExactly(B);
     assertThat(happened()).doesNotContain("begin A at 3");
   }
 
   @Test
-  void aCopyThatWentOnAloneIsNotCutForAnotherLog() {
+  void aReplicaThatContinuedAloneIsNotTruncatedForAnotherLog() {
     ownership.start(Set.of(), true);
     ownership.granted(A, granted(5, log(1, 3), first(A, B, C)));
     ownership.granted(B, granted(5, log(1, 3), first(A, B, C)));
-    ownership.granted(C, wentOnAlone(log(1, 2, 2), 2, C));
+    ownership.granted(C, continuedAlone(log(1, 2, 2), 2, C));
     assertThat(happened()).doesNotContain("begin C at 2").contains("begin A at 2", "begin B at 2");
     assertThat(ownership.isGone(C)).isTrue();
     ownership.matched(A, 3, false);
     ownership.matched(B, 3, false);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
-    assertThat(ownership.changeCopies(ownership.copies().without(C))).isTrue();
+    assertThat(ownership.changeReplicaSet(ownership.replicas().without(C))).isTrue();
     ownership.matched(A, 4, false);
     ownership.matched(B, 4, false);
     assertThat(happened()).contains("close C").doesNotContain("drop C");
@@ -96,19 +96,19 @@ final class ElectionTest extends OwnershipScript {
   }
 
   @Test
-  void ofThoseThatAreLeftTheOneIsGoneOnFromThatWentOnBefore() {
+  void aSurvivorOfAnEarlierForcedRecoveryIsPreferred() {
     ownership.start(Set.of(), true);
     ownership.granted(A, granted(5, log(1, 1, 4), first(A, B, C)));
-    ownership.granted(B, wentOnAlone(log(1, 1, 2), 3, B, D));
+    ownership.granted(B, continuedAlone(log(1, 1, 2), 3, B, D));
     ownership.gone(C);
     ownership.gone(D);
     assertThat(ownership.log()).isEqualTo(log(1, 1, 2, 5));
-    assertThat(ownership.copies().members()).containsExactly(B);
+    assertThat(ownership.replicas().members()).containsExactly(B);
   }
 
-  /** Its owner may have moved the copy to a node that had none when the nodes were asked. */
+  /** Its owner may have moved the replica to a node that had none when the nodes were asked. */
   @Test
-  void aCopyThatIsGoneSinceItWasFoundIsNotGoneOnWithout() {
+  void aReplicaGoneSinceTheSurveyPreventsForcedRecovery() {
     ownership.start(Set.of(A, B), true);
     ownership.granted(A, granted(5, log(), first(A, B, C)));
     ownership.gone(C);
@@ -118,39 +118,41 @@ final class ElectionTest extends OwnershipScript {
     assertThat(ownership.needsForce()).isTrue();
   }
 
-  /** A and B returned after they had been given up, went on with D, and are now lost for good. */
+  /**
+   * A and B returned after they had been forgotten, continued with D, and are now lost permanently.
+   */
   @Test
-  void aCopyThatLacksAForcedRecoveryAndWentOnLaterIsNotCut() {
+  void aReplicaThatLacksAForcedRecoveryAndContinuedLaterIsNotTruncated() {
     Ownership of = owner(first(A, B, C, D));
     of.start(Set.of(), true);
-    of.granted(C, wentOnAlone(log(1, 1, 2), 3, C, D));
+    of.granted(C, continuedAlone(log(1, 1, 2), 3, C, D));
     of.granted(D, granted(5, log(1, 1, 4, 4), first(A, B, D)));
     of.gone(A);
     of.gone(B);
     assertThat(of.phase()).isEqualTo(Phase.RECOVERING);
-    assertThat(of.copies().members()).containsExactly(C);
+    assertThat(of.replicas().members()).containsExactly(C);
     assertThat(happened()).contains("begin C at 3").doesNotContain("begin D at 3");
     assertThat(of.isContained(log(1, 1, 4, 4), LogPosition.ORIGIN)).isFalse();
   }
 
   @Test
-  void thoseWhoWentOnLaterThanAForcedRecoveryAreElectedWithoutIt() {
+  void thoseWhoContinuedLaterThanAForcedRecoveryAreElectedWithoutIt() {
     Ownership of = owner(listed(4, 4, A, B));
     of.start(Set.of(C), true);
-    for (ReplicaId copy : List.of(A, B)) {
+    for (ReplicaId replica : List.of(A, B)) {
       EpochRuns later = log(1, 1, 4, 4);
-      CopiesAt list = listed(4, 4, A, B);
-      of.granted(copy, new Protocol.Granted(epoch(5), 0, later, list, 4, ChunkEnd.NONE));
+      ReplicaSetAt list = listed(4, 4, A, B);
+      of.granted(replica, new Protocol.Granted(epoch(5), 0, later, list, 4, ChunkEnd.NONE));
     }
-    of.granted(C, wentOnAlone(log(1, 1, 2), 3, C));
+    of.granted(C, continuedAlone(log(1, 1, 2), 3, C));
     assertThat(of.log()).isEqualTo(log(1, 1, 4, 4, 5));
-    assertThat(of.copies().members()).containsExactly(A, B);
+    assertThat(of.replicas().members()).containsExactly(A, B);
   }
 
   @Test
-  void aForcedRecoveryThatIsInNoLogIsGoneOnWithout() {
+  void aForcedRecoveryThatIsInNoLogIsIgnored() {
     Ownership of =
-        owner(new CopiesAt(Scripts.at(2, 4), new Copies(List.of(C, D)), Scripts.at(2, 3)));
+        owner(new ReplicaSetAt(Scripts.at(2, 4), new ReplicaSet(List.of(C, D)), Scripts.at(2, 3)));
     of.start(Set.of(A, B), true);
     of.granted(A, granted(5, log(1, 1), first(A, B, C)));
     of.granted(B, granted(5, log(1, 1), first(A, B, C)));
@@ -158,41 +160,43 @@ final class ElectionTest extends OwnershipScript {
     of.gone(C);
     of.gone(D);
     assertThat(of.log()).isEqualTo(log(1, 1, 5));
-    assertThat(of.copies().members()).containsExactly(A, B);
+    assertThat(of.replicas().members()).containsExactly(A, B);
   }
 
   @Test
-  void anOwnerThatKnowsWhoWentOnAloneWaitsForIt() {
+  void anOwnerThatKnowsWhoContinuedAloneWaitsForIt() {
     Ownership informed =
-        owner(new CopiesAt(Scripts.at(2, 3), new Copies(List.of(C)), Scripts.at(2, 3)));
+        owner(new ReplicaSetAt(Scripts.at(2, 3), new ReplicaSet(List.of(C)), Scripts.at(2, 3)));
     informed.start(Set.of(A, B), true);
     informed.granted(A, granted(5, log(1, 1), first(A, B, C)));
     informed.granted(B, granted(5, log(1, 1), first(A, B, C)));
     assertThat(informed.phase()).isEqualTo(Phase.CLAIMING);
-    informed.granted(C, wentOnAlone(log(1, 1, 2), 3, C));
+    informed.granted(C, continuedAlone(log(1, 1, 2), 3, C));
     assertThat(informed.log()).isEqualTo(log(1, 1, 2, 5));
   }
 
-  /** Each letter is a copy. The first part created the table in epoch 1, the second in epoch 2. */
+  /**
+   * Each letter is a replica. The first part created the table in epoch 1, the second in epoch 2.
+   */
   @ParameterizedTest
   @CsvSource({"A,BC,ABC,2", "A,BC,BCA,2", "BC,A,ABC,1", "BC,A,BCA,1", "A,B,AB,2", "A,B,BA,2"})
-  void ofATableThatTwoPartsCreatedTheLongerOrNewerListWinsInAnyOrder(
+  void ofATableThatTwoPartsCreatedTheLongerOrNewerReplicaSetWinsInAnyOrder(
       String one, String two, String order, int winner) {
     ChunkInfo table = ChunkInfo.ofTable(Scripts.INFO.domain(), 0, 2, 4);
-    CopiesAt older = listed(1, 1, named(one));
-    CopiesAt newer = listed(2, 1, named(two));
+    ReplicaSetAt older = listed(1, 1, named(one));
+    ReplicaSetAt newer = listed(2, 1, named(two));
     Survey survey = new Survey(List.of(named(order)));
-    for (ReplicaId copy : named(order)) {
-      CopiesAt list = older.copies().contains(copy) ? older : newer;
+    for (ReplicaId replica : named(order)) {
+      ReplicaSetAt list = older.replicas().contains(replica) ? older : newer;
       Survey.Found found = new Survey.Found(table, list, list.position().epoch());
-      survey.answered(copy, new Survey.Answer(copy, Optional.of(found), Epoch.NONE));
+      survey.onReply(replica, new Survey.Answer(replica, Optional.of(found), Epoch.NONE));
     }
-    Ownership next = owner(survey.found().orElseThrow().copies());
+    Ownership next = owner(survey.found().orElseThrow().replicaSet());
     next.start(survey.holders(), false);
-    for (ReplicaId copy : named(order)) {
-      if (next.fed().contains(copy)) {
-        boolean isOlder = older.copies().contains(copy);
-        next.granted(copy, granted(5, isOlder ? log(1, 1) : log(2, 2), isOlder ? older : newer));
+    for (ReplicaId replica : named(order)) {
+      if (next.tracked().contains(replica)) {
+        boolean isOlder = older.replicas().contains(replica);
+        next.granted(replica, granted(5, isOlder ? log(1, 1) : log(2, 2), isOlder ? older : newer));
       }
     }
     assertThat(next.log()).isEqualTo(log(winner, winner, 5));
@@ -212,7 +216,7 @@ final class ElectionTest extends OwnershipScript {
   }
 
   @Test
-  void aLogThatKnowsANewerListOfCopiesNeedsTheMajorityOfThatList() {
+  void aLogThatKnowsANewerReplicaSetNeedsTheMajorityOfThatReplicaSet() {
     ownership.start(Set.of(), true);
     ownership.granted(A, granted(5, log(1, 2), listed(2, 2, A, B, C, D)));
     effects.clear();
@@ -220,21 +224,21 @@ final class ElectionTest extends OwnershipScript {
     assertThat(ownership.phase()).isEqualTo(Phase.CLAIMING);
 
     ownership.granted(D, granted(5, log(1), first(A, B, C)));
-    assertThat(ownership.copies().members()).containsExactly(A, B, C, D);
+    assertThat(ownership.replicas().members()).containsExactly(A, B, C, D);
     assertThat(ownership.log()).isEqualTo(log(1, 2, 5));
   }
 
   @Test
-  void aCopyOfANewerListIsClaimedAsWell() {
+  void aReplicaOfANewerReplicaSetIsClaimedAsWell() {
     ownership.start(Set.of(), true);
     effects.clear();
     ownership.granted(A, granted(5, log(1, 2), listed(2, 2, A, B, D)));
     assertThat(happened()).contains("open D");
   }
 
-  /** Found by the simulation, seed 1226: the copy with the newest entries had been removed. */
+  /** Found by the simulation, seed 1226: the replica with the newest entries had been removed. */
   @Test
-  void aReferenceThatIsNotInItsOwnListFeedsTheOthers() {
+  void aReferenceOutsideItsOwnReplicaSetIsReplicatedToTheOthers() {
     Ownership next = owner(listed(2, 3, B));
     next.start(Set.of(), true);
     next.granted(B, granted(5, log(1, 1), first(A, B)));

@@ -41,7 +41,7 @@ class EpochRunsTest {
   }
 
   @Property
-  void aCutLogIsTheLogOfItsFirstEntries(
+  void aTruncatedLogEqualsItsPrefix(
       @ForAll @Size(max = 20) List<@IntRange(min = 1, max = 5) Integer> some,
       @ForAll @IntRange(max = 25) int keep) {
     List<Integer> epochs = rising(some);
@@ -85,7 +85,7 @@ class EpochRunsTest {
   }
 
   @Test
-  void nothingAddedIsNoRun() {
+  void addingNoEntriesCreatesNoRun() {
     assertThat(EpochRuns.EMPTY.plus(epoch(1), 0)).isEqualTo(EpochRuns.EMPTY);
   }
 }

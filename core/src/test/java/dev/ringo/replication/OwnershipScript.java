@@ -16,36 +16,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** An ownership of the copies A, B and C in epoch 5, whose effects are recorded. */
+/** An ownership of the replicas A, B and C in epoch 5, whose effects are recorded. */
 abstract class OwnershipScript {
 
   final List<String> effects = new ArrayList<>();
   final Ownership ownership = owner(first(A, B, C));
 
-  final Ownership owner(CopiesAt copies) {
-    return new Ownership(epoch(5), INFO, copies, new Recorder());
+  final Ownership owner(ReplicaSetAt replicas) {
+    return new Ownership(epoch(5), INFO, replicas, new Recorder());
   }
 
   /** Records the effects of an ownership. */
   private final class Recorder implements Ownership.Effects {
     @Override
-    public void open(ReplicaId copy, Claim claim) {
-      effects.add("open " + name(copy));
+    public void open(ReplicaId replica, Claim claim) {
+      effects.add("open " + name(replica));
     }
 
     @Override
-    public void close(ReplicaId copy) {
-      effects.add("close " + name(copy));
+    public void close(ReplicaId replica) {
+      effects.add("close " + name(replica));
     }
 
     @Override
-    public void drop(ReplicaId copy) {
-      effects.add("drop " + name(copy));
+    public void drop(ReplicaId replica) {
+      effects.add("drop " + name(replica));
     }
 
     @Override
-    public void begin(ReplicaId copy, EpochRuns log) {
-      effects.add("begin " + name(copy) + " at " + log.last());
+    public void begin(ReplicaId replica, EpochRuns log) {
+      effects.add("begin " + name(replica) + " at " + log.last());
     }
 
     @Override
@@ -64,7 +64,7 @@ abstract class OwnershipScript {
     }
 
     @Override
-    public void show(OwnedLog log) {}
+    public void publish(OwnedLog log) {}
 
     @Override
     public void committed(long committed, long byAll) {
@@ -82,8 +82,8 @@ abstract class OwnershipScript {
     }
   }
 
-  private static String name(ReplicaId copy) {
-    return String.valueOf((char) ('A' + copy.node().position().high() - 1));
+  private static String name(ReplicaId replica) {
+    return String.valueOf((char) ('A' + replica.node().position().high() - 1));
   }
 
   final List<String> happened() {
@@ -93,7 +93,7 @@ abstract class OwnershipScript {
   }
 
   final void excuse(ReplicaId... outOfReach) {
-    ownership.excuse(Set.of(outOfReach), Set.of(), copy -> true);
+    ownership.excuse(Set.of(outOfReach), Set.of(), replica -> true);
   }
 
   final void serve() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class OwnershipTest extends OwnershipScript {
 
   @Test
-  void itServesOnceItsBarrierIsOnEveryCopyThatIsNotExcused() {
+  void itServesOnceItsBarrierIsOnEveryReplicaThatIsNotExcused() {
     ownership.start(Set.of(), true);
     ownership.granted(A, granted(5, log(), first(A, B, C)));
     assertThat(happened()).containsExactly("open A", "open B", "open C");
@@ -48,7 +48,7 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void aCopyIsNeededIfThoseAheadOfItAreNoMajority() {
+  void aReplicaIsNeededIfThoseAheadOfItAreNoMajority() {
     serve();
     excuse();
     assertThat(ownership.isNeeded(C)).isFalse();
@@ -63,9 +63,11 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(B);
   }
 
-  /** Found by the simulation, seed 50001165: the dead copy had the entry, the live one did not. */
+  /**
+   * Found by the simulation, seed 50001165: the dead replica had the entry, the live one did not.
+   */
   @Test
-  void whatACopySaidBeforeItWentOutOfReachDoesNotCount() {
+  void earlierAcksOfAnUnreachableReplicaDoNotCount() {
     serve();
     excuse();
     ownership.append(frames(2, 1), 1);
@@ -78,23 +80,23 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   /**
-   * Found by the simulation, seed 121535973: the two copies with the entry were cut off and given
-   * up, and the third one had no room.
+   * Found by the simulation, seed 121535973: the two replicas with the entry were isolated and
+   * forgotten, and the third one was full.
    */
   @Test
-  void theWordOfThoseOutOfReachDoesNotCountForAnOwnerThatMayLeaveNobodyOutEither() {
+  void acksOfUnreachableReplicasDoNotCountEvenIfNoneMayBeExcluded() {
     serve();
     excuse();
     ownership.append(frames(2, 1), 1);
     ownership.matched(A, 2, false);
     ownership.matched(B, 2, false);
-    ownership.excuse(Set.of(A, B), Set.of(), copy -> false);
+    ownership.excuse(Set.of(A, B), Set.of(), replica -> false);
     ownership.matched(C, 1, true);
     assertThat(ownership.committed()).isEqualTo(1);
   }
 
   @Test
-  void aCopyThatIsExcusedNoLongerIsWaitedForAgain() {
+  void aReplicaThatIsExcusedNoLongerIsWaitedForAgain() {
     serve();
     ownership.append(frames(2, 1), 1);
     excuse();
@@ -106,10 +108,10 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void aSlowCopyIsWaitedForIfTheOthersInStepAreNoMajority() {
+  void aSlowReplicaIsWaitedForIfTheOthersInSyncAreNoMajority() {
     serve();
-    assertThat(ownership.excuse(Set.of(), Set.of(C), copy -> true)).containsExactly(C);
-    assertThat(ownership.excuse(Set.of(B), Set.of(C), copy -> true)).containsExactly(B);
+    assertThat(ownership.excuse(Set.of(), Set.of(C), replica -> true)).containsExactly(C);
+    assertThat(ownership.excuse(Set.of(B), Set.of(C), replica -> true)).containsExactly(B);
     ownership.append(frames(2, 1), 1);
     ownership.matched(A, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
@@ -118,10 +120,11 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   /**
-   * Otherwise the owner would not notice when the copy is back, and could lack it in a later cut.
+   * Otherwise the owner would not notice when the replica is back, and could be without it in a
+   * later network partition.
    */
   @Test
-  void anOwnerIsNotSettledWhileACopyIsExcused() {
+  void anOwnerIsNotSettledWhileAReplicaIsExcused() {
     serve();
     ownership.matched(C, 1, false);
     assertThat(ownership.isSettled()).isFalse();
@@ -132,9 +135,9 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void anOwnerThatMayItselfBeCutOffLeavesNobodyOut() {
+  void aPossiblyIsolatedOwnerExcludesNoReplica() {
     serve();
-    assertThat(ownership.excuse(Set.of(B), Set.of(C), copy -> false)).isEmpty();
+    assertThat(ownership.excuse(Set.of(B), Set.of(C), replica -> false)).isEmpty();
     ownership.append(frames(2, 1), 1);
     ownership.matched(A, 2, false);
     ownership.matched(B, 2, false);
@@ -142,7 +145,7 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void aReadIsConfirmedByEveryCopyThatIsNotExcused() {
+  void aReadIsConfirmedByEveryReplicaThatIsNotExcused() {
     serve();
     excuse();
     ownership.read();
@@ -154,7 +157,7 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void anOwnerWhoseMajorityIsGoneClaimsAnew() {
+  void anOwnerWhoseMajorityIsGoneClaimsAgain() {
     serve();
     ownership.gone(C);
     assertThat(happened()).isEmpty();
@@ -204,16 +207,16 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
-  void itSaysWhatIsUncommittedAndWhetherThereIsRoom() {
+  void itSaysWhatIsUncommittedAndWhetherThereIsCapacity() {
     serve();
     byte[] bytes = frames(2, 2);
     assertThat(ownership.append(bytes, 2)).isEqualTo(2);
     assertThat(ownership.uncommittedBytes()).isEqualTo(bytes.length);
     excuse();
     ownership.matched(A, 3, true);
-    assertThat(ownership.hasRoom()).isTrue();
+    assertThat(ownership.hasCapacity()).isTrue();
     ownership.matched(B, 3, true);
-    assertThat(ownership.hasRoom()).isFalse();
+    assertThat(ownership.hasCapacity()).isFalse();
     excuse(C);
     assertThat(ownership.uncommittedBytes()).isZero();
     assertThat(ownership.holding(3)).containsExactly(A, B);
@@ -221,30 +224,30 @@ final class OwnershipTest extends OwnershipScript {
 
   /** Puts that cannot be committed would use up the memory for the puts of all chunks. */
   @Test
-  void aCopyThatIsAwayDoesNotMakeUpForAFullOne() {
+  void aReplicaThatIsAwayDoesNotMakeUpForAFullOne() {
     serve();
     excuse(B, C);
-    assertThat(ownership.hasRoom()).as("no copy is full").isTrue();
+    assertThat(ownership.hasCapacity()).as("no copy is full").isTrue();
     excuse(C);
     ownership.matched(B, 1, true);
-    assertThat(ownership.hasRoom()).isFalse();
+    assertThat(ownership.hasCapacity()).isFalse();
     excuse();
-    assertThat(ownership.hasRoom()).isTrue();
+    assertThat(ownership.hasCapacity()).isTrue();
   }
 
   @Test
-  void itWaitsForRoomOnlyIfACopyHasTheEntryAndNoMajorityCanTakeIt() {
+  void itWaitsForCapacityOnlyIfAReplicaHasTheEntryAndNoMajorityCanTakeIt() {
     serve();
     ownership.append(frames(2, 1), 1);
     ownership.matched(B, 1, true);
-    assertThat(ownership.waitsForRoom()).as("no copy has the entry").isFalse();
+    assertThat(ownership.waitsForCapacity()).as("no copy has the entry").isFalse();
     ownership.matched(A, 2, false);
-    assertThat(ownership.waitsForRoom()).as("C is away").isTrue();
+    assertThat(ownership.waitsForCapacity()).as("C is away").isTrue();
     excuse(A);
-    assertThat(ownership.waitsForRoom()).as("the copy with the entry is away").isFalse();
+    assertThat(ownership.waitsForCapacity()).as("the copy with the entry is away").isFalse();
     excuse(C);
     ownership.matched(B, 1, false);
-    assertThat(ownership.waitsForRoom()).as("B is only slow").isFalse();
+    assertThat(ownership.waitsForCapacity()).as("B is only slow").isFalse();
   }
 
   @Test

@@ -96,7 +96,7 @@ class ReplicaLogTest {
   }
 
   @Test
-  void aTailThatConflictsIsCut() {
+  void aTailThatConflictsIsTruncated() {
     claimAndFill(1, 3);
     take(claim(2, first(A, B, C)));
     assertThat(take(append(2, at(1, 1), 0, data(2, 2, 1))))
@@ -137,7 +137,7 @@ class ReplicaLogTest {
   }
 
   @Test
-  void whatIsCommittedIsNeverCut() {
+  void whatIsCommittedIsNeverTruncated() {
     claimAndFill(1, 3);
     take(append(1, at(1, 3), 3));
     take(claim(2, first(A, B, C)));
@@ -146,36 +146,36 @@ class ReplicaLogTest {
   }
 
   @Test
-  void aCutBringsTheOlderListOfCopiesBack() {
+  void truncationRestoresTheOlderReplicaSet() {
     claimAndFill(1, 1);
-    take(append(1, at(1, 1), 0, Batch.copies(listed(1, 2, A, B))));
-    assertThat(replica.copies()).isEqualTo(listed(1, 2, A, B));
+    take(append(1, at(1, 1), 0, Batch.replicaSet(listed(1, 2, A, B))));
+    assertThat(replica.replicaSet()).isEqualTo(listed(1, 2, A, B));
     take(claim(2, first(A, B, C)));
     take(append(2, at(1, 1), 0, data(2, 2, 1)));
-    assertThat(replica.copies()).isEqualTo(first(A, B, C));
+    assertThat(replica.replicaSet()).isEqualTo(first(A, B, C));
   }
 
-  /** Found by the simulation, seed 1: a learner lost its list of copies when its log was cut. */
+  /** Found by the simulation, seed 1: a learner lost its replica set when its log was truncated. */
   @Test
-  void aLearnerKeepsTheListItCameWith() {
+  void aLearnerKeepsTheReplicaSetItCameWith() {
     take(claim(5, listed(5, 50, A, B, C, D)));
     take(append(5, LogPosition.ORIGIN, 0, data(1, 1, 2)));
-    assertThat(replica.copies()).isEqualTo(listed(5, 50, A, B, C, D));
+    assertThat(replica.replicaSet()).isEqualTo(listed(5, 50, A, B, C, D));
   }
 
-  /** Otherwise, a learner could bring back a list that was given up. */
+  /** Otherwise a learner could revive an abandoned replica set. */
   @Test
-  void aBarrierStatesTheListInForce() {
+  void aBarrierStatesTheCurrentReplicaSet() {
     take(claim(5, listed(5, 50, A, B, C, D)));
     take(claim(6, first(A, B, C)));
     take(append(6, LogPosition.ORIGIN, 0, Batch.barrier(listed(6, 1, A, B, C))));
-    assertThat(replica.copies()).isEqualTo(listed(6, 1, A, B, C));
+    assertThat(replica.replicaSet()).isEqualTo(listed(6, 1, A, B, C));
   }
 
   @Test
   void eventsReplayedGiveTheSameState() {
     claimAndFill(1, 3);
-    take(append(1, at(1, 3), 0, Batch.copies(listed(1, 4, A, B))));
+    take(append(1, at(1, 3), 0, Batch.replicaSet(listed(1, 4, A, B))));
     take(claim(2, first(A, B, C)));
     take(append(2, at(1, 2), 0, Batch.barrier(listed(2, 3, A, B, C))));
     ReplicaLog replayed = new ReplicaLog();
@@ -184,14 +184,14 @@ class ReplicaLogTest {
   }
 
   @Test
-  void aReplicaWithoutAClaimExistsNotAndRefuses() {
+  void anUnclaimedReplicaDoesNotExistAndRefuses() {
     assertThat(replica.exists()).isFalse();
     assertThat(take(append(1, LogPosition.ORIGIN, 0, data(1, 1, 1))))
         .isEqualTo(new AppendRefused(epoch(1), Epoch.NONE));
   }
 
   @Test
-  void aCopyIsClosedOnceItsEndIsCommitted() {
+  void aReplicaIsClosedOnceItsEndIsCommitted() {
     claimAndFill(1, 2);
     take(append(1, at(1, 2), 2, Batch.seal(at(1, 3))));
     take(append(1, at(1, 3), 3, Batch.next(at(1, 4))));
@@ -209,7 +209,7 @@ class ReplicaLogTest {
   }
 
   @Test
-  void anEndThatIsCutOffEndsNothing() {
+  void aTruncatedSealDoesNotCloseTheChunk() {
     claimAndFill(1, 2);
     take(append(1, at(1, 2), 2, Batch.seal(at(1, 3)), Batch.next(at(1, 4))));
     take(claim(2, first(A, B, C)));

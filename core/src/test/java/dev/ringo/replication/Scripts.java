@@ -33,17 +33,17 @@ final class Scripts {
     return new Epoch(number, 7);
   }
 
-  static CopiesAt first(ReplicaId... members) {
+  static ReplicaSetAt first(ReplicaId... members) {
     return listed(1, 0, members);
   }
 
-  static CopiesAt listed(int epoch, long index, ReplicaId... members) {
+  static ReplicaSetAt listed(int epoch, long index, ReplicaId... members) {
     LogPosition position = new LogPosition(epoch(epoch), index);
-    return new CopiesAt(position, new Copies(List.of(members)), LogPosition.ORIGIN);
+    return new ReplicaSetAt(position, new ReplicaSet(List.of(members)), LogPosition.ORIGIN);
   }
 
-  static Claim claim(int epoch, CopiesAt copies) {
-    return new Claim(A, epoch(epoch), INFO, copies);
+  static Claim claim(int epoch, ReplicaSetAt replicas) {
+    return new Claim(A, epoch(epoch), INFO, replicas);
   }
 
   /** Returns entries with the ids {@code first}, {@code first + 1} and so on. */
@@ -76,11 +76,11 @@ final class Scripts {
     return log;
   }
 
-  static Granted granted(int epoch, EpochRuns log, CopiesAt copies) {
-    return granted(epoch, 0, log, copies);
+  static Granted granted(int epoch, EpochRuns log, ReplicaSetAt replicas) {
+    return granted(epoch, 0, log, replicas);
   }
 
-  static Granted granted(int epoch, int round, EpochRuns log, CopiesAt copies) {
-    return new Granted(epoch(epoch), round, log, copies, 0, ChunkEnd.NONE);
+  static Granted granted(int epoch, int round, EpochRuns log, ReplicaSetAt replicas) {
+    return new Granted(epoch(epoch), round, log, replicas, 0, ChunkEnd.NONE);
   }
 }

@@ -22,99 +22,99 @@ class SurveyTest {
 
   private ChunkInfo info = INFO;
 
-  private void has(ReplicaId member, CopiesAt copies, int promised) {
-    Found found = new Found(info, copies, epoch(promised));
-    survey.answered(member, new Answer(member, Optional.of(found), Epoch.NONE));
+  private void has(ReplicaId member, ReplicaSetAt replicas, int promised) {
+    Found found = new Found(info, replicas, epoch(promised));
+    survey.onReply(member, new Answer(member, Optional.of(found), Epoch.NONE));
   }
 
   private void hasNot(ReplicaId member, Epoch promised) {
-    survey.answered(member, new Answer(member, Optional.empty(), promised));
+    survey.onReply(member, new Answer(member, Optional.empty(), promised));
   }
 
   @Test
-  void aListIsFoundOnceItsMajorityAnswered() {
+  void aReplicaSetIsFoundOnceItsMajorityAnswered() {
     has(A, first(A, B, C), 2);
     assertThat(survey.found()).isEmpty();
     hasNot(D, Epoch.NONE);
     assertThat(survey.found()).isEmpty();
     has(B, first(A, B, C), 3);
-    assertThat(survey.found()).map(Found::copies).contains(first(A, B, C));
+    assertThat(survey.found()).map(Found::replicaSet).contains(first(A, B, C));
     assertThat(survey.highestEpoch()).isEqualTo(epoch(3));
   }
 
   @Test
-  void theNewestListCounts() {
+  void theNewestReplicaSetCounts() {
     has(A, first(A, B, C), 1);
     has(D, listed(2, 7, B, C, D), 2);
     assertThat(survey.found()).isEmpty();
     has(C, first(A, B, C), 1);
-    assertThat(survey.found()).map(Found::copies).contains(listed(2, 7, B, C, D));
+    assertThat(survey.found()).map(Found::replicaSet).contains(listed(2, 7, B, C, D));
   }
 
   @Test
-  void aLongerListThatATableHasMovedAwayFromDoesNotCount() {
+  void aLongerReplicaSetThatATableHasMovedAwayFromDoesNotCount() {
     info = ChunkInfo.ofTable(INFO.domain(), 0, 0, 4);
     has(A, first(A, B, C), 1);
     has(B, listed(1, 5, B, C), 1);
     has(D, listed(1, 9, D), 1);
-    assertThat(survey.found()).map(Found::copies).contains(listed(1, 9, D));
+    assertThat(survey.found()).map(Found::replicaSet).contains(listed(1, 9, D));
   }
 
   @Test
-  void aLastCopyOfAnotherCreationDoesNotBlockATable() {
+  void aLastReplicaOfAnotherCreationDoesNotBlockATable() {
     info = ChunkInfo.ofTable(INFO.domain(), 0, 1, 4);
     has(A, listed(7, 1, A, D), 7);
     has(B, first(B, C), 1);
     has(C, first(B, C), 1);
     hasNot(D, Epoch.NONE);
-    assertThat(survey.found()).map(Found::copies).contains(first(B, C));
+    assertThat(survey.found()).map(Found::replicaSet).contains(first(B, C));
     assertThat(survey.holders()).containsExactlyInAnyOrder(B, C);
   }
 
   @Test
-  void allCopiesOfADomainThatTwoPartsCreatedAreClaimed() {
+  void allReplicasOfADomainThatTwoPartsCreatedAreClaimed() {
     has(A, listed(2, 1, A), 2);
     has(B, first(B, C), 1);
     has(C, first(B, C), 1);
-    assertThat(survey.found()).map(Found::copies).contains(listed(2, 1, A));
+    assertThat(survey.found()).map(Found::replicaSet).contains(listed(2, 1, A));
     assertThat(survey.holders()).containsExactlyInAnyOrder(A, B, C);
   }
 
   @Test
-  void aChunkIsNowhereOnlyIfAllMembersSaySo() {
+  void aChunkIsNotFoundOnlyIfAllMembersSaySo() {
     hasNot(A, Epoch.NONE);
     hasNot(B, Epoch.NONE);
     hasNot(C, epoch(4));
-    assertThat(survey.nowhere()).isFalse();
+    assertThat(survey.isNotFound()).isFalse();
     assertThat(survey.awaited()).containsExactly(D);
     hasNot(D, Epoch.NONE);
-    assertThat(survey.nowhere()).isTrue();
+    assertThat(survey.isNotFound()).isTrue();
     assertThat(survey.highestEpoch()).isEqualTo(epoch(4));
     assertThat(survey.replicas()).containsExactlyInAnyOrder(A, B, C, D);
   }
 
   @Test
-  void aListWithoutAnAnswerFromItsMajorityIsNotClaimed() {
+  void aReplicaSetWithoutAReplyFromItsMajorityIsNotClaimed() {
     has(A, first(A, B, C), 1);
     hasNot(D, Epoch.NONE);
     assertThat(survey.found()).isEmpty();
-    assertThat(survey.nowhere()).isFalse();
+    assertThat(survey.isNotFound()).isFalse();
   }
 
   @Test
-  void onceAllHaveAnsweredTheNewestListIsFoundWhoeverIsLeftOfIt() {
+  void onceAllHaveAnsweredTheNewestReplicaSetIsFoundWhoeverIsLeftOfIt() {
     has(A, first(A, B, C), 1);
     hasNot(B, Epoch.NONE);
     hasNot(C, Epoch.NONE);
-    survey.answered(B, new Answer(Scripts.replica(9), Optional.empty(), Epoch.NONE));
+    survey.onReply(B, new Answer(Scripts.replica(9), Optional.empty(), Epoch.NONE));
     hasNot(D, Epoch.NONE);
-    assertThat(survey.found()).map(Found::copies).contains(first(A, B, C));
+    assertThat(survey.found()).map(Found::replicaSet).contains(first(A, B, C));
   }
 
   @Test
   void withoutAnyAnswerNothingIsKnown() {
     Survey ofNobody = new Survey(List.of());
-    assertThat(ofNobody.nowhere()).isFalse();
+    assertThat(ofNobody.isNotFound()).isFalse();
     assertThat(ofNobody.highestEpoch()).isEqualTo(Epoch.NONE);
   }
 }

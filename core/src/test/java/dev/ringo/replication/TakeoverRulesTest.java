@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.replication.Survey.Answer;
 import dev.ringo.replication.Survey.Found;
 import dev.ringo.replication.Takeover.Claimable;
-import dev.ringo.replication.Takeover.NotYet;
-import dev.ringo.replication.Takeover.Nowhere;
+import dev.ringo.replication.Takeover.NotFound;
+import dev.ringo.replication.Takeover.Pending;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The takeover of a chunk with one copy, on the first of two nodes. */
+/** The takeover of a chunk with one replica, on the first of two nodes. */
 final class TakeoverRulesTest {
 
   private static final NodeId ONE = NodeId.parse("%032x".formatted(1));
   private static final NodeId TWO = NodeId.parse("%032x".formatted(2));
-  private static final ReplicaId COPY = new ReplicaId(ONE, 7, 1);
+  private static final ReplicaId REPLICA = new ReplicaId(ONE, 7, 1);
   private static final Epoch CREATION = new Epoch(1, 1);
   private static final ChunkInfo INFO = new ChunkInfo(DomainName.of("d"), 0, 0, false, false, 1);
 
@@ -68,13 +68,13 @@ final class TakeoverRulesTest {
 
   private Takeover.Finding nothingOn(NodeId node, Epoch promised) {
     Answer answer = new Answer(new ReplicaId(node, 7, 0), Optional.empty(), promised);
-    return takeover.answered(last().survey(), answer);
+    return takeover.onReply(last().survey(), answer);
   }
 
-  private Takeover.Finding copyOn(ReplicaId copy) {
-    CopiesAt list = CopiesAt.first(CREATION, new Copies(List.of(COPY)));
+  private Takeover.Finding replicaOn(ReplicaId replica) {
+    ReplicaSetAt list = ReplicaSetAt.first(CREATION, new ReplicaSet(List.of(REPLICA)));
     Found found = new Found(INFO, list, CREATION);
-    return takeover.answered(last().survey(), new Answer(copy, Optional.of(found), Epoch.NONE));
+    return takeover.onReply(last().survey(), new Answer(replica, Optional.of(found), Epoch.NONE));
   }
 
   private Question last() {
@@ -82,28 +82,28 @@ final class TakeoverRulesTest {
   }
 
   @Test
-  void aFirstClaimMayNotGoOnFromLessThanAMajority() {
+  void aFirstClaimMayNotContinueFromLessThanAMajority() {
     takeover.survey(Optional.empty());
     assertThat(asked).extracting(Question::epoch).containsOnly(Optional.empty());
-    assertThat(copyOn(COPY)).isInstanceOf(NotYet.class);
+    assertThat(replicaOn(REPLICA)).isInstanceOf(Pending.class);
     Claimable claim = (Claimable) nothingOn(TWO, Epoch.NONE);
     assertThat(claim.mayForce()).isFalse();
-    assertThat(claim.others()).containsExactly(COPY);
+    assertThat(claim.others()).containsExactly(REPLICA);
     assertThat(takeover.forceIf(false)).isFalse();
     assertThat(takeover.forceIf(true)).isTrue();
   }
 
   @Test
-  void beforeAClaimMayDoSoAllOtherNodesPromiseItsEpoch() {
+  void aForcedClaimNeedsReservationsFromAllOtherNodes() {
     takeover.force();
     takeover.survey(Optional.empty());
     Epoch promised = last().epoch().orElseThrow();
-    copyOn(COPY);
-    // The node has promised a higher epoch to another owner.
-    assertThat(nothingOn(TWO, promised.next(9))).isInstanceOf(NotYet.class);
+    replicaOn(REPLICA);
+    // The node has granted a higher epoch to another owner.
+    assertThat(nothingOn(TWO, promised.next(9))).isInstanceOf(Pending.class);
     Epoch higher = last().epoch().orElseThrow();
     assertThat(higher).isGreaterThan(promised.next(9));
-    copyOn(COPY);
+    replicaOn(REPLICA);
     Claimable claim = (Claimable) nothingOn(TWO, higher);
     assertThat(claim.mayForce()).isTrue();
     assertThat(claim.epoch()).isEqualTo(higher);
@@ -111,47 +111,47 @@ final class TakeoverRulesTest {
 
   /** Found by the simulation, seed 300741220: futile claims followed each other. */
   @Test
-  void afterAClaimInVainNodesThatCannotBeReachedAreWaitedForToo() {
+  void afterAFailedClaimUnreachableNodesAreAwaitedToo() {
     areReachable = false;
     takeover.survey(Optional.empty());
-    assertThat(copyOn(COPY)).isInstanceOf(Claimable.class);
+    assertThat(replicaOn(REPLICA)).isInstanceOf(Claimable.class);
     assertThat(takeover.forceIf(true)).isFalse();
     takeover.force();
     takeover.survey(Optional.empty());
-    assertThat(copyOn(COPY)).isInstanceOf(NotYet.class);
+    assertThat(replicaOn(REPLICA)).isInstanceOf(Pending.class);
   }
 
-  /** The other node may have a copy that went on alone, with acknowledged values. */
+  /** The other node may have a replica that continued alone, with acknowledged values. */
   @Test
-  void aWaitThatWasBrokenOffBeginsAnew() {
+  void aWaitThatWasBrokenOffBeginsAgain() {
     takeover.survey(Optional.empty());
-    assertThat(copyOn(COPY)).isInstanceOf(NotYet.class);
+    assertThat(replicaOn(REPLICA)).isInstanceOf(Pending.class);
     takeover.stop();
     now = 100;
     takeover.survey(Optional.empty());
-    assertThat(copyOn(COPY)).isInstanceOf(NotYet.class);
+    assertThat(replicaOn(REPLICA)).isInstanceOf(Pending.class);
     for (; now < 110; now++) {
-      assertThat(takeover.tick(Optional.empty())).isInstanceOf(NotYet.class);
+      assertThat(takeover.tick(Optional.empty())).isInstanceOf(Pending.class);
     }
     assertThat(takeover.tick(Optional.empty())).isInstanceOf(Claimable.class);
   }
 
   @Test
-  void onlyClaimsThatKeepFailingAtOnceWaitForThePause() {
+  void onlyRapidlyFailingClaimsBackOff() {
     areReachable = false;
     // The first claims, and those after a claim that lasted.
     for (now = 0; now <= 10; now += 10) {
       for (int claim = 0; claim < 6; claim++) {
         takeover.survey(Optional.empty());
-        assertThat(copyOn(COPY)).isInstanceOf(Claimable.class);
+        assertThat(replicaOn(REPLICA)).isInstanceOf(Claimable.class);
       }
       takeover.survey(Optional.empty());
       takeover.tick(Optional.empty());
-      assertThat(copyOn(COPY)).isInstanceOf(NotYet.class);
+      assertThat(replicaOn(REPLICA)).isInstanceOf(Pending.class);
     }
     now = 15;
     takeover.tick(Optional.empty());
-    assertThat(copyOn(COPY)).isInstanceOf(Claimable.class);
+    assertThat(replicaOn(REPLICA)).isInstanceOf(Claimable.class);
   }
 
   @Test
@@ -161,13 +161,15 @@ final class TakeoverRulesTest {
     nothingOn(ONE, promised);
     Claimable claim = (Claimable) nothingOn(TWO, promised);
     assertThat(claim.epoch()).isEqualTo(promised);
-    assertThat(claim.copies().copies().members()).extracting(ReplicaId::node).containsExactly(TWO);
+    assertThat(claim.replicaSet().replicas().members())
+        .extracting(ReplicaId::node)
+        .containsExactly(TWO);
   }
 
   @Test
-  void aChunkThatNobodyCreatesIsNowhere() {
+  void aChunkThatNobodyCreatesIsNotFound() {
     takeover.survey(Optional.empty());
     nothingOn(ONE, Epoch.NONE);
-    assertThat(nothingOn(TWO, Epoch.NONE)).isInstanceOf(Nowhere.class);
+    assertThat(nothingOn(TWO, Epoch.NONE)).isInstanceOf(NotFound.class);
   }
 }

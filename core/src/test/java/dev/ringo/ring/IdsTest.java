@@ -48,7 +48,7 @@ class IdsTest {
 
   /** Somebody may have copied a directory beside the other. */
   @Test
-  void onlyADirectoryWithTheNameOfItsChunkIsACopy() {
+  void onlyADirectoryWithTheNameOfItsChunkIsAReplica() {
     String name = ChunkId.of(0, DomainName.of("D")).directoryName();
     assertThat(ChunkId.ofDirectory(name)).contains(ChunkId.of(0, DomainName.of("D")));
     for (String other : List.of(name + "-old", name.toLowerCase(Locale.ROOT), "rdomain-", "x")) {

@@ -14,14 +14,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The balance of the ring, and the number of copies that a change of the members moves, over random
- * rings of 3 to 100 nodes with 64 tokens each. docs/decisions/0003-ring.md has the results.
+ * The balance of the ring, and the number of replicas that a change of the members moves, over
+ * random rings of 3 to 100 nodes with 64 tokens each. docs/decisions/0003-ring.md has the results.
  */
 class RingBalanceTest {
 
   private static final int RINGS = 200;
   private static final int TOKENS = 64;
-  private static final int COPIES = 3;
+  private static final int REPLICAS = 3;
 
   /** A ring with and without one of its nodes, for the effects of a leave or a join. */
   private record Change(Ring with, Ring without) {
@@ -48,17 +48,17 @@ class RingBalanceTest {
           shards().mapToDouble(s -> with.ownerOf(s).equals(without.ownerOf(s)) ? 0 : 1).sum());
     }
 
-    /** Returns the copies that a change creates, as a multiple of the fair share of one node. */
-    double movedCopies() {
-      return inFairShares(shards().mapToDouble(s -> newCopies(placement(s))).sum() / COPIES);
+    /** Returns the replicas that a change creates, as a multiple of the fair share of one node. */
+    double movedReplicas() {
+      return inFairShares(shards().mapToDouble(s -> newReplicas(placement(s))).sum() / REPLICAS);
     }
 
     private Placement placement(int shard) {
       ChunkId chunk = new ChunkId(ChunkId.startOfShard(shard));
-      return new Placement(with.placement(chunk, COPIES), without.placement(chunk, COPIES));
+      return new Placement(with.placement(chunk, REPLICAS), without.placement(chunk, REPLICAS));
     }
 
-    private static int newCopies(Placement placement) {
+    private static int newReplicas(Placement placement) {
       Set<NodeId> more = new HashSet<>(placement.with());
       placement.without().forEach(more::remove);
       return more.size();
@@ -76,7 +76,7 @@ class RingBalanceTest {
           .mapToObj(ring -> Change.random(3 + new Random(ring).nextInt(98), ring))
           .toList();
 
-  /** Returns the value that 95 of 100 rings do not exceed. */
+  /** Returns the 95th percentile over the rings. */
   private static double percentile95(ToDoubleFunction<Change> figure) {
     double[] figures = CHANGES.stream().mapToDouble(figure).sorted().toArray();
     return figures[RINGS * 95 / 100 - 1];
@@ -109,7 +109,7 @@ class RingBalanceTest {
   }
 
   @Test
-  void aNodeThatJoinsOrLeavesMovesAtMostTwoFairSharesOfTheCopies() {
-    assertThat(percentile95(Change::movedCopies)).isLessThanOrEqualTo(2.0);
+  void aNodeThatJoinsOrLeavesMovesAtMostTwoFairSharesOfTheReplicas() {
+    assertThat(percentile95(Change::movedReplicas)).isLessThanOrEqualTo(2.0);
   }
 }

@@ -43,17 +43,17 @@ class RingTest {
   }
 
   @Property(tries = 50)
-  void copiesAreOnDistinctNodesTheOwnerFirstAndOtherHostsNext(
+  void replicasAreOnDistinctNodesTheOwnerFirstAndOtherHostsNext(
       @ForAll @IntRange(min = 1, max = 12) int nodes,
       @ForAll @IntRange(min = 1, max = 5) int hosts,
-      @ForAll @IntRange(min = 1, max = 6) int copies,
+      @ForAll @IntRange(min = 1, max = 6) int replicas,
       @ForAll long seed) {
     Map<NodeId, String> members = members(nodes, hosts, seed);
     Ring ring = Ring.of(members, TOKENS);
     int allHosts = new HashSet<>(members.values()).size();
     for (ChunkId chunk : someChunks()) {
-      List<NodeId> placed = ring.placement(chunk, copies);
-      assertThat(placed).hasSize(Math.min(copies, nodes)).doesNotHaveDuplicates();
+      List<NodeId> placed = ring.placement(chunk, replicas);
+      assertThat(placed).hasSize(Math.min(replicas, nodes)).doesNotHaveDuplicates();
       assertThat(placed.get(0)).isEqualTo(ring.ownerOf(chunk.shard()));
       List<String> first =
           placed.subList(0, Math.min(placed.size(), allHosts)).stream().map(members::get).toList();
@@ -134,7 +134,7 @@ class RingTest {
   }
 
   @Property(tries = 20)
-  void morePlacesBeginWithFewer(
+  void aLongerPlacementExtendsAShorterOne(
       @ForAll @IntRange(min = 1, max = 30) int nodes,
       @ForAll @IntRange(min = 1, max = 30) int hosts,
       @ForAll long seed) {
@@ -144,8 +144,8 @@ class RingTest {
     for (ChunkId chunk : someChunks()) {
       List<NodeId> all = ring.placement(chunk, nodes);
       assertThat(all).hasSize(nodes).doesNotHaveDuplicates();
-      for (int copies = 1; copies <= nodes; copies++) {
-        assertThat(other.placement(chunk, copies)).isEqualTo(all.subList(0, copies));
+      for (int replicas = 1; replicas <= nodes; replicas++) {
+        assertThat(other.placement(chunk, replicas)).isEqualTo(all.subList(0, replicas));
       }
     }
   }

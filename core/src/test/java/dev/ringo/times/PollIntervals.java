@@ -8,7 +8,7 @@ import org.junit.platform.launcher.TestPlan;
 
 /**
  * Listener that has tests check an awaited condition at growing intervals. Many conditions ask all
- * nodes, and would take much of the processors' time in a long wait.
+ * nodes, and would use a lot of CPU time in a long wait.
  */
 public final class PollIntervals implements TestExecutionListener {
 

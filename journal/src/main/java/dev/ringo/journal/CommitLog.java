@@ -15,12 +15,12 @@ import java.util.concurrent.Executor;
 
 /**
  * The write-ahead log of all data files: one write and one fsync for many files. After a crash, its
- * records are written to the data files again. These are the redo records of ARIES (Mohan et al.,
- * 1992), reduced to what files need that are only appended to.
+ * records are replayed into the data files. These are the redo records of ARIES (Mohan et al.,
+ * 1992), reduced to what append-only files need.
  *
- * <p>Two files take turns. While one receives records, the data files named in the other are
- * synced. Neither ever gets shorter, because an fsync costs less if the length of a file stays the
- * same. Used by one thread, the committer.
+ * <p>Two segment files alternate. While one receives records, the data files named in the other are
+ * synced. Neither ever shrinks, because an fsync costs less if the length of a file stays the same.
+ * Used by one thread, the committer.
  *
  * <pre>
  *   commit-0  | generation 7, records ...          |   receives records
@@ -29,57 +29,57 @@ import java.util.concurrent.Executor;
  */
 final class CommitLog implements AutoCloseable {
 
-  private static final class Half {
+  private static final class Segment {
     final FileChannel channel;
     final Set<DataFile> written = new HashSet<>();
-    CompletableFuture<Void> onDisk = CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> synced = CompletableFuture.completedFuture(null);
 
-    Half(FileChannel channel) {
+    Segment(FileChannel channel) {
       this.channel = channel;
     }
   }
 
-  /** Bytes that one write overwrites. */
-  private static final int ZEROS = 256 * 1024;
+  /** Size of each write when a segment is zeroed. */
+  private static final int ZERO_FILL_BYTES = 256 * 1024;
 
   private final Path root;
   private final long limit;
   private final Executor checkpointer;
-  private final List<Half> halves;
+  private final List<Segment> segments;
   private int active;
   private long generation;
   private long end;
   private boolean hasFailed;
 
   private CommitLog(
-      Path root, long limit, Executor checkpointer, List<Half> halves, long generation) {
+      Path root, long limit, Executor checkpointer, List<Segment> segments, long generation) {
     this.root = root;
     this.limit = limit;
     this.checkpointer = checkpointer;
-    this.halves = halves;
+    this.segments = segments;
     this.generation = generation;
   }
 
-  /** Writes the log's records to the data files that lack them, and then opens the log. */
+  /** Replays missing records into the data files, then opens the log. */
   static CommitLog open(Path root, long limit, Executor checkpointer) throws IOException {
     Redo.run(root);
-    Half first = new Half(openHalf(root, 0));
-    Half second = new Half(openHalf(root, 1));
+    Segment first = new Segment(openSegment(root, 0));
+    Segment second = new Segment(openSegment(root, 1));
     Disk.forceDirectory(root);
     long firstGeneration = Redo.generationOf(first.channel);
     long secondGeneration = Redo.generationOf(second.channel);
-    // The older one is used first: it may have writes that failed, and the newer one those that
-    // took their places.
-    List<Half> halves =
+    // Reuse the older segment first: it may contain failed writes that records in the newer one
+    // supersede.
+    List<Segment> segments =
         secondGeneration < firstGeneration ? List.of(second, first) : List.of(first, second);
-    empty(halves.get(0).channel);
+    invalidate(segments.get(0).channel);
     // Above any generation of which an interrupted start may have left incomplete records.
     long last = Math.max(firstGeneration, secondGeneration);
     long generation = Math.max(last + 1, System.currentTimeMillis() << 10);
-    return new CommitLog(root, limit, checkpointer, halves, generation);
+    return new CommitLog(root, limit, checkpointer, segments, generation);
   }
 
-  static FileChannel openHalf(Path root, int number) throws IOException {
+  static FileChannel openSegment(Path root, int number) throws IOException {
     return FileChannel.open(
         Redo.pathOf(root, number),
         StandardOpenOption.CREATE,
@@ -96,80 +96,83 @@ final class CommitLog implements AutoCloseable {
       length += part.remaining();
     }
     if (hasFailed || (end > 0 && end + length > limit)) {
-      takeTheOtherHalf();
+      switchSegment();
       append(records);
       return;
     }
     // A failed write may leave whole records, so the next one needs a higher generation.
     hasFailed = true;
-    Half half = halves.get(active);
-    records.forEach(record -> half.written.add(record.file()));
-    half.channel.position(end);
+    Segment segment = segments.get(active);
+    records.forEach(record -> segment.written.add(record.file()));
+    segment.channel.position(end);
     long written = 0;
     while (written < length) {
-      written += half.channel.write(bytes);
+      written += segment.channel.write(bytes);
     }
-    half.channel.force(false);
+    segment.channel.force(false);
     end += length;
     hasFailed = false;
   }
 
-  private void takeTheOtherHalf() throws IOException {
+  private void switchSegment() throws IOException {
     int other = 1 - active;
-    Half next = halves.get(other);
-    awaitOnDisk(next);
-    empty(next.channel);
+    Segment next = segments.get(other);
+    awaitSynced(next);
+    invalidate(next.channel);
     next.written.clear();
-    Half full = halves.get(active);
+    Segment full = segments.get(active);
     Set<DataFile> files = Set.copyOf(full.written);
-    full.onDisk = CompletableFuture.runAsync(() -> forceAll(files), checkpointer);
+    full.synced = CompletableFuture.runAsync(() -> forceAll(files), checkpointer);
     active = other;
     generation++;
     end = 0;
     hasFailed = false;
   }
 
-  /** Overwrites half 0 or 1 once its data files are synced. Records go to the other meanwhile. */
+  /** Zeroes segment 0 or 1 once its data files are synced. Records go to the other meanwhile. */
   CompletableFuture<Void> clear(int number) throws IOException {
-    Half full = halves.get(number);
+    Segment full = segments.get(number);
     if (number == active) {
-      takeTheOtherHalf();
-    } else if (full.onDisk.isCompletedExceptionally()) {
-      awaitOnDisk(full);
+      switchSegment();
+    } else if (full.synced.isCompletedExceptionally()) {
+      awaitSynced(full);
     }
-    full.onDisk = full.onDisk.thenRunAsync(() -> overwrite(full.channel), checkpointer);
-    return full.onDisk;
+    full.synced = full.synced.thenRunAsync(() -> overwrite(full.channel), checkpointer);
+    return full.synced;
   }
 
-  /** Without its first record a half counts as empty, whatever else is still there. */
-  private static void empty(FileChannel half) throws IOException {
-    int length = (int) Math.min(CommitRecord.HEAD, half.size());
-    Disk.writeAll(half, 0, ByteBuffer.allocate(length));
-    half.force(false);
+  /** A segment without its first record counts as empty, whatever else it contains. */
+  private static void invalidate(FileChannel segment) throws IOException {
+    int length = (int) Math.min(CommitRecord.HEAD, segment.size());
+    Disk.writeAll(segment, 0, ByteBuffer.allocate(length));
+    segment.force(false);
   }
 
-  private static void overwrite(FileChannel half) {
+  private static void overwrite(FileChannel segment) {
     try {
-      empty(half);
-      long size = half.size();
-      for (long place = 0; place < size; place += ZEROS) {
-        int length = (int) Math.min(ZEROS, size - place);
-        Disk.writeAll(half, place, ByteBuffer.allocate(length));
+      invalidate(segment);
+      long size = segment.size();
+      for (long offset = 0; offset < size; offset += ZERO_FILL_BYTES) {
+        int length = (int) Math.min(ZERO_FILL_BYTES, size - offset);
+        Disk.writeAll(segment, offset, ByteBuffer.allocate(length));
       }
-      half.force(false);
+      segment.force(false);
     } catch (IOException e) {
       throw new CompletionException(e);
     }
   }
 
-  /** Waits for a half's data files. Rewrites them if an fsync failed, as it may have lost data. */
-  private void awaitOnDisk(Half half) throws IOException {
+  /**
+   * Waits for a segment's data files to be synced. Rewrites them if an fsync failed, as it may have
+   * lost data.
+   */
+  private void awaitSynced(Segment segment) throws IOException {
     try {
-      half.onDisk.join();
+      segment.synced.join();
     } catch (CompletionException e) {
-      Redo.runAgain(root);
-      halves.forEach(both -> both.written.forEach(DataFile::wasWrittenAgain));
-      half.onDisk = CompletableFuture.completedFuture(null);
+      Redo.rewriteAll(root);
+      segments.forEach(both -> both.written.forEach(DataFile::markRewritten));
+      segment.synced = CompletableFuture.completedFuture(null);
     }
   }
 
@@ -185,8 +188,8 @@ final class CommitLog implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (Half half : halves) {
-      half.channel.close();
+    for (Segment segment : segments) {
+      segment.channel.close();
     }
   }
 }

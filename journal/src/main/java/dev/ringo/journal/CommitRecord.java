@@ -9,13 +9,13 @@ import java.util.zip.CRC32;
 /**
  * Bytes that are appended to a data file. {@code docs/disk-format.md} specifies the format.
  *
- * @param place the position of the bytes in the data file
+ * @param offset the position of the bytes in the data file
  */
-record CommitRecord(DataFile file, long place, ByteBuffer bytes) {
+record CommitRecord(DataFile file, long offset, ByteBuffer bytes) {
 
   static final int MAGIC = 0x52c0441d;
 
-  /** Magic number, CRC, generation, id of the file, place, and the lengths of name and bytes. */
+  /** Magic number, CRC, generation, id of the file, offset, and the lengths of name and bytes. */
   static final int HEAD = 2 * Integer.BYTES + 3 * Long.BYTES + 2 * Integer.BYTES;
 
   /** The offset of the first byte that the CRC covers. */
@@ -24,7 +24,7 @@ record CommitRecord(DataFile file, long place, ByteBuffer bytes) {
   Stream<ByteBuffer> encoded(long generation) {
     byte[] name = file.directoryName().getBytes(StandardCharsets.UTF_8);
     ByteBuffer head = ByteBuffer.allocate(HEAD + name.length).order(ByteOrder.LITTLE_ENDIAN);
-    head.putInt(MAGIC).putInt(0).putLong(generation).putLong(file.id()).putLong(place);
+    head.putInt(MAGIC).putInt(0).putLong(generation).putLong(file.id()).putLong(offset);
     head.putInt(name.length).putInt(bytes.remaining()).put(name).flip();
     CRC32 crc = new CRC32();
     crc.update(head.duplicate().position(CRC_FROM));

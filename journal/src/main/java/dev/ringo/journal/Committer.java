@@ -21,19 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only thread that writes events. It writes all waiting requests at once: first to the commit
- * log, with one fsync, then to the data files.
+ * The only thread that writes events. It writes all waiting requests as a group commit: first to
+ * the commit log, with one fsync, then to the data files.
  *
  * <pre>
- *   requests ──> frames, with their places ──> commit log, fsync ──> data files ──> answers
+ *   requests ──> frames, with their offsets ──> commit log, fsync ──> data files ──> replies
  * </pre>
  *
  * <p>A persistent actor writes one event after the other, so the queue is never much longer than
- * there are persistent actors.
+ * the number of persistent actors.
  */
 final class Committer implements AutoCloseable {
 
-  record Event(List<byte[]> entries, Trailer trailer, Optional<EntrySerializer.Placed> placed) {}
+  record Event(
+      List<byte[]> entries, Trailer trailer, Optional<EntrySerializer.OffsetAware> placed) {}
 
   private sealed interface Request {
     DataFile file();
@@ -53,14 +54,14 @@ final class Committer implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private record Placed(Request request, long place, ByteBuffer bytes) {}
+  private record PositionedWrite(Request request, long position, ByteBuffer bytes) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
 
-  /** Approximate limit for the bytes of entries in one round. */
-  private static final long MOST_AT_ONCE = 8 * 1024 * 1024;
+  /** Soft limit on the entry bytes in one batch. */
+  private static final long MAX_BATCH_BYTES = 8 * 1024 * 1024;
 
-  private static final String THE_LOG = "the commit log";
+  private static final String COMMIT_LOG_NAME = "the commit log";
 
   private final Optional<CommitLog> log;
   private final int openFiles;
@@ -81,7 +82,7 @@ final class Committer implements AutoCloseable {
     thread.start();
   }
 
-  /** Writes events, all or none. After a failure, they may or may not be there later. */
+  /** Writes events atomically. After a failure, they may or may not have been persisted. */
   CompletableFuture<Void> write(DataFile file, List<Event> events) {
     return add(new Write(file, events, new CompletableFuture<>()));
   }
@@ -100,14 +101,14 @@ final class Committer implements AutoCloseable {
     queue.add(new Task(null, step, new CompletableFuture<>()));
   }
 
-  /** Overwrites both halves of the log, one after the other. */
+  /** Zeroes both log segments, one after the other. */
   CompletableFuture<Void> clearLog() {
     return log.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : clearHalf(0).thenCompose(done -> clearHalf(1));
+        : clearSegment(0).thenCompose(done -> clearSegment(1));
   }
 
-  private CompletableFuture<Void> clearHalf(int number) {
+  private CompletableFuture<Void> clearSegment(int number) {
     AtomicReference<CompletableFuture<Void>> cleared = new AtomicReference<>();
     return run(() -> cleared.set(log.get().clear(number))).thenCompose(done -> cleared.get());
   }
@@ -123,13 +124,13 @@ final class Committer implements AutoCloseable {
       try {
         requests.add(queue.take());
       } catch (InterruptedException e) {
-        // Only the close of the journal ends this thread.
+        // Only closing the journal stops this thread.
         continue;
       }
       addWaiting(requests);
       writeFailures.begin(System.nanoTime());
       try {
-        round(requests);
+        commitBatch(requests);
       } catch (Throwable e) {
         // The waiting requests get the failure, and the thread continues with the next ones.
         LOG.error("a write to the journal failed", e);
@@ -140,7 +141,7 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  /** Adds waiting requests up to a limit of bytes, because a round holds them in memory twice. */
+  /** Adds waiting requests up to a size limit, because a batch holds them in memory twice. */
   private void addWaiting(List<Request> requests) {
     long bytes = lengthOf(requests.get(0));
     Request next = requests.get(0) instanceof Delete ? null : queue.poll();
@@ -148,7 +149,7 @@ final class Committer implements AutoCloseable {
       requests.add(next);
       bytes += lengthOf(next);
       // A deletion may replace the data file; later requests must go to the new one.
-      boolean ends = next instanceof Delete || bytes >= MOST_AT_ONCE;
+      boolean ends = next instanceof Delete || bytes >= MAX_BATCH_BYTES;
       next = ends ? null : queue.poll();
     }
   }
@@ -162,9 +163,9 @@ final class Committer implements AutoCloseable {
         : 0;
   }
 
-  private void round(List<Request> requests) {
-    List<Placed> placed = place(requests);
-    if (!placed.isEmpty() && isLogged(placed)) {
+  private void commitBatch(List<Request> requests) {
+    List<PositionedWrite> placed = position(requests);
+    if (!placed.isEmpty() && appendToLog(placed)) {
       writeToFiles(placed);
     }
     for (Request request : requests) {
@@ -173,7 +174,7 @@ final class Committer implements AutoCloseable {
       }
       request.done().complete(null);
     }
-    closeSome();
+    closeExcessFiles();
   }
 
   private static void run(Task task) {
@@ -184,8 +185,8 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  private List<Placed> place(List<Request> requests) {
-    List<Placed> placed = new ArrayList<>();
+  private List<PositionedWrite> position(List<Request> requests) {
+    List<PositionedWrite> placed = new ArrayList<>();
     Map<DataFile, Long> ends = new HashMap<>();
     for (Request request : requests) {
       if (!(request instanceof Write || request instanceof Delete)) {
@@ -198,10 +199,10 @@ final class Committer implements AutoCloseable {
           continue;
         }
         file.create();
-        long place = ends.getOrDefault(file, file.end());
-        ByteBuffer bytes = bytesOf(request, place);
-        ends.put(file, place + bytes.remaining());
-        placed.add(new Placed(request, place, bytes));
+        long position = ends.getOrDefault(file, file.end());
+        ByteBuffer bytes = bytesOf(request, position);
+        ends.put(file, position + bytes.remaining());
+        placed.add(new PositionedWrite(request, position, bytes));
       } catch (IOException e) {
         fail(request, e);
       }
@@ -209,14 +210,14 @@ final class Committer implements AutoCloseable {
     return placed;
   }
 
-  private static ByteBuffer bytesOf(Request request, long place) {
+  private static ByteBuffer bytesOf(Request request, long position) {
     List<byte[]> parts = new ArrayList<>();
     if (request instanceof Write write) {
-      long at = place;
+      long at = position;
       for (Event event : write.events()) {
-        // If the write fails, the place is not used.
+        // If the write fails, the offset is not used.
         long entriesAt = at;
-        event.placed().ifPresent(placed -> placed.placedAt(entriesAt));
+        event.placed().ifPresent(placed -> placed.setFileOffset(entriesAt));
         parts.addAll(event.entries());
         at += event.trailer().entryBytes();
         byte[] trailer = event.trailer().frame(at);
@@ -224,7 +225,7 @@ final class Committer implements AutoCloseable {
         at += trailer.length;
       }
     } else {
-      parts.add(deletion((Delete) request).frame(place));
+      parts.add(deletion((Delete) request).frame(position));
     }
     ByteBuffer bytes = ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
     parts.forEach(bytes::put);
@@ -236,7 +237,7 @@ final class Committer implements AutoCloseable {
     return new Deletion(Math.min(delete.to(), highest), highest);
   }
 
-  private boolean isLogged(List<Placed> placed) {
+  private boolean appendToLog(List<PositionedWrite> placed) {
     if (log.isEmpty()) {
       return true;
     }
@@ -244,20 +245,20 @@ final class Committer implements AutoCloseable {
       log.get()
           .append(
               placed.stream()
-                  .map(one -> new CommitRecord(one.request().file(), one.place(), one.bytes()))
+                  .map(one -> new CommitRecord(one.request().file(), one.position(), one.bytes()))
                   .toList());
-      writeFailures.succeeded(THE_LOG);
+      writeFailures.succeeded(COMMIT_LOG_NAME);
       return true;
     } catch (IOException e) {
-      writeFailures.failed(THE_LOG, e);
+      writeFailures.failed(COMMIT_LOG_NAME, e);
       placed.forEach(one -> one.request().done().completeExceptionally(e));
       return false;
     }
   }
 
-  private void writeToFiles(List<Placed> placed) {
+  private void writeToFiles(List<PositionedWrite> placed) {
     Set<DataFile> failed = new HashSet<>();
-    for (Placed one : placed) {
+    for (PositionedWrite one : placed) {
       Request request = one.request();
       DataFile file = request.file();
       try {
@@ -267,9 +268,9 @@ final class Committer implements AutoCloseable {
         open.put(file, file);
         if (request instanceof Write write) {
           Trailer last = write.events().get(write.events().size() - 1).trailer();
-          file.append(one.place(), one.bytes(), last.sequenceNumber());
+          file.append(one.position(), one.bytes(), last.sequenceNumber());
         } else {
-          file.append(one.place(), one.bytes(), deletion((Delete) request));
+          file.append(one.position(), one.bytes(), deletion((Delete) request));
           file.compact();
         }
         writeFailures.succeeded(file.path().toString());
@@ -285,7 +286,7 @@ final class Committer implements AutoCloseable {
     request.done().completeExceptionally(cause);
   }
 
-  private void closeSome() {
+  private void closeExcessFiles() {
     while (open.size() > openFiles) {
       DataFile eldest = open.keySet().iterator().next();
       open.remove(eldest);

@@ -27,14 +27,14 @@ final class Compaction {
     if (deletedTo >= highest) {
       return compaction;
     }
-    for (EventReader events = new EventReader(file, DataFile.FIRST, end); events.next(); ) {
+    for (EventReader events = new EventReader(file, DataFile.HEADER_BYTES, end); events.next(); ) {
       // Damage before a frame does not matter if all events up to the frame are deleted.
       long upTo =
           events.event().isPresent()
               ? events.event().get().sequenceNumber()
               : events.deletion().orElseThrow().highest();
       if (upTo > deletedTo) {
-        compaction.damaged |= events.state() != EventReader.State.WHOLE;
+        compaction.damaged |= events.state() != EventReader.State.INTACT;
         events
             .event()
             .ifPresent(
@@ -44,7 +44,7 @@ final class Compaction {
     return compaction;
   }
 
-  /** Whether all these events are intact. Otherwise a copy would hide that events are lost. */
+  /** Whether all these events are intact. Otherwise copying them would hide the loss of events. */
   boolean isPossible() {
     return !damaged;
   }
@@ -54,8 +54,8 @@ final class Compaction {
   }
 
   /** Writes the deletion of earlier events, and copies the others after it. */
-  void copy(FileChannel from, FileChannel to, long place, Deletion deletion) throws IOException {
-    long end = place + write(to, place, deletion.frame(place));
+  void copyTo(FileChannel from, FileChannel to, long offset, Deletion deletion) throws IOException {
+    long end = offset + write(to, offset, deletion.frame(offset));
     for (Kept event : kept) {
       int entryBytes = event.trailer().entryBytes();
       byte[] entries = Disk.read(from, event.entriesAt(), entryBytes);
@@ -65,8 +65,8 @@ final class Compaction {
     }
   }
 
-  private static int write(FileChannel to, long place, byte[] frame) throws IOException {
-    Disk.writeAll(to, place, ByteBuffer.wrap(frame));
+  private static int write(FileChannel to, long offset, byte[] frame) throws IOException {
+    Disk.writeAll(to, offset, ByteBuffer.wrap(frame));
     return frame.length;
   }
 }

@@ -5,15 +5,16 @@ import com.typesafe.config.ConfigException;
 import java.time.Duration;
 
 /**
- * A section of the configuration, whose errors say where a wrong setting is and what it takes.
+ * A section of the configuration, whose errors say where an invalid setting is defined and which
+ * values are allowed.
  *
  * @param path of the section
  */
 public record ConfigSection(Config config, String path) {
 
-  /** Fails with the error for a wrong setting, unless the setting is right. */
-  public void require(boolean isRight, String key, String allowed) {
-    if (!isRight) {
+  /** Throws a configuration error unless the setting is valid. */
+  public void require(boolean isValid, String key, String allowed) {
+    if (!isValid) {
       throw new ConfigException.BadValue(
           config.getValue(key).origin(),
           path + "." + key,

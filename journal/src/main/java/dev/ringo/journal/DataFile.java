@@ -2,8 +2,8 @@ package dev.ringo.journal;
 
 import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.Disk;
-import dev.ringo.format.file.EventReader.State;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.EventReader.State;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The events of one persistent actor in one file, which is only appended to.
+ * The events of one persistent actor in one append-only file.
  *
  * <p>Only the committer writes. Any thread may recover and sync the file, and read volatile fields.
  */
@@ -30,17 +30,17 @@ final class DataFile {
   static final String NAME = EventReader.DATA_FILE;
 
   /** Length of the frame that every data file begins with. */
-  static final int FIRST = EventReader.HEADER_BYTES;
+  static final int HEADER_BYTES = EventReader.HEADER_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(DataFile.class);
-  private static final long WORTH_COMPACTING = 1024 * 1024;
+  private static final long MIN_COMPACTION_BYTES = 1024 * 1024;
 
   private final Path directory;
   private final String persistenceId;
-  private final boolean mayCut;
+  private final boolean mayTruncate;
 
   /** Held during an fsync, so that the file is not closed meanwhile. */
-  private final Object forcing = new Object();
+  private final Object syncLock = new Object();
 
   private FileChannel channel;
   private volatile long id;
@@ -48,29 +48,30 @@ final class DataFile {
   private boolean dirty;
 
   /** Whether an fsync failed and may have lost data, so that a later success proves nothing. */
-  private boolean isDoubtful;
+  private boolean syncFailed;
 
   /** The end of the part that was synced since the channel was opened. */
   private long synced;
 
-  /** The end of the last whole event when the file was read. */
-  private long whole;
+  /** The end of the last complete event when the file was read. */
+  private long validEnd;
 
   private volatile boolean hasDamagedEnds;
   private volatile long end;
   private volatile long highest;
   private volatile long deletedTo;
 
-  /** The end of the part that the start did not read, if any. */
-  private volatile Optional<KnownEnd> known = Optional.empty();
+  /** The point up to which recovery skipped the file, if any. */
+  private volatile Optional<RecoveryPoint> recoveryPoint = Optional.empty();
 
   /**
-   * @param mayCut whether an unfinished event at the end stems from a crash, and is no damage
+   * @param mayTruncate whether an incomplete trailing event is a torn write from a crash rather
+   *     than corruption
    */
-  DataFile(Path root, String persistenceId, boolean mayCut) {
+  DataFile(Path root, String persistenceId, boolean mayTruncate) {
     this.directory = root.resolve(DirectoryName.of(persistenceId));
     this.persistenceId = persistenceId;
-    this.mayCut = mayCut;
+    this.mayTruncate = mayTruncate;
   }
 
   String directoryName() {
@@ -81,7 +82,7 @@ final class DataFile {
     return directory.resolve(NAME);
   }
 
-  /** Returns a random number that tells this file from earlier ones at the same path. */
+  /** Returns a random number that distinguishes this file from earlier ones at the same path. */
   long id() {
     return id;
   }
@@ -102,14 +103,16 @@ final class DataFile {
 
   /** Whether there are events that are not deleted; before recovery, whether the file exists. */
   boolean mayHaveEvents() {
-    return recovered ? deletedTo < highest : EventReader.isIn(directory);
+    return recovered ? deletedTo < highest : EventReader.existsIn(directory);
   }
 
   boolean exists() {
     return end > 0;
   }
 
-  /** Whether the recovery found the first frame damaged, or the end, and not by a crash. */
+  /**
+   * Whether recovery found damage in the first frame, or at the tail where no crash explains it.
+   */
   boolean hasDamagedEnds() {
     return hasDamagedEnds;
   }
@@ -119,11 +122,11 @@ final class DataFile {
     if (recovered) {
       return;
     }
-    if (EventReader.isIn(directory)) {
+    if (EventReader.existsIn(directory)) {
       InfoFile.read(directory);
       Redo.complete(directory);
-      // Left by a process that ended while it compacted the file.
-      Files.deleteIfExists(directory.resolve(NAME + Disk.UNFINISHED));
+      // Left behind by a process that exited during compaction.
+      Files.deleteIfExists(directory.resolve(NAME + Disk.TEMP_SUFFIX));
       try (FileChannel file =
           FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         recover(file);
@@ -134,25 +137,25 @@ final class DataFile {
   }
 
   private void recover(FileChannel file) throws IOException {
-    boolean isDamaged = readThrough(file);
-    if ((isDamaged || id == 0) && correct(file, id == 0 ? 0 : placeOfKnownEnd(), file.size())) {
-      isDamaged = readThrough(file);
+    boolean isDamaged = scan(file);
+    if ((isDamaged || id == 0) && correct(file, id == 0 ? 0 : recoveryOffset(), file.size())) {
+      isDamaged = scan(file);
     }
-    if (whole < end && mayCut) {
+    if (validEnd < end && mayTruncate) {
       LOG.warn(
           "{}: truncating {} bytes of an incomplete event at the end of the file",
           path(),
-          end - whole);
-      file.truncate(whole);
+          end - validEnd);
+      file.truncate(validEnd);
       file.force(true);
-      end = whole;
+      end = validEnd;
     } else if (isDamaged) {
       LOG.warn("{} is damaged", path());
     }
-    hasDamagedEnds = id == 0 || whole < end;
+    hasDamagedEnds = id == 0 || validEnd < end;
   }
 
-  /** Repairs frames with one wrong byte; returns whether there were any. */
+  /** Corrects single-byte errors; returns whether there were any. */
   private boolean correct(FileChannel file, long from, long to) throws IOException {
     int corrected = FileCheck.correct(file, from, to);
     if (corrected > 0) {
@@ -162,30 +165,30 @@ final class DataFile {
   }
 
   /** Reads the file; returns whether it is damaged or ends with an unfinished event. */
-  private boolean readThrough(FileChannel file) throws IOException {
+  private boolean scan(FileChannel file) throws IOException {
     id = EventReader.idOf(file);
-    known = KnownEnd.read(directory, id, file.size());
-    whole = placeOfKnownEnd();
-    long seen = known.map(KnownEnd::highest).orElse(0L);
+    recoveryPoint = RecoveryPoint.read(directory, id, file.size());
+    validEnd = recoveryOffset();
+    long seen = recoveryPoint.map(RecoveryPoint::highest).orElse(0L);
     highest = seen;
-    deletedTo = known.map(KnownEnd::deletedTo).orElse(0L);
+    deletedTo = recoveryPoint.map(RecoveryPoint::deletedTo).orElse(0L);
     boolean isDamaged = false;
-    EventReader events = new EventReader(file, whole, file.size());
+    EventReader events = new EventReader(file, validEnd, file.size());
     while (events.next()) {
       events.deletion().ifPresent(this::apply);
       seen = events.event().map(Trailer::sequenceNumber).orElse(seen);
       if (events.event().map(Trailer::following).orElse(0) == 0) {
-        whole = events.end();
+        validEnd = events.end();
         highest = Math.max(highest, seen);
       }
-      isDamaged |= events.state() != State.WHOLE;
+      isDamaged |= events.state() != State.INTACT;
     }
-    end = Math.max(FIRST, file.size());
-    return isDamaged || whole < end;
+    end = Math.max(HEADER_BYTES, file.size());
+    return isDamaged || validEnd < end;
   }
 
-  private long placeOfKnownEnd() {
-    return known.map(KnownEnd::place).orElse((long) FIRST);
+  private long recoveryOffset() {
+    return recoveryPoint.map(RecoveryPoint::offset).orElse((long) HEADER_BYTES);
   }
 
   private void apply(Deletion deletion) {
@@ -193,15 +196,18 @@ final class DataFile {
     highest = Math.max(highest, deletion.highest());
   }
 
-  /** Returns a place before all events from a sequence number on. */
-  long placeBefore(long sequenceNumber) {
-    return known
+  /** Returns an offset that precedes all events with this sequence number or higher. */
+  long offsetBefore(long sequenceNumber) {
+    return recoveryPoint
         .filter(end -> end.id() == id && end.highest() < sequenceNumber)
-        .map(KnownEnd::place)
-        .orElse((long) FIRST);
+        .map(RecoveryPoint::offset)
+        .orElse((long) HEADER_BYTES);
   }
 
-  /** Repairs a part that the start did not read, or that was damaged since; whether it could. */
+  /**
+   * Corrects a range that recovery skipped or that was damaged since. Returns whether anything was
+   * corrected.
+   */
   synchronized boolean correct(long from, long to) throws IOException {
     try (FileChannel file =
         FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -209,14 +215,14 @@ final class DataFile {
     }
   }
 
-  /** Stores the end of the file, so that the next start need not read it from its beginning. */
-  void noteEnd(long sequenceNumber) {
+  /** Saves a recovery point so that the next startup need not scan the whole file. */
+  void saveRecoveryPoint(long sequenceNumber) {
     try {
       if (exists() && highest == sequenceNumber) {
-        new KnownEnd(id, end, highest, deletedTo).write(directory);
+        new RecoveryPoint(id, end, highest, deletedTo).write(directory);
       }
     } catch (IOException e) {
-      // Only the speed of the next start depends on it.
+      // This affects only the next startup time.
       LOG.warn("could not save the recovery point of {}: {}", path(), e.toString());
     }
   }
@@ -231,41 +237,41 @@ final class DataFile {
     Disk.replace(path(), EventReader.firstFrame(fresh));
     Disk.forceDirectory(directory.toAbsolutePath().getParent());
     id = fresh;
-    end = FIRST;
+    end = HEADER_BYTES;
   }
 
   private static long freshId() {
     return ThreadLocalRandom.current().nextLong() | 1;
   }
 
-  /** Writes events at {@code place}, the end of the file, which does not move after a failure. */
-  void append(long place, ByteBuffer bytes, long lastSequenceNumber) throws IOException {
-    write(place, bytes);
+  /** Writes events at {@code offset}, the end of the file, which does not move after a failure. */
+  void append(long offset, ByteBuffer bytes, long lastSequenceNumber) throws IOException {
+    write(offset, bytes);
     highest = Math.max(highest, lastSequenceNumber);
   }
 
-  void append(long place, ByteBuffer bytes, Deletion deletion) throws IOException {
-    write(place, bytes);
+  void append(long offset, ByteBuffer bytes, Deletion deletion) throws IOException {
+    write(offset, bytes);
     apply(deletion);
   }
 
-  private synchronized void write(long place, ByteBuffer bytes) throws IOException {
-    if (place != end) {
-      throw new IllegalStateException(path() + " ends at " + end + ", not at " + place);
+  private synchronized void write(long offset, ByteBuffer bytes) throws IOException {
+    if (offset != end) {
+      throw new IllegalStateException(path() + " ends at " + end + ", not at " + offset);
     }
     int length = bytes.remaining();
     dirty = true;
     try {
       Disk.writeAll(channel(), end, bytes);
     } catch (IOException e) {
-      tryToCutOff(e);
+      tryTruncate(e);
       throw e;
     }
     end += length;
   }
 
-  /** Tries to cut off a partial write; otherwise the next write or the next start removes it. */
-  private void tryToCutOff(IOException failure) {
+  /** Tries to truncate a partial write; otherwise the next write or the next start removes it. */
+  private void tryTruncate(IOException failure) {
     try {
       channel().truncate(end);
     } catch (IOException e) {
@@ -278,15 +284,15 @@ final class DataFile {
     patch.writeTo(path(), id, end);
   }
 
-  synchronized void erase(long file, List<ErasedPlace> places) throws IOException {
+  synchronized void erase(long file, List<ErasedRange> ranges) throws IOException {
     if (file != id) {
       throw new IOException(path() + " was replaced while it was read");
     }
-    Erasure.run(path(), id, places);
+    Erasure.run(path(), id, ranges);
   }
 
   /** Closes the file, and runs a step that moves or deletes it. The next event creates it again. */
-  void leave(Committer.Step step) throws IOException {
+  void detach(Committer.Step step) throws IOException {
     close();
     synchronized (this) {
       try {
@@ -298,7 +304,7 @@ final class DataFile {
         hasDamagedEnds = false;
         highest = 0;
         deletedTo = 0;
-        known = Optional.empty();
+        recoveryPoint = Optional.empty();
       }
     }
   }
@@ -312,11 +318,11 @@ final class DataFile {
 
   /** Syncs the written data to the disk. Writes may continue meanwhile. */
   void force() throws IOException {
-    synchronized (forcing) {
+    synchronized (syncLock) {
       long upTo = end;
       FileChannel written;
       synchronized (this) {
-        if (isDoubtful) {
+        if (syncFailed) {
           throw new IOException(
               "an fsync of " + path() + " failed, and the data has not been rewritten yet");
         }
@@ -332,29 +338,29 @@ final class DataFile {
       } catch (IOException e) {
         synchronized (this) {
           dirty = true;
-          isDoubtful = true;
+          syncFailed = true;
         }
         throw e;
       }
     }
   }
 
-  /** Writes again what a failed fsync may have lost, as the operating system still has it. */
-  synchronized void writeAgain() throws IOException {
-    if (isDoubtful) {
-      Disk.writeAgain(channel(), synced, end);
-      isDoubtful = false;
+  /** Rewrites, from the page cache, the data that a failed fsync may have lost. */
+  synchronized void rewriteUnsynced() throws IOException {
+    if (syncFailed) {
+      Disk.rewrite(channel(), synced, end);
+      syncFailed = false;
     }
   }
 
-  /** Notes that the data was written again after a failed fsync. */
-  synchronized void wasWrittenAgain() {
-    isDoubtful = false;
+  /** Records that the data was rewritten after a failed fsync. */
+  synchronized void markRewritten() {
+    syncFailed = false;
   }
 
   /** Syncs and closes the file; the next write opens it again. */
   void close() throws IOException {
-    synchronized (forcing) {
+    synchronized (syncLock) {
       force();
       synchronized (this) {
         if (channel != null) {
@@ -368,7 +374,7 @@ final class DataFile {
 
   /** Drops deleted events if they are most of the file. Readers may still use the old file. */
   void compact() throws IOException {
-    if (deletedTo < highest && end < WORTH_COMPACTING) {
+    if (deletedTo < highest && end < MIN_COMPACTION_BYTES) {
       return;
     }
     try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
@@ -381,13 +387,13 @@ final class DataFile {
   }
 
   private synchronized void replace(Compaction compaction, FileChannel file) throws IOException {
-    Path fresh = directory.resolve(NAME + Disk.UNFINISHED);
+    Path fresh = directory.resolve(NAME + Disk.TEMP_SUFFIX);
     long freshId = freshId();
     Disk.write(
         fresh,
         out -> {
           Disk.writeAll(out, 0, ByteBuffer.wrap(EventReader.firstFrame(freshId)));
-          compaction.copy(file, out, FIRST, new Deletion(deletedTo, highest));
+          compaction.copyTo(file, out, HEADER_BYTES, new Deletion(deletedTo, highest));
         });
     long freshEnd = Files.size(fresh);
     Files.move(fresh, path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -11,28 +11,28 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The move or deletion of a data file, and of the files that belong to it. Foreign files stay. */
+/** Moves or deletes a data file and its companion files. Unrelated files are left in place. */
 final class DataFileRemoval {
 
-  /** The turn of foreign files, which stay. */
+  /** The rank of unrelated files, which are never removed. */
   private static final int NEVER = 4;
 
   private DataFileRemoval() {}
 
   private static List<Path> filesIn(Path directory, Set<String> derived) throws IOException {
     try (Stream<Path> found = Files.list(directory)) {
-      return found.sorted(Comparator.comparing(file -> turnOf(file, derived))).toList();
+      return found.sorted(Comparator.comparing(file -> rankOf(file, derived))).toList();
     }
   }
 
   static void delete(Path directory) throws IOException {
     List<Path> files = filesIn(directory, Set.of());
     for (Path file : files) {
-      if (turnOf(file, Set.of()) < NEVER) {
+      if (rankOf(file, Set.of()) < NEVER) {
         Files.delete(file);
       }
     }
-    if (turnOf(files.get(files.size() - 1), Set.of()) < NEVER) {
+    if (rankOf(files.get(files.size() - 1), Set.of()) < NEVER) {
       Files.delete(directory);
     }
   }
@@ -41,7 +41,7 @@ final class DataFileRemoval {
   static void move(Path directory, Path to, Set<String> derived) throws IOException {
     Path root = to.toAbsolutePath().getParent();
     List<Path> files = filesIn(directory, derived);
-    if (files.stream().allMatch(file -> turnOf(file, derived) < NEVER)) {
+    if (files.stream().allMatch(file -> rankOf(file, derived) < NEVER)) {
       // Moved as a whole, because a crash must not separate the events from their snapshots.
       Files.move(directory, to, StandardCopyOption.ATOMIC_MOVE);
       Disk.forceDirectory(root);
@@ -51,7 +51,7 @@ final class DataFileRemoval {
     Files.createDirectory(to);
     Disk.forceDirectory(root);
     for (Path file : files) {
-      if (turnOf(file, derived) < NEVER) {
+      if (rankOf(file, derived) < NEVER) {
         Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
       }
     }
@@ -60,13 +60,14 @@ final class DataFileRemoval {
   }
 
   /**
-   * Returns a file's turn. Snapshots go first: after a crash, events without them count as damaged.
+   * Rerank in the removal orders a file's rank in the removal order. Snapshots go first: after a
+   * crash, events without them count as damaged.
    */
-  private static int turnOf(Path file, Set<String> derived) {
+  private static int rankOf(Path file, Set<String> derived) {
     String name = file.getFileName().toString();
     if (derived.contains(name) || name.equals(Erasure.NAME)) {
       return 0;
-    } else if (name.equals(KnownEnd.NAME) || name.startsWith(FileSnapshots.PREFIX)) {
+    } else if (name.equals(RecoveryPoint.NAME) || name.startsWith(FileSnapshots.PREFIX)) {
       return 1;
     }
     return name.equals(DataFile.NAME) ? 2 : name.equals(InfoFile.NAME) ? 3 : NEVER;

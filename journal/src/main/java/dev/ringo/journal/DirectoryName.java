@@ -1,7 +1,7 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.Digests;
+import dev.ringo.format.file.InfoFile;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -12,35 +12,38 @@ import java.util.Set;
 final class DirectoryName {
 
   /** Longest name in bytes; file systems allow 255. */
-  private static final int LONGEST = 200;
+  private static final int MAX_LENGTH = 200;
 
   /** The files of the journal itself. An id with such a name has its first letter encoded. */
-  private static final Set<String> TAKEN = Set.of(InfoFile.NAME, "lock", "commit-0", "commit-1");
+  private static final Set<String> RESERVED = Set.of(InfoFile.NAME, "lock", "commit-0", "commit-1");
 
   private DirectoryName() {}
 
-  /** Returns the percent-encoded persistence id; a long one is cut, and followed by its SHA-256. */
+  /**
+   * Returns the percent-encoded persistence id; a long one is truncated and followed by its
+   * SHA-256.
+   */
   static String of(String persistenceId) {
     StringBuilder name = new StringBuilder();
     for (byte b : persistenceId.getBytes(StandardCharsets.UTF_8)) {
       char c = (char) (b & 0xff);
-      boolean isTaken = name.isEmpty() && TAKEN.contains(persistenceId);
-      if (!isTaken && c < 0x80 && (Character.isLetterOrDigit(c) || c == '-' || c == '_')) {
+      boolean isReserved = name.isEmpty() && RESERVED.contains(persistenceId);
+      if (!isReserved && c < 0x80 && (Character.isLetterOrDigit(c) || c == '-' || c == '_')) {
         name.append(c);
       } else {
         name.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
       }
     }
-    if (name.length() <= LONGEST) {
+    if (name.length() <= MAX_LENGTH) {
       return name.toString();
     }
     String digest =
         HexFormat.of()
             .formatHex(Digests.sha256().digest(persistenceId.getBytes(StandardCharsets.UTF_8)));
-    return name.substring(0, LONGEST - digest.length() - 1) + "." + digest;
+    return name.substring(0, MAX_LENGTH - digest.length() - 1) + "." + digest;
   }
 
-  /** Decodes a name; of a long persistence id, the result has only the first part. */
+  /** Decodes a name. For a long persistence id, only a prefix is returned. */
   static Optional<String> persistenceId(String directoryName) {
     try {
       return Optional.of(URLDecoder.decode(directoryName, StandardCharsets.UTF_8));

@@ -1,8 +1,8 @@
 package dev.ringo.journal;
 
+import akka.actor.ClassicActorSystemProvider;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
-import akka.actor.ClassicActorSystemProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -13,10 +13,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The entries of a persistent actor, read by their places, which {@link EntrySerializer} provides.
+ * The entries of a persistent actor, read by their offsets, which {@link EntrySerializer} provides.
  * Thread-safe. Opened on demand, and left open unless too many files are.
  */
-public final class EntryFile implements AutoCloseable, OpenFiles.Reopening {
+public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
 
   private final Path data;
   private final OpenFiles openFiles;
@@ -78,7 +78,7 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopening {
   }
 
   /** Returns a file in the same directory, for derived data. */
-  public Path beside(String name) {
+  public Path sibling(String name) {
     return data.resolveSibling(name);
   }
 
@@ -94,12 +94,12 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopening {
   }
 
   /** Reads bytes; fewer if the file ends before. Fails with an {@link UncheckedIOException}. */
-  public byte[] read(long place, int length) {
+  public byte[] read(long offset, int length) {
     try {
       while (true) {
         FileChannel current = channel();
         try {
-          return Disk.read(current, place, length);
+          return Disk.read(current, offset, length);
         } catch (ClosedByInterruptException e) {
           throw e;
         } catch (ClosedChannelException e) {

@@ -1,12 +1,12 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.Disk;
-import dev.ringo.format.file.FrameReader;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FrameReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The erasure of entries in a data file. A file beside it names their places until all of them are
+ * The erasure of entries in a data file. An intent file lists their ranges until all of them are
  * overwritten, so that the next start completes what a crash interrupts.
  *
  * <pre>
- *   find ──> write the list of places ──> overwrite each entry ──> delete the list
+ *   find ──> write the list of ranges ──> overwrite each entry ──> delete the list
  * </pre>
  */
 final class Erasure {
@@ -37,18 +37,19 @@ final class Erasure {
 
   private Erasure() {}
 
-  /** Finds the users' entries to erase, also those that were cut off from the log. */
-  static List<ErasedPlace> find(Path data, long end, Predicate<Frame> isErased) throws IOException {
-    List<ErasedPlace> found = new ArrayList<>();
+  /** Finds the user entries to erase, including those truncated from the log. */
+  static List<ErasedRange> find(Path data, long end, Predicate<Frame> isErased) throws IOException {
+    List<ErasedRange> found = new ArrayList<>();
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
       FrameReader frames = new FrameReader(file, 0, end);
-      long notes = NONE;
+      long metadataStart = NONE;
       while (frames.next()) {
-        long start = notes == NONE || frames.passedDamage() ? frames.start() : notes;
+        long start =
+            metadataStart == NONE || frames.skippedDamage() ? frames.start() : metadataStart;
         Frame frame = frames.frame();
-        notes = frame.endsEntry() ? NONE : start;
+        metadataStart = frame.endsEntry() ? NONE : start;
         if (frame.endsEntry() && !frame.has(Frame.SKIP) && isErased.test(frame)) {
-          found.add(ErasedPlace.of(start, Disk.read(file, start, (int) (frames.end() - start))));
+          found.add(ErasedRange.of(start, Disk.read(file, start, (int) (frames.end() - start))));
         }
       }
     }
@@ -60,20 +61,20 @@ final class Erasure {
    *
    * @param id of the data file
    */
-  static void run(Path data, long id, List<ErasedPlace> places) throws IOException {
+  static void run(Path data, long id, List<ErasedRange> ranges) throws IOException {
     complete(data, id);
-    writeList(data, id, places);
+    writeList(data, id, ranges);
     complete(data, id);
   }
 
-  static void writeList(Path data, long id, List<ErasedPlace> places) throws IOException {
+  static void writeList(Path data, long id, List<ErasedRange> ranges) throws IOException {
     byte[] list =
-        FieldWriter.written(
+        FieldWriter.encode(
             out -> {
               out.int64(id);
-              out.int32(places.size());
-              for (ErasedPlace erased : places) {
-                out.int64(erased.place());
+              out.int32(ranges.size());
+              for (ErasedRange erased : ranges) {
+                out.int64(erased.offset());
                 out.int32(erased.length());
                 out.bytes(erased.hash());
               }
@@ -82,7 +83,7 @@ final class Erasure {
     Disk.replace(data.resolveSibling(NAME), frame);
   }
 
-  /** Overwrites the entries in the list of places, if there is one for this data file. */
+  /** Overwrites the entries in the intent file, if there is one for this data file. */
   static void complete(Path data, long id) throws IOException {
     Path list = data.resolveSibling(NAME);
     if (Files.notExists(list)) {
@@ -92,11 +93,11 @@ final class Erasure {
     if (in != null && in.int64() == id) {
       try (FileChannel file = FileChannel.open(data, StandardOpenOption.WRITE)) {
         for (int left = in.int32(); left > 0; left--) {
-          long place = in.int64();
+          long offset = in.int64();
           int length = in.int32();
           byte[] hash = in.bytes();
-          if (place + length <= file.size()) {
-            Disk.writeAll(file, place, ByteBuffer.wrap(ErasedEntry.of(hash, length)));
+          if (offset + length <= file.size()) {
+            Disk.writeAll(file, offset, ByteBuffer.wrap(ErasedEntry.of(hash, length)));
           }
         }
         file.force(false);

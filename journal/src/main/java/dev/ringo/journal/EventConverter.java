@@ -1,8 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.EntrySerializer;
-import dev.ringo.format.file.Serialized;
-import dev.ringo.format.file.Trailer;
 import akka.actor.ActorSystem;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.Tagged;
@@ -10,6 +7,9 @@ import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
 import akka.serialization.Serializers;
+import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import java.io.NotSerializableException;
 import java.util.Iterator;
 import java.util.List;
@@ -25,17 +25,19 @@ final class EventConverter {
     serialization = SerializationExtension.get(system);
   }
 
-  /** Converts an event, which {@code following} others of the same write follow. */
-  Committer.Event written(PersistentRepr event, int following) throws NotSerializableException {
+  /**
+   * Converts an event; {@code following} is the number of later events in the same atomic write.
+   */
+  Committer.Event encode(PersistentRepr event, int following) throws NotSerializableException {
     Object payload = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
     List<byte[]> entries = List.of();
     Serialized rest;
     if (serialization.findSerializerFor(payload) instanceof EntrySerializer splitting) {
       EntrySerializer.Parts parts = splitting.split(payload);
       entries = parts.entries();
-      rest = serialized(payload, parts.rest());
+      rest = serialize(payload, parts.rest());
     } else {
-      rest = serialized(payload);
+      rest = serialize(payload);
     }
     Optional<Object> metadata = OptionConverters.toJava(event.metadata());
     Trailer trailer =
@@ -46,20 +48,22 @@ final class EventConverter {
             following,
             event.writerUuid(),
             event.manifest(),
-            metadata.isPresent() ? Optional.of(serialized(metadata.get())) : Optional.empty(),
+            metadata.isPresent() ? Optional.of(serialize(metadata.get())) : Optional.empty(),
             rest);
     return new Committer.Event(
         entries,
         trailer,
-        payload instanceof EntrySerializer.Placed placed ? Optional.of(placed) : Optional.empty());
+        payload instanceof EntrySerializer.OffsetAware placed
+            ? Optional.of(placed)
+            : Optional.empty());
   }
 
-  Serialized serialized(Object object) throws NotSerializableException {
-    return serialized(object, serialization.serialize(object).get());
+  Serialized serialize(Object object) throws NotSerializableException {
+    return serialize(object, serialization.serialize(object).get());
   }
 
   /** Combines bytes of an object, or none, with the serializer and manifest that can read them. */
-  Serialized serialized(Object object, byte[] bytes) throws NotSerializableException {
+  Serialized serialize(Object object, byte[] bytes) throws NotSerializableException {
     Serializer serializer = serialization.findSerializerFor(object);
     return new Serialized(
         serializer.identifier(), Serializers.manifestFor(serializer, object), bytes);
@@ -72,23 +76,23 @@ final class EventConverter {
         : Optional.empty();
   }
 
-  Object join(Serialized form, Iterator<byte[]> parts) {
-    Serializer serializer = serialization.serializerByIdentity().apply(form.serializer());
-    return ((PartSerializer) serializer).join(parts, form.manifest());
+  Object join(Serialized stored, Iterator<byte[]> parts) {
+    Serializer serializer = serialization.serializerByIdentity().apply(stored.serializer());
+    return ((PartSerializer) serializer).join(parts, stored.manifest());
   }
 
-  Object read(Serialized form) {
-    return serialization.deserialize(form.bytes(), form.serializer(), form.manifest()).get();
+  Object read(Serialized stored) {
+    return serialization.deserialize(stored.bytes(), stored.serializer(), stored.manifest()).get();
   }
 
   PersistentRepr read(
       String persistenceId, Trailer trailer, EntrySerializer.StoredEntries entries) {
-    Serialized form = trailer.event();
+    Serialized stored = trailer.event();
     Object payload =
-        serialization.serializerByIdentity().apply(form.serializer())
+        serialization.serializerByIdentity().apply(stored.serializer())
                 instanceof EntrySerializer joining
-            ? joining.join(entries, form.bytes(), form.manifest())
-            : read(form);
+            ? joining.join(entries, stored.bytes(), stored.manifest())
+            : read(stored);
     PersistentRepr event =
         PersistentRepr.apply(
                 payload,

@@ -1,12 +1,12 @@
 package dev.ringo.journal;
 
+import akka.actor.ClassicActorSystemProvider;
+import dev.ringo.format.Frame;
+import dev.ringo.format.FrameCorrection;
 import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FrameReader;
 import dev.ringo.format.file.Trailer;
-import akka.actor.ClassicActorSystemProvider;
-import dev.ringo.format.Frame;
-import dev.ringo.format.FrameCorrection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The check of the frames in a persistent actor's file, a part at a time, while it is written. */
+/** Incrementally verifies the frames in a persistent actor's file, concurrently with writes. */
 public final class FileCheck {
 
   /** A damaged part of a file; {@code to} is not included. */
@@ -26,9 +26,9 @@ public final class FileCheck {
   /**
    * The state of a part of a file.
    *
-   * @param next the place where the next part begins
-   * @param patches repairs of some of the damage: of the journal's own frames with one wrong byte
-   * @param failure of the disk; the rest of that block is skipped, and counts as damaged
+   * @param next the offset where the next part begins
+   * @param patches corrections of single-byte errors in the journal's own frames
+   * @param failure an I/O error; the rest of that block is skipped, and counts as damaged
    */
   public record Part(
       long next,
@@ -57,7 +57,7 @@ public final class FileCheck {
     return from >= end ? Part.beyond(from) : part(data, from, end, bytes);
   }
 
-  public static Part again(ClassicActorSystemProvider system, String persistenceId, Span span)
+  public static Part recheck(ClassicActorSystemProvider system, String persistenceId, Span span)
       throws IOException {
     DataFile data = JournalFiles.get(system).of(persistenceId);
     return span.to() > data.end()
@@ -72,7 +72,7 @@ public final class FileCheck {
   }
 
   /**
-   * @param all whether to repair control entries, too, which a start needs
+   * @param all whether to repair control entries, too, which recovery needs
    */
   static Part part(FileChannel file, long id, long from, long to, long bytes, boolean all)
       throws IOException {
@@ -84,7 +84,7 @@ public final class FileCheck {
     while (more && intact - from < bytes) {
       try {
         more = frames.next();
-        if (frames.passedDamage()) {
+        if (frames.skippedDamage()) {
           Span span = new Span(intact, more ? frames.start() : to);
           damaged.add(span);
           patches.addAll(corrections(file, id, span, all));
@@ -124,18 +124,18 @@ public final class FileCheck {
     return patches;
   }
 
-  private static Optional<byte[]> corrected(byte[] bytes, long place, boolean all) {
-    return FrameCorrection.of(bytes).filter(frame -> belongs(Frame.at(frame, 0), place, all));
+  private static Optional<byte[]> corrected(byte[] bytes, long offset, boolean all) {
+    return FrameCorrection.of(bytes).filter(frame -> belongs(Frame.at(frame, 0), offset, all));
   }
 
-  private static boolean belongs(Frame frame, long place, boolean all) {
+  private static boolean belongs(Frame frame, long offset, boolean all) {
     if (frame.has(Frame.TRAILER)) {
-      return Trailer.of(frame, place).isPresent();
+      return Trailer.of(frame, offset).isPresent();
     }
     if (frame.has(Frame.DELETION)) {
-      return Deletion.of(frame, place).isPresent();
+      return Deletion.of(frame, offset).isPresent();
     }
-    return frame.has(Frame.FILE) ? place == 0 : all;
+    return frame.has(Frame.FILE) ? offset == 0 : all;
   }
 
   /** Repairs a file that is not in use; returns the number of repaired frames. */
@@ -146,7 +146,7 @@ public final class FileCheck {
     }
     List<Patch> patches = part.patches();
     for (Patch patch : patches) {
-      Disk.writeAll(file, patch.place(), ByteBuffer.wrap(patch.after()));
+      Disk.writeAll(file, patch.offset(), ByteBuffer.wrap(patch.after()));
     }
     if (!patches.isEmpty()) {
       file.force(false);

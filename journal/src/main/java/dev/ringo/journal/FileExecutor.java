@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The executor of tasks that read and write files, so that no actor waits for a disk. */
+/** Runs file I/O tasks so that no actor blocks on the disk. */
 record FileExecutor(Executor executor) {
 
   static FileExecutor of(ActorSystem system) {

@@ -7,8 +7,8 @@ import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Deletion;
-import dev.ringo.format.file.EventReader.State;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.EventReader.State;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -38,8 +38,8 @@ public final class FileJournal extends AsyncWriteJournal {
 
   public static final String ID = "ringo.journal.file";
 
-  /** Prefix of directories that were put aside; no persistence id gives such a name. */
-  public static final String ASIDE = "damaged.";
+  /** Prefix of quarantined directories. No persistence id maps to such a name. */
+  public static final String QUARANTINE_PREFIX = "damaged.";
 
   private final JournalFiles files = JournalFiles.get(context().system());
   private final FileExecutor tasks = FileExecutor.of(context().system());
@@ -56,8 +56,8 @@ public final class FileJournal extends AsyncWriteJournal {
   }
 
   /** Returns the problem that keeps the journal from writing some files; empty if there is none. */
-  public static Optional<String> trouble(ClassicActorSystemProvider system) {
-    return JournalFiles.get(system).writeFailures().now(System.nanoTime());
+  public static Optional<String> writeFailure(ClassicActorSystemProvider system) {
+    return JournalFiles.get(system).writeFailures().current(System.nanoTime());
   }
 
   public static Path directory(ClassicActorSystemProvider system) {
@@ -77,19 +77,19 @@ public final class FileJournal extends AsyncWriteJournal {
   /**
    * Repairs a part of a persistent actor's file. Fails if the file has changed, or the disk fails.
    *
-   * @param isRight whether the patch is still right, asked when no other write is under way
+   * @param isValid whether the patch is still valid; evaluated when no other write is in flight
    */
-  public static CompletionStage<Void> mend(
+  public static CompletionStage<Void> repair(
       ClassicActorSystemProvider system,
       String persistenceId,
       Patch patch,
-      BooleanSupplier isRight) {
+      BooleanSupplier isValid) {
     JournalFiles files = JournalFiles.get(system);
     return files
         .committer()
         .run(
             () -> {
-              if (!isRight.getAsBoolean()) {
+              if (!isValid.getAsBoolean()) {
                 throw new IOException("the repair is obsolete");
               }
               files.of(persistenceId).overwrite(patch);
@@ -97,23 +97,23 @@ public final class FileJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Erases entries in the file of a persistent actor, which may be running, and returns their
-   * places. Reads the whole file.
+   * Erases entries in the file of a persistent actor, which may be running, and returns their byte
+   * ranges. Reads the whole file.
    *
    * @param isErased whether the entry that a frame ends is to be erased
    * @param first receives the entries before they are overwritten, if there are any
    */
-  public static List<ErasedPlace> erase(
+  public static List<ErasedRange> erase(
       ClassicActorSystemProvider system,
       String persistenceId,
       Predicate<Frame> isErased,
-      Consumer<List<ErasedPlace>> first)
+      Consumer<List<ErasedRange>> first)
       throws IOException {
     JournalFiles files = JournalFiles.get(system);
     DataFile data = files.of(persistenceId);
     data.recover();
     long id = data.id();
-    List<ErasedPlace> found =
+    List<ErasedRange> found =
         data.exists() ? Erasure.find(data.path(), data.end(), isErased) : List.of();
     if (!found.isEmpty()) {
       first.accept(found);
@@ -122,9 +122,9 @@ public final class FileJournal extends AsyncWriteJournal {
     return found;
   }
 
-  /** Erases entries in a file that was put aside; see {@link #erase}. */
-  public static void eraseAside(
-      Path directory, Predicate<Frame> isErased, Consumer<List<ErasedPlace>> first)
+  /** Erases entries in a quarantined file; see {@link #erase}. */
+  public static void eraseQuarantined(
+      Path directory, Predicate<Frame> isErased, Consumer<List<ErasedRange>> first)
       throws IOException {
     Path data = directory.resolve(DataFile.NAME);
     long id;
@@ -132,7 +132,7 @@ public final class FileJournal extends AsyncWriteJournal {
       id = EventReader.idOf(file);
     }
     Erasure.complete(data, id);
-    List<ErasedPlace> found = Erasure.find(data, Files.size(data), isErased);
+    List<ErasedRange> found = Erasure.find(data, Files.size(data), isErased);
     if (!found.isEmpty()) {
       first.accept(found);
       Erasure.run(data, id, found);
@@ -155,25 +155,27 @@ public final class FileJournal extends AsyncWriteJournal {
    * Moves a persistent actor's events and snapshots to another directory, which the journal
    * ignores. The actor must not be running.
    *
-   * @param name of the directory, which begins with {@link #ASIDE}
+   * @param name of the directory, which begins with {@link #QUARANTINE_PREFIX}
    * @param derived names of files that are derived from the events, and are moved, too
    */
-  public static CompletionStage<Void> putAside(
+  public static CompletionStage<Void> quarantine(
       ClassicActorSystemProvider system, String persistenceId, String name, Set<String> derived) {
     JournalFiles files = JournalFiles.get(system);
     Path directory = files.directoryOf(persistenceId);
-    Path aside = files.root().resolve(name);
+    Path target = files.root().resolve(name);
     return files
         .committer()
         .run(
             () -> {
-              files.of(persistenceId).leave(() -> DataFileRemoval.move(directory, aside, derived));
+              files
+                  .of(persistenceId)
+                  .detach(() -> DataFileRemoval.move(directory, target, derived));
               Redo.forget(directory);
             });
   }
 
   /**
-   * Deletes the directory of a persistent actor that has ended, if all of its events are deleted.
+   * Deletes the directory of a persistent actor that has stopped, if all of its events are deleted.
    * An actor with the same id then starts without events.
    */
   public static CompletionStage<Void> deleteEmpty(
@@ -187,7 +189,7 @@ public final class FileJournal extends AsyncWriteJournal {
             () -> {
               file.recover();
               if (file.exists() && !file.mayHaveEvents()) {
-                file.leave(() -> DataFileRemoval.delete(directory));
+                file.detach(() -> DataFileRemoval.delete(directory));
               }
               if (!file.exists()) {
                 files.writeFailures().succeeded(file.path().toString());
@@ -203,7 +205,7 @@ public final class FileJournal extends AsyncWriteJournal {
     for (AtomicWrite write : writes) {
       persistenceId = write.persistenceId();
       try {
-        accepted.addAll(written(write));
+        accepted.addAll(encode(write));
         rejections.add(Optional.empty());
       } catch (Exception e) {
         rejections.add(Optional.of(e));
@@ -216,13 +218,13 @@ public final class FileJournal extends AsyncWriteJournal {
         files.committer().write(files.of(persistenceId), accepted).thenApply(done -> rejections));
   }
 
-  private List<Committer.Event> written(AtomicWrite write) throws Exception {
+  private List<Committer.Event> encode(AtomicWrite write) throws Exception {
     List<PersistentRepr> payload = CollectionConverters.asJava(write.payload());
-    List<Committer.Event> written = new ArrayList<>();
+    List<Committer.Event> encode = new ArrayList<>();
     for (int i = 0; i < payload.size(); i++) {
-      written.add(events.written(payload.get(i), payload.size() - 1 - i));
+      encode.add(events.encode(payload.get(i), payload.size() - 1 - i));
     }
-    return written;
+    return encode;
   }
 
   @Override
@@ -261,21 +263,21 @@ public final class FileJournal extends AsyncWriteJournal {
     long first = Math.max(from, data.deletedTo() + 1);
     long end = data.end();
     try (FileChannel file = FileChannel.open(data.path(), StandardOpenOption.READ)) {
-      EventReader reader = new EventReader(file, data.placeBefore(first), end);
+      EventReader reader = new EventReader(file, data.offsetBefore(first), end);
       long last = first - 1;
       for (long replayed = 0; replayed < max && reader.end() < end; ) {
-        long place = reader.end();
+        long offset = reader.end();
         boolean isFound = reader.next();
-        boolean isWhole = isFound && reader.state() == State.WHOLE;
-        if (!isWhole && data.correct(place, isFound ? reader.end() : end)) {
-          reader = new EventReader(file, place, end);
+        boolean isIntact = isFound && reader.state() == State.INTACT;
+        if (!isIntact && data.correct(offset, isFound ? reader.end() : end)) {
+          reader = new EventReader(file, offset, end);
           isFound = reader.next();
         }
         if (!isFound) {
           throw lost(data, end);
         }
-        long written = Math.min(to, reader.deletion().map(Deletion::highest).orElse(0L));
-        if (reader.state() == State.AFTER_LOST && written > last) {
+        long encode = Math.min(to, reader.deletion().map(Deletion::highest).orElse(0L));
+        if (reader.state() == State.AFTER_LOST && encode > last) {
           throw lost(data, reader.end());
         }
         Trailer event = reader.event().orElse(null);
@@ -292,15 +294,15 @@ public final class FileJournal extends AsyncWriteJournal {
     }
   }
 
-  private static LostEventsException lost(DataFile data, long place) {
+  private static LostEventsException lost(DataFile data, long offset) {
     return new LostEventsException(
-        data.path() + " is damaged: events before byte " + place + " are no longer readable");
+        data.path() + " is damaged: events before byte " + offset + " are no longer readable");
   }
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     DataFile data = files.of(persistenceId);
-    // Writes that were under way when the persistent actor restarted count, so wait for them.
+    // Writes that were in flight when the persistent actor restarted count, so wait for them.
     return tasks.run(
         () -> {
           data.recover();
@@ -308,7 +310,7 @@ public final class FileJournal extends AsyncWriteJournal {
           // Checked here, as Akka replays nothing if there seem to be no events after a snapshot.
           if (data.hasDamagedEnds()) {
             // Without the id in the first frame, the commit log cannot add the events that it has.
-            throw lost(data, data.id() == 0 ? DataFile.FIRST : data.end());
+            throw lost(data, data.id() == 0 ? DataFile.HEADER_BYTES : data.end());
           }
           return data.highest();
         });

@@ -1,7 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.Disk;
-import dev.ringo.format.file.InfoFile;
 import akka.actor.ClassicActorSystemProvider;
 import akka.japi.pf.ReceiveBuilder;
 import akka.persistence.SaveSnapshotFailure;
@@ -9,6 +7,8 @@ import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import akka.persistence.SnapshotSelectionCriteria;
 import akka.persistence.snapshot.japi.SnapshotStore;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.InfoFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -69,7 +69,7 @@ public final class FileSnapshots extends SnapshotStore {
   private final FileExecutor tasks = FileExecutor.of(context().system());
 
   /** The files that are being written. */
-  private final Set<Path> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Path> inFlight = ConcurrentHashMap.newKeySet();
 
   /** The last snapshot that could not be saved. */
   private Optional<SnapshotMetadata> failed = Optional.empty();
@@ -101,7 +101,8 @@ public final class FileSnapshots extends SnapshotStore {
           return Optional.of(read(persistenceId, snapshot));
         } catch (IOException e) {
           LOG.warn("a snapshot cannot be read: {}", e.toString());
-          // A failing disk may still have the snapshot, so its error comes before damage.
+          // The snapshot may be intact on a failing disk, so an I/O error takes precedence over
+          // damage.
           failure = failure == null || failure instanceof LostEventsException ? e : failure;
         }
       }
@@ -119,16 +120,16 @@ public final class FileSnapshots extends SnapshotStore {
     return events.deletedTo();
   }
 
-  /** Deletes unfinished snapshots of a process that ended while it wrote them. */
+  /** Deletes partial snapshots left by a process that exited while writing them. */
   private void deleteUnfinished(String persistenceId) throws IOException {
     Path directory = files.directoryOf(persistenceId);
     if (!Files.isDirectory(directory)) {
       return;
     }
     try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(directory, PREFIX + "*" + Disk.UNFINISHED)) {
+        Files.newDirectoryStream(directory, PREFIX + "*" + Disk.TEMP_SUFFIX)) {
       for (Path file : found) {
-        if (!underWay.contains(file)) {
+        if (!inFlight.contains(file)) {
           Files.deleteIfExists(file);
         }
       }
@@ -210,26 +211,27 @@ public final class FileSnapshots extends SnapshotStore {
     }
     DataFile events = files.of(metadata.persistenceId());
     if (events.exists()) {
-      // The next start does not read events before the snapshot, so they must be on the disk.
+      // Recovery skips the events before the snapshot, so they must be durable first.
       files.force(events);
     }
     Path file = directory.resolve(PREFIX + metadata.sequenceNr() + "-" + metadata.timestamp());
-    Path unfinished = file.resolveSibling(file.getFileName() + Disk.UNFINISHED);
-    underWay.add(unfinished);
+    Path unfinished = file.resolveSibling(file.getFileName() + Disk.TEMP_SUFFIX);
+    inFlight.add(unfinished);
     try {
       Optional<Object> with = OptionConverters.toJava(metadata.metadata());
       SnapshotFile.write(file, serialization, new SnapshotFile.Contents(with, snapshot));
     } finally {
-      underWay.remove(unfinished);
+      inFlight.remove(unfinished);
     }
     if (events.exists()) {
-      files.committer().runLater(() -> events.noteEnd(metadata.sequenceNr()));
+      files.committer().runLater(() -> events.saveRecoveryPoint(metadata.sequenceNr()));
     }
   }
 
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
-    // Akka deletes a failed snapshot at once, and names an earlier one of its sequence number too.
+    // Akka immediately deletes a failed snapshot, and the request also matches an earlier snapshot
+    // with the same sequence number.
     boolean hasFailed = failed.filter(metadata::equals).isPresent();
     failed = Optional.empty();
     return delete(
@@ -245,19 +247,19 @@ public final class FileSnapshots extends SnapshotStore {
     return delete(persistenceId, stored -> stored.matches(criteria));
   }
 
-  private Future<Void> delete(String persistenceId, Predicate<Stored> those) {
-    return tasks.run(() -> delete(files.directoryOf(persistenceId), those));
+  private Future<Void> delete(String persistenceId, Predicate<Stored> filter) {
+    return tasks.run(() -> delete(files.directoryOf(persistenceId), filter));
   }
 
-  private static Void delete(Path directory, Predicate<Stored> those) throws IOException {
+  private static Void delete(Path directory, Predicate<Stored> filter) throws IOException {
     List<Stored> all = stored(directory);
     for (Stored snapshot : all) {
-      if (those.test(snapshot)) {
+      if (filter.test(snapshot)) {
         Files.deleteIfExists(snapshot.file());
       }
     }
-    if (all.stream().allMatch(those) && Files.isDirectory(directory)) {
-      // No newer snapshot would hide one that came back after the loss of power.
+    if (all.stream().allMatch(filter) && Files.isDirectory(directory)) {
+      // No newer snapshot would supersede one that reappeared after a power loss.
       Disk.forceDirectory(directory);
     }
     return null;

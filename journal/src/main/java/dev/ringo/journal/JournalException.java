@@ -1,6 +1,6 @@
 package dev.ringo.journal;
 
-/** The failure to use a journal's directory; the message says why. */
+/** Thrown when the journal directory cannot be used. */
 public final class JournalException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal of an actor system in its directory, which no other process can use meanwhile.
+ * An actor system's journal directory, locked against other processes.
  *
  * <pre>
  *   DIRECTORY/lock  info  commit-0  commit-1
@@ -51,14 +51,14 @@ final class JournalFiles implements Extension, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalFiles.class);
 
   private final Path root;
-  private final boolean mayCut;
+  private final boolean mayTruncate;
   private final JournalLock lock;
   private final ScheduledExecutorService checkpointer =
       Executors.newSingleThreadScheduledExecutor(
           task -> new Thread(task, "ringo-journal-checkpoint"));
   private final Optional<CommitLog> log;
   private final Committer committer;
-  private final Optional<ScheduledFuture<?>> forcing;
+  private final Optional<ScheduledFuture<?>> syncTask;
   private final OpenFiles openToRead;
   private final WriteFailures writeFailures = new WriteFailures();
   private final Map<String, DataFile> files = new ConcurrentHashMap<>();
@@ -67,19 +67,20 @@ final class JournalFiles implements Extension, AutoCloseable {
     root = settings.directory();
     lock = lock(root);
     try {
-      deleteUnfinished(root, Redo.KEPT);
+      deleteUnfinished(root, Redo.DEFERRED_PREFIX);
       try (Stream<Path> found = Files.list(root)) {
-        found.filter(EventReader::isIn).forEach(directory -> deleteUnfinished(directory, ""));
+        found.filter(EventReader::existsIn).forEach(directory -> deleteUnfinished(directory, ""));
       }
       String before =
           InfoFile.read(root)
               .filter(info -> info.hasPath("fsync"))
               .map(info -> info.getString("fsync"))
               .orElse("");
-      mayCut = !before.equals(nameOf(Fsync.ALWAYS));
+      mayTruncate = !before.equals(nameOf(Fsync.ALWAYS));
       log = openLog(settings);
-      if (mayCut && settings.fsync() == Fsync.ALWAYS) {
-        // An unfinished event stems from a crash now; later it would be taken for damage.
+      if (mayTruncate && settings.fsync() == Fsync.ALWAYS) {
+        // Recover now, while an incomplete event is known to be a torn write. Later it would look
+        // like corruption.
         for (String persistenceId : persistenceIds()) {
           of(persistenceId).recover();
         }
@@ -92,7 +93,7 @@ final class JournalFiles implements Extension, AutoCloseable {
     openToRead = new OpenFiles(settings.openFiles());
     committer = new Committer(log, settings.openFiles(), writeFailures);
     long millis = settings.fsyncInterval().toMillis();
-    forcing =
+    syncTask =
         settings.fsync() == Fsync.INTERVAL
             ? Optional.of(
                 checkpointer.scheduleWithFixedDelay(
@@ -113,7 +114,7 @@ final class JournalFiles implements Extension, AutoCloseable {
       if (!Files.isDirectory(root)) {
         throw new IOException("ringo.journal.directory: " + root + " is not a directory");
       }
-      return JournalLock.take(root)
+      return JournalLock.tryAcquire(root)
           .orElseThrow(
               () ->
                   new IOException(
@@ -123,10 +124,10 @@ final class JournalFiles implements Extension, AutoCloseable {
     }
   }
 
-  /** Deletes files that a process was writing when it ended: no erasure would find their data. */
+  /** Deletes temporary files left by an earlier process, since erasure would miss their data. */
   private static void deleteUnfinished(Path directory, String prefix) {
     try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(directory, prefix + "*" + Disk.UNFINISHED)) {
+        Files.newDirectoryStream(directory, prefix + "*" + Disk.TEMP_SUFFIX)) {
       for (Path file : found) {
         Files.delete(file);
       }
@@ -141,7 +142,8 @@ final class JournalFiles implements Extension, AutoCloseable {
     }
     Redo.run(root);
     for (int i = 0; i < 2; i++) {
-      // The log will lack later writes, so a later start would cut them off by it.
+      // The log will not contain later writes, so replaying it on a later start would truncate
+      // them.
       Files.deleteIfExists(Redo.pathOf(root, i));
     }
     return Optional.empty();
@@ -160,7 +162,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   }
 
   DataFile of(String persistenceId) {
-    return files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, mayCut));
+    return files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, mayTruncate));
   }
 
   OpenFiles openToRead() {
@@ -196,8 +198,8 @@ final class JournalFiles implements Extension, AutoCloseable {
 
   /** Whether a file or directory of the journal has events. */
   private static boolean hasEvents(Path path) {
-    boolean isAside = path.getFileName().toString().startsWith(FileJournal.ASIDE);
-    return !isAside && EventReader.isIn(path);
+    boolean isQuarantined = path.getFileName().toString().startsWith(FileJournal.QUARANTINE_PREFIX);
+    return !isQuarantined && EventReader.existsIn(path);
   }
 
   private void forceAll() {
@@ -210,10 +212,10 @@ final class JournalFiles implements Extension, AutoCloseable {
     }
   }
 
-  /** Syncs a file. Without a log, first writes again what a failed fsync may have lost. */
+  /** Syncs a file. Without a log, first rewrites what a failed fsync may have lost. */
   void force(DataFile file) throws IOException {
     if (log.isEmpty()) {
-      file.writeAgain();
+      file.rewriteUnsynced();
     }
     file.force();
   }
@@ -222,7 +224,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   @Override
   public void close() {
     committer.close();
-    forcing.ifPresent(task -> task.cancel(false));
+    syncTask.ifPresent(task -> task.cancel(false));
     checkpointer.shutdown();
     for (DataFile file : files.values()) {
       try {

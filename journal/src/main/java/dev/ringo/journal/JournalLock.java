@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The exclusive lock of a directory, such as a journal's, or of what a file stands for. One part of
- * one process holds it, until it is closed or the process ends.
+ * An exclusive lock on a directory or lock file, both across processes and within one. It is held
+ * until it is closed or the process exits.
  */
 public record JournalLock(Path file, FileChannel channel) implements AutoCloseable {
 
@@ -22,18 +22,18 @@ public record JournalLock(Path file, FileChannel channel) implements AutoCloseab
    * The files that this process has locked. It would lose a lock if it closed another channel of
    * the file.
    */
-  private static final Set<Path> TAKEN = new HashSet<>();
+  private static final Set<Path> HELD = new HashSet<>();
 
-  /** Takes a directory's lock; empty if another process, or another part of this one, has it. */
-  public static Optional<JournalLock> take(Path directory) throws IOException {
-    return takeFile(directory.resolve(FILE));
+  /** Tries to lock a directory; empty if this or another process already holds the lock. */
+  public static Optional<JournalLock> tryAcquire(Path directory) throws IOException {
+    return tryAcquireFile(directory.resolve(FILE));
   }
 
-  /** Takes the lock that a file stands for, and creates the file if necessary. */
-  public static Optional<JournalLock> takeFile(Path path) throws IOException {
+  /** Tries to lock a file, creating it if necessary. */
+  public static Optional<JournalLock> tryAcquireFile(Path path) throws IOException {
     Path file = real(path);
-    synchronized (TAKEN) {
-      if (TAKEN.contains(file)) {
+    synchronized (HELD) {
+      if (HELD.contains(file)) {
         return Optional.empty();
       }
       FileChannel channel =
@@ -42,7 +42,7 @@ public record JournalLock(Path file, FileChannel channel) implements AutoCloseab
         channel.close();
         return Optional.empty();
       }
-      TAKEN.add(file);
+      HELD.add(file);
       return Optional.of(new JournalLock(file, channel));
     }
   }
@@ -51,11 +51,11 @@ public record JournalLock(Path file, FileChannel channel) implements AutoCloseab
     return file.toAbsolutePath().getParent().toRealPath().resolve(file.getFileName());
   }
 
-  public static boolean isTaken(Path directory) throws IOException {
+  public static boolean isHeld(Path directory) throws IOException {
     Path file = real(directory.resolve(FILE));
-    synchronized (TAKEN) {
-      if (TAKEN.contains(file) || !Files.exists(file)) {
-        return TAKEN.contains(file);
+    synchronized (HELD) {
+      if (HELD.contains(file) || !Files.exists(file)) {
+        return HELD.contains(file);
       }
       // Shared, so that other processes may check at the same time.
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -66,13 +66,13 @@ public record JournalLock(Path file, FileChannel channel) implements AutoCloseab
 
   @Override
   public void close() {
-    synchronized (TAKEN) {
+    synchronized (HELD) {
       try {
         channel.close();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       } finally {
-        TAKEN.remove(file);
+        HELD.remove(file);
       }
     }
   }

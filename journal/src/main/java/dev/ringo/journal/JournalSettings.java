@@ -17,14 +17,14 @@ record JournalSettings(
   }
 
   /** Smallest allowed {@code commit-log-size}, in bytes. */
-  static final long LEAST_COMMIT_LOG = 1024 * 1024;
+  static final long MIN_COMMIT_LOG = 1024 * 1024;
 
   static JournalSettings from(Config journal) {
     ConfigSection section = new ConfigSection(journal, "ringo.journal");
     String directory = journal.getString("directory");
     section.require(!directory.isBlank(), "directory", "the directory of the journal");
     long commitLog = journal.getBytes("commit-log-size");
-    section.require(commitLog >= LEAST_COMMIT_LOG, "commit-log-size", "1 MiB or more");
+    section.require(commitLog >= MIN_COMMIT_LOG, "commit-log-size", "1 MiB or more");
     String fsync = journal.getString("fsync");
     boolean isKnown = Set.of("always", "interval", "never").contains(fsync);
     section.require(isKnown, "fsync", "always, interval or never");

@@ -3,7 +3,7 @@ package dev.ringo.journal;
 import dev.ringo.format.DamagedEntryException;
 import java.io.IOException;
 
-/** The failure to read a file from which events are lost to damage; the message says where. */
+/** Thrown when events have been lost to file corruption. The message gives the location. */
 public final class LostEventsException extends IOException {
 
   private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class LostEventsException extends IOException {
     super(message);
   }
 
-  /** Whether damaged or lost data caused a failure, and not a disk that cannot be read. */
+  /** Whether a failure was caused by corrupt or lost data rather than an I/O error. */
   public static boolean isDamage(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LostEventsException || cause instanceof DamagedEntryException) {

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * The files that stay open, or mapped, up to a limit. Beyond it, each new file releases one that
- * was not used lately, found by the second-chance algorithm (Corbató, 1968). Files that are no
- * longer referenced need not be removed. Thread-safe.
+ * A bounded cache of open or mapped files. When it is full, each new file releases one that was not
+ * used recently, found by the second-chance algorithm (Corbató, 1968). Files that are no longer
+ * referenced need not be removed. Thread-safe.
  */
 public final class OpenFiles {
 
-  /** A file that opens itself again when it is needed. */
-  public interface Reopening {
+  /** A file that reopens itself on demand. */
+  public interface Reopenable {
 
     boolean wasUsed();
 
@@ -21,29 +21,29 @@ public final class OpenFiles {
     void release();
   }
 
-  private final int most;
-  private final Queue<WeakReference<Reopening>> open = new ArrayDeque<>();
+  private final int max;
+  private final Queue<WeakReference<Reopenable>> open = new ArrayDeque<>();
 
-  public OpenFiles(int most) {
-    this.most = most;
+  public OpenFiles(int max) {
+    this.max = max;
   }
 
-  /** Adds an opened file. The caller must hold no lock that {@link Reopening#release} takes. */
-  public void opened(Reopening file) {
-    Optional<Reopening> other;
+  /** Adds an opened file. The caller must hold no lock that {@link Reopenable#release} takes. */
+  public void opened(Reopenable file) {
+    Optional<Reopenable> other;
     synchronized (this) {
-      other = open.size() < most ? Optional.empty() : next();
+      other = open.size() < max ? Optional.empty() : next();
       open.add(new WeakReference<>(file));
     }
-    other.ifPresent(Reopening::release);
+    other.ifPresent(Reopenable::release);
   }
 
   /** Returns the file to release; empty if one was garbage-collected. */
-  private Optional<Reopening> next() {
-    for (int turn = 0; ; turn++) {
-      WeakReference<Reopening> oldest = open.remove();
-      Reopening file = oldest.get();
-      if (file == null || !file.wasUsed() || turn > most) {
+  private Optional<Reopenable> next() {
+    for (int attempt = 0; ; attempt++) {
+      WeakReference<Reopenable> oldest = open.remove();
+      Reopenable file = oldest.get();
+      if (file == null || !file.wasUsed() || attempt > max) {
         return Optional.ofNullable(file);
       }
       open.add(oldest);

@@ -11,17 +11,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * Whole frames that replace damaged ones in a data file.
+ * Intact frames that replace damaged ones in a data file.
  *
  * @param file the id of the data file; the patch fails for another one
  * @param before the damaged bytes; the patch fails if they have changed
  * @param after the new bytes, as many as before
  */
-public record Patch(long file, long place, byte[] before, byte[] after) {
+public record Patch(long file, long offset, byte[] before, byte[] after) {
 
   public Patch {
     if (before.length != after.length) {
-      throw new IllegalArgumentException(before.length + " bytes cannot be replaced by " + after.length);
+      throw new IllegalArgumentException(
+          before.length + " bytes cannot be replaced by " + after.length);
     }
   }
 
@@ -30,24 +31,24 @@ public record Patch(long file, long place, byte[] before, byte[] after) {
     check(file == id, data + " is not the file to be repaired");
     check(
         !areIntact(before) && areIntact(after),
-        data + " is not damaged at byte " + place + ", or would be afterwards");
+        data + " is not damaged at byte " + offset + ", or would be afterwards");
     check(
-        place >= 0 && place + after.length <= end,
-        data + " has nothing to repair at byte " + place);
+        offset >= 0 && offset + after.length <= end,
+        data + " has nothing to repair at byte " + offset);
     try (FileChannel channel =
         FileChannel.open(data, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      boolean isThere = Arrays.equals(Disk.read(channel, place, before.length), before);
-      check(isThere, data + " has changed at byte " + place);
-      Disk.writeAll(channel, place, ByteBuffer.wrap(after));
+      boolean isUnchanged = Arrays.equals(Disk.read(channel, offset, before.length), before);
+      check(isUnchanged, data + " has changed at byte " + offset);
+      Disk.writeAll(channel, offset, ByteBuffer.wrap(after));
       channel.force(false);
-      boolean isMended = Arrays.equals(Disk.read(channel, place, after.length), after);
-      check(isMended, data + " could not be repaired at byte " + place);
+      boolean isRepaired = Arrays.equals(Disk.read(channel, offset, after.length), after);
+      check(isRepaired, data + " could not be repaired at byte " + offset);
     }
   }
 
-  private static void check(boolean isRight, String otherwise) throws IOException {
-    if (!isRight) {
-      throw new IOException(otherwise);
+  private static void check(boolean condition, String message) throws IOException {
+    if (!condition) {
+      throw new IOException(message);
     }
   }
 

@@ -21,26 +21,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recovery from a commit log, which writes the log's records to the data files. If the disk
- * cannot write one of them, its records are kept in a file of their own, and its recovery tries
- * again.
+ * Replays the commit log into the data files. If a data file cannot be written, its records are
+ * deferred to a separate file and retried when that data file is recovered.
  */
 final class Redo implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Redo.class);
 
-  /** Most data files that are open at the same time. The log may name all files of a node. */
-  private static final int MOST_OPEN = 500;
+  /** Maximum number of open data files. The log may refer to all files of a node. */
+  private static final int MAX_OPEN = 500;
 
-  /** Prefix of files with records for the data file in the directory that the rest names. */
-  static final String KEPT = "commit.";
+  /** Prefix of files with deferred records. The rest of the name is the data file's directory. */
+  static final String DEFERRED_PREFIX = "commit.";
 
   private static final class Target {
     final Path file;
     final long id;
     long end;
 
-    /** The end of all that was written, also of what failed and was overwritten in part. */
+    /** The highest offset written, including failed writes that were partly overwritten. */
     long farthest;
 
     Target(Path file, long id) {
@@ -49,12 +48,12 @@ final class Redo implements AutoCloseable {
     }
   }
 
-  private record Found(
-      long generation, long id, long place, String name, ByteBuffer bytes, long end) {}
+  private record LogRecord(
+      long generation, long id, long offset, String name, ByteBuffer bytes, long end) {}
 
-  private interface Use {
+  private interface RecordVisitor {
     /** Uses a record, which begins at {@code start} in the log. */
-    void accept(FileChannel log, long start, Found record) throws IOException;
+    void accept(FileChannel log, long start, LogRecord record) throws IOException;
   }
 
   private final Path root;
@@ -68,7 +67,7 @@ final class Redo implements AutoCloseable {
   private long changedBytes;
 
   /**
-   * @param rewrite whether to write also records that the data files have already
+   * @param rewrite whether to also write records that the data files already contain
    */
   private Redo(Path root, boolean rewrite) {
     this.root = root;
@@ -79,24 +78,24 @@ final class Redo implements AutoCloseable {
     return root.resolve("commit-" + number);
   }
 
-  /** Writes the records of both log files, the older first, after those kept from before. */
+  /** Replays deferred records, then both log segments, oldest first. */
   static void run(Path root) throws IOException {
     try (Redo redo = new Redo(root, false)) {
-      for (String name : redo.kept()) {
+      for (String name : redo.deferred()) {
         redo.attempt(name, () -> complete(root.resolve(name)));
       }
       redo.forEach(redo::write);
       redo.finish();
       for (String name : redo.failed) {
-        redo.keep(name);
+        redo.defer(name);
       }
     }
   }
 
   /** Writes all records again after a failed fsync, because some may not be on the disk. */
-  static void runAgain(Path root) throws IOException {
+  static void rewriteAll(Path root) throws IOException {
     try (Redo redo = new Redo(root, true)) {
-      redo.failed.addAll(redo.kept());
+      redo.failed.addAll(redo.deferred());
       redo.forEach(redo::write);
       for (Target target : redo.targets.values()) {
         redo.open(target.file).force(false);
@@ -104,49 +103,49 @@ final class Redo implements AutoCloseable {
     }
   }
 
-  /** Writes the records that are kept for the data file in a directory, if there are any. */
+  /** Replays the deferred records of a directory's data file, if any. */
   static void complete(Path directory) throws IOException {
-    Path kept = keptFor(directory);
-    if (Files.notExists(kept)) {
+    Path deferred = deferredFileOf(directory);
+    if (Files.notExists(deferred)) {
       return;
     }
     Path root = directory.toAbsolutePath().getParent();
     try (Redo redo = new Redo(root, true);
-        FileChannel log = FileChannel.open(kept, StandardOpenOption.READ)) {
+        FileChannel log = FileChannel.open(deferred, StandardOpenOption.READ)) {
       forEach(log, false, redo::write);
       redo.finish();
     }
-    Files.delete(kept);
-    // They must not come back after the loss of power, as they may have entries erased since.
+    Files.delete(deferred);
+    // They must not reappear after a power loss, as they may contain entries erased since.
     Disk.forceDirectory(root);
   }
 
-  /** Deletes the records that are kept for a directory, as its data file was put aside. */
+  /** Deletes a directory's deferred records because its data file was quarantined. */
   static void forget(Path directory) throws IOException {
-    Files.deleteIfExists(keptFor(directory));
+    Files.deleteIfExists(deferredFileOf(directory));
   }
 
-  private static Path keptFor(Path directory) {
-    return directory.resolveSibling(KEPT + directory.getFileName());
+  private static Path deferredFileOf(Path directory) {
+    return directory.resolveSibling(DEFERRED_PREFIX + directory.getFileName());
   }
 
-  /** Returns the names of the directories for which records are kept. */
-  private List<String> kept() throws IOException {
+  /** Returns the names of the directories that have deferred records. */
+  private List<String> deferred() throws IOException {
     try (Stream<Path> files = Files.list(root)) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.startsWith(KEPT) && !name.endsWith(Disk.UNFINISHED))
-          .map(name -> name.substring(KEPT.length()))
+          .filter(name -> name.startsWith(DEFERRED_PREFIX) && !name.endsWith(Disk.TEMP_SUFFIX))
+          .map(name -> name.substring(DEFERRED_PREFIX.length()))
           .toList();
     }
   }
 
-  /** Keeps the records for a directory. If there are some from before, they are all. */
-  private void keep(String name) throws IOException {
-    Path kept = keptFor(root.resolve(name));
-    if (Files.notExists(kept)) {
+  /** Defers a directory's records. An existing file of deferred records is already complete. */
+  private void defer(String name) throws IOException {
+    Path deferred = deferredFileOf(root.resolve(name));
+    if (Files.notExists(deferred)) {
       Disk.replace(
-          kept,
+          deferred,
           out ->
               forEach(
                   (log, start, record) -> {
@@ -158,40 +157,42 @@ final class Redo implements AutoCloseable {
     }
   }
 
-  /** Passes on the records of both log files, the older first. */
-  private void forEach(Use use) throws IOException {
-    try (FileChannel first = CommitLog.openHalf(root, 0);
-        FileChannel second = CommitLog.openHalf(root, 1)) {
+  /** Visits the records of both log segments, oldest first. */
+  private void forEach(RecordVisitor visitor) throws IOException {
+    try (FileChannel first = CommitLog.openSegment(root, 0);
+        FileChannel second = CommitLog.openSegment(root, 1)) {
       boolean isFirstOlder = generationOf(first) < generationOf(second);
-      forEach(isFirstOlder ? first : second, true, use);
-      forEach(isFirstOlder ? second : first, true, use);
+      forEach(isFirstOlder ? first : second, true, visitor);
+      forEach(isFirstOlder ? second : first, true, visitor);
     }
   }
 
-  /** The generation of a half; 0 if that is empty. */
+  /** Returns a segment's generation; 0 if it is empty. */
   static long generationOf(FileChannel log) throws IOException {
-    Found first = read(log, 0);
+    LogRecord first = read(log, 0);
     return first == null ? 0 : first.generation();
   }
 
   /**
-   * @param isHalf whether records of earlier generations, which are obsolete, may follow the last
+   * @param isSegment whether records of earlier generations, which are obsolete, may follow the
+   *     last
    */
-  private static void forEach(FileChannel log, boolean isHalf, Use use) throws IOException {
+  private static void forEach(FileChannel log, boolean isSegment, RecordVisitor visitor)
+      throws IOException {
     long generation = generationOf(log);
     long start = 0;
-    for (Found record = read(log, 0);
-        record != null && (!isHalf || record.generation() == generation);
+    for (LogRecord record = read(log, 0);
+        record != null && (!isSegment || record.generation() == generation);
         record = read(log, start)) {
-      use.accept(log, start, record);
+      visitor.accept(log, start, record);
       start = record.end();
     }
   }
 
-  /** Returns the record at a place; null if no whole record is there. */
-  private static Found read(FileChannel channel, long place) throws IOException {
+  /** Returns the record at an offset; null if there is no intact record. */
+  private static LogRecord read(FileChannel channel, long offset) throws IOException {
     ByteBuffer head =
-        ByteBuffer.wrap(Disk.read(channel, place, CommitRecord.HEAD))
+        ByteBuffer.wrap(Disk.read(channel, offset, CommitRecord.HEAD))
             .order(ByteOrder.LITTLE_ENDIAN);
     if (head.remaining() < CommitRecord.HEAD || head.getInt() != CommitRecord.MAGIC) {
       return null;
@@ -202,7 +203,7 @@ final class Redo implements AutoCloseable {
     long at = head.getLong();
     int nameLength = head.getInt();
     int length = head.getInt();
-    long bodyAt = place + CommitRecord.HEAD;
+    long bodyAt = offset + CommitRecord.HEAD;
     if (nameLength < 0 || length < 0 || bodyAt + nameLength + length > channel.size()) {
       return null;
     }
@@ -216,14 +217,14 @@ final class Redo implements AutoCloseable {
     byte[] name = new byte[nameLength];
     body.get(name);
     String file = new String(name, StandardCharsets.UTF_8);
-    return new Found(generation, id, at, file, body.slice(), bodyAt + nameLength + length);
+    return new LogRecord(generation, id, at, file, body.slice(), bodyAt + nameLength + length);
   }
 
-  private void write(FileChannel log, long start, Found record) throws IOException {
+  private void write(FileChannel log, long start, LogRecord record) throws IOException {
     attempt(record.name(), () -> write(record));
   }
 
-  /** Runs a step for a directory's data file. At a start, its failure does not concern others. */
+  /** Runs a step for a directory's data file. At startup, a failure does not affect other files. */
   private void attempt(String name, Committer.Step step) throws IOException {
     if (failed.contains(name)) {
       return;
@@ -239,25 +240,25 @@ final class Redo implements AutoCloseable {
     }
   }
 
-  private void write(Found record) throws IOException {
+  private void write(LogRecord record) throws IOException {
     Target target = target(record.name());
     if (target == null || target.id != record.id()) {
       // The data file was replaced since, and the new one has all events to keep.
       return;
     }
     FileChannel channel = open(target.file);
-    if (rewrite || !has(channel, record.place(), record.bytes())) {
+    if (rewrite || !has(channel, record.offset(), record.bytes())) {
       changedBytes += record.bytes().remaining();
-      Disk.writeAll(channel, record.place(), record.bytes().duplicate());
+      Disk.writeAll(channel, record.offset(), record.bytes().duplicate());
     }
-    target.end = record.place() + record.bytes().remaining();
+    target.end = record.offset() + record.bytes().remaining();
     target.farthest = Math.max(target.farthest, target.end);
   }
 
   /** Whether a file has these bytes. If they cannot be read, writing them may heal the disk. */
-  static boolean has(FileChannel file, long place, ByteBuffer bytes) {
+  static boolean has(FileChannel file, long offset, ByteBuffer bytes) {
     try {
-      return ByteBuffer.wrap(Disk.read(file, place, bytes.remaining())).equals(bytes);
+      return ByteBuffer.wrap(Disk.read(file, offset, bytes.remaining())).equals(bytes);
     } catch (IOException e) {
       return false;
     }
@@ -266,12 +267,13 @@ final class Redo implements AutoCloseable {
   private Target target(String name) throws IOException {
     Target known = targets.get(name);
     Path file = root.resolve(name).resolve(DataFile.NAME);
-    if (known != null || !EventReader.isIn(root.resolve(name))) {
+    if (known != null || !EventReader.existsIn(root.resolve(name))) {
       return known;
     }
     FileChannel channel = open(file);
     long id = EventReader.idOf(channel);
-    if (id == 0 && FileCheck.correct(channel, 0, Math.min(channel.size(), DataFile.FIRST)) > 0) {
+    if (id == 0
+        && FileCheck.correct(channel, 0, Math.min(channel.size(), DataFile.HEADER_BYTES)) > 0) {
       id = EventReader.idOf(channel);
     }
     Target target = new Target(file, id);
@@ -282,7 +284,7 @@ final class Redo implements AutoCloseable {
   private FileChannel open(Path file) throws IOException {
     FileChannel channel = open.get(file);
     if (channel == null) {
-      if (open.size() == MOST_OPEN) {
+      if (open.size() == MAX_OPEN) {
         close();
       }
       channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -301,8 +303,8 @@ final class Redo implements AutoCloseable {
   }
 
   /**
-   * Cuts off data that the log does not have: its write was begun and never acknowledged. Keeps a
-   * whole event, because then the log is damaged.
+   * Truncates data that is not in the log and so was never acknowledged. A complete event is kept,
+   * because it means that the log is damaged.
    */
   private void finish(Target target) throws IOException {
     FileChannel channel = open(target.file);

@@ -1,11 +1,11 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.Disk;
-import dev.ringo.format.file.FrameReader;
-import dev.ringo.format.file.Serialized;
 import dev.ringo.format.FieldReader;
 import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FrameReader;
+import dev.ringo.format.file.Serialized;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
@@ -40,19 +40,19 @@ final class SnapshotFile {
     Optional<Iterator<byte[]>> parts = events.parts(contents.snapshot());
     Optional<Serialized> metadata =
         contents.metadata().isPresent()
-            ? Optional.of(events.serialized(contents.metadata().get()))
+            ? Optional.of(events.serialize(contents.metadata().get()))
             : Optional.empty();
-    Serialized form =
+    Serialized stored =
         parts.isPresent()
-            ? events.serialized(contents.snapshot(), new byte[0])
-            : events.serialized(contents.snapshot());
+            ? events.serialize(contents.snapshot(), new byte[0])
+            : events.serialize(contents.snapshot());
     byte[] head =
-        FieldWriter.written(
+        FieldWriter.encode(
             out -> {
               int withMetadata = metadata.isPresent() ? WITH_METADATA : 0;
               out.int32(withMetadata | (parts.isPresent() ? IN_PARTS : 0));
               metadata.ifPresent(some -> some.writeTo(out));
-              form.writeLastTo(out);
+              stored.writeLastTo(out);
             });
     Disk.replace(
         file,
@@ -67,10 +67,10 @@ final class SnapshotFile {
         });
   }
 
-  private static long append(FileChannel out, long place, byte[] value) throws IOException {
+  private static long append(FileChannel out, long offset, byte[] value) throws IOException {
     byte[] frame = Frame.control(Frame.SNAPSHOT, value);
-    Disk.writeAll(out, place, ByteBuffer.wrap(frame));
-    return place + frame.length;
+    Disk.writeAll(out, offset, ByteBuffer.wrap(frame));
+    return offset + frame.length;
   }
 
   /** Reads a file; fails with a {@link LostEventsException} if it is damaged. */
@@ -83,10 +83,10 @@ final class SnapshotFile {
           (flags & WITH_METADATA) != 0
               ? Optional.of(events.read(Serialized.read(in)))
               : Optional.empty();
-      Serialized form = Serialized.readLast(in);
+      Serialized stored = Serialized.readLast(in);
       boolean isInParts = (flags & IN_PARTS) != 0;
       return new Contents(
-          metadata, isInParts ? events.join(form, new Parts(file, frames)) : events.read(form));
+          metadata, isInParts ? events.join(stored, new Parts(file, frames)) : events.read(stored));
     } catch (BufferUnderflowException e) {
       throw damaged(file);
     } catch (UncheckedIOException e) {
@@ -95,7 +95,7 @@ final class SnapshotFile {
   }
 
   private static byte[] next(Path file, FrameReader frames) throws IOException {
-    if (!frames.next() || frames.passedDamage() || !frames.frame().has(Frame.SNAPSHOT)) {
+    if (!frames.next() || frames.skippedDamage() || !frames.frame().has(Frame.SNAPSHOT)) {
       throw damaged(file);
     }
     return frames.frame().value();

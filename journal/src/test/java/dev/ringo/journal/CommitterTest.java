@@ -1,14 +1,14 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.EventReader;
-import dev.ringo.format.file.Serialized;
-import dev.ringo.format.file.Trailer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.EventReader.State;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -44,9 +44,9 @@ final class CommitterTest {
     return new Committer.Event(List.of(entry), trailer, Optional.empty());
   }
 
-  /** The deletion replaces the data file with a shorter one while the event is under way. */
+  /** The deletion replaces the data file with a shorter one while the event is in flight. */
   @Test
-  void anEventThatFollowsADeletionAtOnceGoesToTheEndOfWhatIsLeft() throws IOException {
+  void anEventRightAfterADeletionIsAppendedToTheCompactedFile() throws IOException {
     for (int round = 0; round < 20; round++) {
       String id = "round " + round;
       List<CompletableFuture<Void>> asked = new ArrayList<>();
@@ -66,14 +66,14 @@ final class CommitterTest {
     }
   }
 
-  /** All writes of the node wait for a deletion, and the file of a dropped copy may be large. */
+  /** All writes of the node wait for a deletion, and the file of a dropped replica may be large. */
   @Test
   void aFileWhoseEventsAreAllDeletedIsNotRead() throws IOException {
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
       DataFile file = files.of("id");
       files.committer().write(file, List.of(event(1), event(2))).join();
       try (FileChannel unreadable =
-          new FaultyChannel(FileChannel.open(file.path()), DataFile.FIRST)) {
+          new FaultyChannel(FileChannel.open(file.path()), DataFile.HEADER_BYTES)) {
         assertThatThrownBy(() -> Compaction.of(unreadable, file.end(), 1, 2))
             .isInstanceOf(IOException.class);
         Compaction compaction = Compaction.of(unreadable, file.end(), 2, 2);
@@ -86,25 +86,25 @@ final class CommitterTest {
     }
   }
 
-  /** The node answers, and nobody else knows that it lacks what the others acknowledge. */
+  /** The node still responds, so no other node knows that it is missing acknowledged entries. */
   @Test
-  void aDiskThatStandsStillIsATrouble() throws IOException {
+  void aStalledDiskIsReported() throws IOException {
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
       CompletableFuture<Void> begins = new CompletableFuture<>();
-      CompletableFuture<Void> goesOn = new CompletableFuture<>();
+      CompletableFuture<Void> continues = new CompletableFuture<>();
       CompletableFuture<Void> write =
           files
               .committer()
               .run(
                   () -> {
                     begins.complete(null);
-                    goesOn.join();
+                    continues.join();
                   });
       begins.join();
       long now = System.nanoTime();
-      assertThat(files.writeFailures().now(now)).isEmpty();
-      assertThat(files.writeFailures().now(now + TimeUnit.SECONDS.toNanos(11))).isPresent();
-      goesOn.complete(null);
+      assertThat(files.writeFailures().current(now)).isEmpty();
+      assertThat(files.writeFailures().current(now + TimeUnit.SECONDS.toNanos(11))).isPresent();
+      continues.complete(null);
       write.join();
     }
   }
@@ -128,9 +128,9 @@ final class CommitterTest {
   private static List<Long> numbersIn(Path data) throws IOException {
     List<Long> numbers = new ArrayList<>();
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
-      EventReader events = new EventReader(file, DataFile.FIRST, file.size());
+      EventReader events = new EventReader(file, DataFile.HEADER_BYTES, file.size());
       while (events.next()) {
-        assertThat(events.state()).isEqualTo(State.WHOLE);
+        assertThat(events.state()).isEqualTo(State.INTACT);
         events.event().ifPresent(trailer -> numbers.add(trailer.sequenceNumber()));
       }
       assertThat(events.end()).isEqualTo(file.size());

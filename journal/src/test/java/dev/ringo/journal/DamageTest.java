@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The events that can be read from a file that was cut off or damaged. */
+/** The events that can be read from a file that was truncated or damaged. */
 final class DamageTest {
 
   private static final int EVENTS = 20;
@@ -38,14 +38,14 @@ final class DamageTest {
   }
 
   @Test
-  void whereverAFileIsCutOffAllWholeEventsBeforeAreThere() throws IOException {
+  void completeEventsSurviveTruncationAtAnyOffset() throws IOException {
     List<Committer.Event> events = written(new Random(1));
     Path data = WrittenEvents.dataIn(directory);
     byte[] whole = Files.readAllBytes(data);
     List<Long> ends = WrittenEvents.read(data).stream().map(Found::end).toList();
 
-    Files.write(data, Arrays.copyOf(whole, DataFile.FIRST));
-    for (int length = DataFile.FIRST; length <= whole.length; length++) {
+    Files.write(data, Arrays.copyOf(whole, DataFile.HEADER_BYTES));
+    for (int length = DataFile.HEADER_BYTES; length <= whole.length; length++) {
       writeOver(data, Arrays.copyOf(whole, length));
       DataFile file = new DataFile(directory, WrittenEvents.ID, true);
       file.recover();
@@ -54,19 +54,20 @@ final class DamageTest {
       int expected = (int) ends.stream().filter(end -> end <= cut).count();
       assertThat(file.hasDamagedEnds()).isFalse();
       assertThat(file.highest()).isEqualTo(expected);
-      assertThat(file.end()).isEqualTo(expected == 0 ? DataFile.FIRST : ends.get(expected - 1));
+      assertThat(file.end())
+          .isEqualTo(expected == 0 ? DataFile.HEADER_BYTES : ends.get(expected - 1));
       assertThat(Files.size(data)).isEqualTo(file.end());
       List<Found> found = WrittenEvents.read(data);
       assertThat(found).hasSize(expected);
       for (int i = 0; i < expected; i++) {
         assertThat(WrittenEvents.isSame(found.get(i).event(), events.get(i))).isTrue();
-        assertThat(found.get(i).state()).isEqualTo(State.WHOLE);
+        assertThat(found.get(i).state()).isEqualTo(State.INTACT);
       }
     }
   }
 
   @Test
-  void whateverIsDamagedAllTheRestIsThere() throws IOException {
+  void undamagedEventsRemainReadable() throws IOException {
     for (int seed = 0; seed < 20; seed++) {
       Random random = new Random(seed);
       Files.deleteIfExists(WrittenEvents.dataIn(directory));
@@ -78,7 +79,7 @@ final class DamageTest {
         byte[] damaged = whole.clone();
         boolean[] isDamaged = new boolean[EVENTS];
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-          int place = DataFile.FIRST + random.nextInt(whole.length - DataFile.FIRST);
+          int place = DataFile.HEADER_BYTES + random.nextInt(whole.length - DataFile.HEADER_BYTES);
           damaged[place] ^= (byte) (1 + random.nextInt(255));
           isDamaged[(int) ends.stream().filter(end -> end <= place).count()] = true;
         }
@@ -103,9 +104,9 @@ final class DamageTest {
         assertThat(at).isNotNegative();
         assertThat(WrittenEvents.isSame(found.get(at).event(), events.get(i))).isTrue();
         boolean afterLost = number > 1 && Arrays.binarySearch(numbers, number - 1) < 0;
-        assertThat(found.get(at).state()).isEqualTo(afterLost ? State.AFTER_LOST : State.WHOLE);
+        assertThat(found.get(at).state()).isEqualTo(afterLost ? State.AFTER_LOST : State.INTACT);
       } else if (at >= 0) {
-        assertThat(found.get(at).state()).isNotEqualTo(State.WHOLE);
+        assertThat(found.get(at).state()).isNotEqualTo(State.INTACT);
       }
     }
     assertThat(Arrays.stream(numbers).distinct().count()).isEqualTo(numbers.length);

@@ -1,12 +1,12 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.EventReader;
-import dev.ringo.format.file.Serialized;
-import dev.ringo.format.file.Trailer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ final class ErasureTest {
       write(files);
       assertThat(isSecretInAnyFile()).isTrue();
       DataFile data = files.of(WrittenEvents.ID);
-      List<ErasedPlace> places = Erasure.find(data.path(), data.end(), ErasureTest::isErased);
+      List<ErasedRange> places = Erasure.find(data.path(), data.end(), ErasureTest::isErased);
       assertThat(places).hasSize(2);
 
       files.committer().clearLog().join();
@@ -82,18 +82,18 @@ final class ErasureTest {
     }
     assertThat(WrittenEvents.read(WrittenEvents.dataIn(directory)))
         .hasSize(51)
-        .allMatch(event -> event.state() == EventReader.State.WHOLE);
+        .allMatch(event -> event.state() == EventReader.State.INTACT);
   }
 
   @Test
   void aStartDeletesUnfinishedFilesOfTheJournalAndNoOthers() throws IOException {
-    Path copy = new DataFile(directory, WrittenEvents.ID, false).path().getParent();
-    Path aside = directory.resolve(FileJournal.ASIDE + "copy");
-    for (Path each : List.of(copy, aside)) {
+    Path replica = new DataFile(directory, WrittenEvents.ID, false).path().getParent();
+    Path aside = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
+    for (Path each : List.of(replica, aside)) {
       Files.createFile(Files.createDirectory(each).resolve(DataFile.NAME));
       Files.writeString(each.resolve("keys.new"), SECRET);
     }
-    Files.writeString(directory.resolve("commit." + copy.getFileName() + ".new"), SECRET);
+    Files.writeString(directory.resolve("commit." + replica.getFileName() + ".new"), SECRET);
     Path tls = Files.createDirectory(directory.resolve("tls"));
     Path key = Files.createFile(tls.resolve("key.new"));
     Path members = Files.createFile(directory.resolve("members.new"));
@@ -103,7 +103,7 @@ final class ErasureTest {
     assertThat(List.of(key, members, aside.resolve(DataFile.NAME))).allMatch(Files::exists);
   }
 
-  /** Cuts off the writes at different places. */
+  /** Truncates the writes at different offsets. */
   @Test
   void theNextStartCompletesAnErasure() throws IOException {
     Path data = WrittenEvents.dataIn(directory);
@@ -111,13 +111,13 @@ final class ErasureTest {
       write(files);
     }
     byte[] before = Files.readAllBytes(data);
-    List<ErasedPlace> places = Erasure.find(data, before.length, ErasureTest::isErased);
+    List<ErasedRange> places = Erasure.find(data, before.length, ErasureTest::isErased);
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.recover();
     long id = file.id();
     file.erase(id, places);
     byte[] after = Files.readAllBytes(data);
-    int first = (int) places.get(0).place();
+    int first = (int) places.get(0).offset();
     for (int written = first; written < before.length; written += written < first + 100 ? 3 : 997) {
       byte[] torn = Arrays.copyOf(after, after.length);
       System.arraycopy(before, written, torn, written, before.length - written);
@@ -139,9 +139,9 @@ final class ErasureTest {
     }
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.recover();
-    List<ErasedPlace> places = Erasure.find(data, file.end(), ErasureTest::isErased);
+    List<ErasedRange> places = Erasure.find(data, file.end(), ErasureTest::isErased);
     byte[] torn = Files.readAllBytes(data);
-    torn[(int) places.get(0).place()] = 0;
+    torn[(int) places.get(0).offset()] = 0;
     Files.write(data, torn);
     Erasure.writeList(data, file.id(), places.subList(0, 1));
 
@@ -162,7 +162,7 @@ final class ErasureTest {
 
   /** The erasure is not reported as done, so it is repeated, and finds its entries again. */
   @Test
-  void aDamagedListOfPlacesDoesNotKeepAFileFromBeingRead() throws IOException {
+  void aDamagedIntentFileDoesNotPreventRecovery() throws IOException {
     Path list = withUnfinishedErasure().path().resolveSibling(Erasure.NAME);
     Files.write(list, new byte[100]);
 
@@ -174,13 +174,13 @@ final class ErasureTest {
   }
 
   @Test
-  void anErasureIsCompletedInAFileThatWasPutAside() throws IOException {
-    Path copy = withUnfinishedErasure().path().getParent();
-    Path aside = directory.resolve(FileJournal.ASIDE + "copy");
-    DataFileRemoval.move(copy, aside, Set.of());
-    assertThat(copy).doesNotExist();
+  void anErasureIsCompletedInAFileThatWasQuarantined() throws IOException {
+    Path replica = withUnfinishedErasure().path().getParent();
+    Path aside = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
+    DataFileRemoval.move(replica, aside, Set.of());
+    assertThat(replica).doesNotExist();
 
-    FileJournal.eraseAside(aside, frame -> false, places -> {});
+    FileJournal.eraseQuarantined(aside, frame -> false, places -> {});
     assertThat(isSecretInAnyFile()).isFalse();
   }
 }

@@ -19,7 +19,7 @@ import scala.jdk.javaapi.CollectionConverters;
 final class FileJournalTest {
 
   @Test
-  void writesGoOnWhileReplaysAndSnapshotsTakeAllTheirThreads() {
+  void writesContinueWhileReplaysAndSnapshotsTakeAllTheirThreads() {
     ActorSystem system = ActorSystem.create("journal", TckConfig.inNewDirectory());
     CompletableFuture<Void> end = new CompletableFuture<>();
     try {

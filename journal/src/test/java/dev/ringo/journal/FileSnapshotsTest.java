@@ -1,6 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.Disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
@@ -21,6 +20,7 @@ import akka.serialization.SerializerWithStringManifest;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,8 +46,8 @@ final class FileSnapshotsTest {
 
   private static final int PART = 100_000;
 
-  /** The parts that the disk has room for. */
-  private static final int ROOM = 50;
+  /** The parts that the disk has space for. */
+  private static final int CAPACITY = 50;
 
   /** A snapshot with a number of parts. */
   private record Parts(int count) {}
@@ -82,7 +82,7 @@ final class FileSnapshotsTest {
           IntStream.range(0, ((Parts) snapshot).count())
               .mapToObj(
                   i -> {
-                    if (i == ROOM) {
+                    if (i == CAPACITY) {
                       throw new UncheckedIOException(new IOException("No space left on device"));
                     }
                     assertThat(bytesOfUnfinished()).isGreaterThan((long) i * PART);
@@ -134,7 +134,7 @@ final class FileSnapshotsTest {
   private static long bytesOfUnfinished() {
     try (Stream<Path> files = Files.list(directory())) {
       return files
-          .filter(file -> file.toString().endsWith(Disk.UNFINISHED))
+          .filter(file -> file.toString().endsWith(Disk.TEMP_SUFFIX))
           .mapToLong(file -> file.toFile().length())
           .sum();
     } catch (IOException e) {
@@ -179,7 +179,7 @@ final class FileSnapshotsTest {
   }
 
   @Test
-  void oneInPartsIsNeverInMemoryAsAWhole() throws Exception {
+  void aMultipartSnapshotIsStreamed() throws Exception {
     save(1, new Parts(40));
     assertThat(loaded()).isEqualTo(new Parts(40));
   }
@@ -189,10 +189,10 @@ final class FileSnapshotsTest {
   void aFailedSnapshotLeavesTheEarlierOneOfItsSequenceNumber() throws Exception {
     save(1, "one");
     SnapshotMetadata again = new SnapshotMetadata(WrittenEvents.ID, 1, 0);
-    assertThat(ask(new SaveSnapshot(again, new Parts(ROOM + 1))))
+    assertThat(ask(new SaveSnapshot(again, new Parts(CAPACITY + 1))))
         .isInstanceOf(SaveSnapshotFailure.class);
     // A deletion would have begun before this snapshot.
-    save(0, new Parts(ROOM));
+    save(0, new Parts(CAPACITY));
     assertThat(loaded()).isEqualTo("one");
   }
 
@@ -208,11 +208,11 @@ final class FileSnapshotsTest {
             false,
             ActorRef.noSender(),
             "writer");
-    assertThat(converter.read(converter.written(event, 0).trailer().event())).isEqualTo("x");
+    assertThat(converter.read(converter.encode(event, 0).trailer().event())).isEqualTo("x");
   }
 
   @Test
-  void oneInPartsThatIsCutOffIsDamaged() throws Exception {
+  void aTruncatedMultipartSnapshotIsDamaged() throws Exception {
     save(1, new Parts(3));
     Path file = fileOf(1);
     byte[] bytes = Files.readAllBytes(file);
@@ -220,11 +220,11 @@ final class FileSnapshotsTest {
     assertThat(((LoadSnapshotFailed) load()).cause()).isInstanceOf(LostEventsException.class);
   }
 
-  /** Its parts would take the room that other writes need. */
+  /** Its parts would take the space that other writes need. */
   @Test
-  void nothingIsLeftOfOneThatTheDiskHasNoRoomFor() throws Exception {
+  void aFullDiskLeavesNoPartialSnapshot() throws Exception {
     SnapshotMetadata metadata = new SnapshotMetadata(WrittenEvents.ID, 1, 1);
-    assertThat(ask(new SaveSnapshot(metadata, new Parts(ROOM + 1))))
+    assertThat(ask(new SaveSnapshot(metadata, new Parts(CAPACITY + 1))))
         .isInstanceOf(SaveSnapshotFailure.class);
     assertThat(bytesOfUnfinished()).isZero();
   }
@@ -243,9 +243,9 @@ final class FileSnapshotsTest {
   }
 
   @Test
-  void whatAProcessDidNotWriteToItsEndIsDeleted() throws Exception {
+  void partialSnapshotsAreDeleted() throws Exception {
     save(1, "one");
-    Files.write(directory().resolve("snapshot-2-1" + Disk.UNFINISHED), new byte[100]);
+    Files.write(directory().resolve("snapshot-2-1" + Disk.TEMP_SUFFIX), new byte[100]);
     assertThat(loaded()).isEqualTo("one");
     assertThat(bytesOfUnfinished()).isZero();
   }
@@ -268,7 +268,7 @@ final class FileSnapshotsTest {
   }
 
   @Test
-  void onlyTheDirectoryOfDeletedEventsIsDeletedAndItsActorBeginsAnew() throws Exception {
+  void onlyTheDirectoryOfDeletedEventsIsDeletedAndItsActorBeginsAgain() throws Exception {
     JournalFiles files = JournalFiles.get(system);
     WrittenEvents.write(files, new Random(1), 9);
     FileJournal.deleteUpTo(system, WrittenEvents.ID, 8).toCompletableFuture().join();
@@ -284,24 +284,24 @@ final class FileSnapshotsTest {
 
   /** The entries that it brings may have been erased since they were fetched. */
   @Test
-  void aRepairThatIsObsoleteWhenItsTurnComesIsNotWritten() throws Exception {
+  void aRepairThatBecomesObsoleteWhileQueuedIsNotWritten() throws Exception {
     JournalFiles files = JournalFiles.get(system);
     WrittenEvents.write(files, new Random(1), 2);
     DataFile file = files.of(WrittenEvents.ID);
     byte[] whole = Files.readAllBytes(file.path());
     byte[] damaged = whole.clone();
-    damaged[DataFile.FIRST - 5] ^= 1;
+    damaged[DataFile.HEADER_BYTES - 5] ^= 1;
     Files.write(file.path(), damaged);
     Patch patch =
         new Patch(
             file.id(),
             0,
-            Arrays.copyOf(damaged, DataFile.FIRST),
-            Arrays.copyOf(whole, DataFile.FIRST));
-    assertThat(FileJournal.mend(system, WrittenEvents.ID, patch, () -> false))
+            Arrays.copyOf(damaged, DataFile.HEADER_BYTES),
+            Arrays.copyOf(whole, DataFile.HEADER_BYTES));
+    assertThat(FileJournal.repair(system, WrittenEvents.ID, patch, () -> false))
         .failsWithin(Duration.ofMinutes(1));
     assertThat(file.path()).hasBinaryContent(damaged);
-    FileJournal.mend(system, WrittenEvents.ID, patch, () -> true).toCompletableFuture().join();
+    FileJournal.repair(system, WrittenEvents.ID, patch, () -> true).toCompletableFuture().join();
     assertThat(file.path()).hasBinaryContent(whole);
   }
 }

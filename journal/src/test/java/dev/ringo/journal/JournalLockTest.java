@@ -13,7 +13,7 @@ final class JournalLockTest {
 
   /** Another process: says with its exit code whether a directory is free. */
   public static void main(String[] arguments) throws IOException {
-    System.exit(JournalLock.isTaken(Path.of(arguments[0])) ? 1 : 0);
+    System.exit(JournalLock.isHeld(Path.of(arguments[0])) ? 1 : 0);
   }
 
   private boolean isFreeForAnotherProcess() throws Exception {
@@ -30,13 +30,13 @@ final class JournalLockTest {
   /** An operating system releases a process's lock with any file of it that is closed. */
   @Test
   void anActorSystemThatIsRefusedLeavesTheDirectoryToTheOneThatHasIt() throws Exception {
-    try (JournalLock lock = JournalLock.take(directory).orElseThrow()) {
-      assertThat(JournalLock.take(directory)).isEmpty();
-      assertThat(JournalLock.isTaken(directory)).isTrue();
+    try (JournalLock lock = JournalLock.tryAcquire(directory).orElseThrow()) {
+      assertThat(JournalLock.tryAcquire(directory)).isEmpty();
+      assertThat(JournalLock.isHeld(directory)).isTrue();
       assertThat(isFreeForAnotherProcess()).isFalse();
       assertThat(lock.channel().isOpen()).isTrue();
     }
     assertThat(isFreeForAnotherProcess()).isTrue();
-    JournalLock.take(directory).orElseThrow().close();
+    JournalLock.tryAcquire(directory).orElseThrow().close();
   }
 }

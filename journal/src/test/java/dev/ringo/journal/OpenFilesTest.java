@@ -20,7 +20,7 @@ final class OpenFilesTest {
 
   private final List<String> released = new ArrayList<>();
 
-  private final class Named implements OpenFiles.Reopening {
+  private final class Named implements OpenFiles.Reopenable {
     private final String name;
     private boolean used = true;
 

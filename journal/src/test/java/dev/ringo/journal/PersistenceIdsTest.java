@@ -1,10 +1,10 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.EventReader;
-import dev.ringo.format.file.InfoFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.InfoFile;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,14 +22,14 @@ final class PersistenceIdsTest {
 
   @TempDir private Path directory;
 
-  private Path copy;
+  private Path replica;
 
   @BeforeEach
   void write() {
     try (JournalFiles files = open()) {
       WrittenEvents.write(files, new Random(1), 3);
     }
-    copy = WrittenEvents.dataIn(directory).getParent();
+    replica = WrittenEvents.dataIn(directory).getParent();
   }
 
   private JournalFiles open() {
@@ -44,13 +44,13 @@ final class PersistenceIdsTest {
 
   @Test
   void aWrongIdInTheInfoOfADirectoryDoesNotHideItsEvents() throws IOException {
-    InfoFile.write(copy, Map.of("persistenceId", "same one"));
+    InfoFile.write(replica, Map.of("persistenceId", "same one"));
     assertIsFound();
   }
 
   @Test
   void whateverByteOfAnInfoChangesTheEventsAreFound() throws IOException {
-    Path info = copy.resolve(InfoFile.NAME);
+    Path info = replica.resolve(InfoFile.NAME);
     byte[] whole = Files.readAllBytes(info);
     try (JournalFiles files = open()) {
       for (int place = 0; place < whole.length; place++) {
@@ -72,24 +72,24 @@ final class PersistenceIdsTest {
 
   @Test
   void aDirectoryThatSomebodyCopiedBesideTheOtherIsNoSecondActor() throws IOException {
-    for (String name : List.of(copy.getFileName() + ".old", "100%")) {
+    for (String name : List.of(replica.getFileName() + ".old", "100%")) {
       Path other = Files.createDirectory(directory.resolve(name));
       for (String file : List.of(InfoFile.NAME, DataFile.NAME)) {
-        Files.copy(copy.resolve(file), other.resolve(file));
+        Files.copy(replica.resolve(file), other.resolve(file));
       }
     }
     assertIsFound();
   }
 
-  /** Otherwise its copy would count as lost, and another one might take its place. */
+  /** Otherwise its replica would count as lost, and another one might take its place. */
   @Test
   void aFileThatTheDiskCannotLookUpIsNotMissing() throws IOException {
-    Path data = copy.resolve(DataFile.NAME);
+    Path data = replica.resolve(DataFile.NAME);
     Path away = Files.move(data, directory.resolve("away"));
     // The system cannot look up a link to itself.
     Files.createSymbolicLink(data, data.getFileName());
     assertIsFound();
-    assertThat(EventReader.isIn(copy)).isTrue();
+    assertThat(EventReader.existsIn(replica)).isTrue();
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     assertThat(file.mayHaveEvents()).isTrue();
     assertThatThrownBy(file::recover).isInstanceOf(IOException.class);

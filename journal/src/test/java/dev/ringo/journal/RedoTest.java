@@ -1,11 +1,11 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.Serialized;
-import dev.ringo.format.file.Trailer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -48,9 +48,9 @@ final class RedoTest {
     Path data = WrittenEvents.dataIn(directory);
     byte[] whole = Files.readAllBytes(data);
     byte[] garbage = Arrays.copyOf(whole, whole.length + 1000);
-    Arrays.fill(garbage, DataFile.FIRST, garbage.length, (byte) 7);
+    Arrays.fill(garbage, DataFile.HEADER_BYTES, garbage.length, (byte) 7);
 
-    for (byte[] left : List.of(Arrays.copyOf(whole, DataFile.FIRST), garbage)) {
+    for (byte[] left : List.of(Arrays.copyOf(whole, DataFile.HEADER_BYTES), garbage)) {
       Files.write(data, left);
       Redo.run(directory);
       assertThat(Files.readAllBytes(data)).isEqualTo(whole);
@@ -58,13 +58,13 @@ final class RedoTest {
   }
 
   @Test
-  void aLogThatTookTurnsHasAllSinceItsFilesWereBroughtToTheDisk() throws IOException {
+  void aLogThatSwitchedSegmentsHasAllUnsyncedRecords() throws IOException {
     written(10_000, 100);
     Path data = WrittenEvents.dataIn(directory);
     byte[] whole = Files.readAllBytes(data);
-    assertThat(whole.length).isGreaterThan(3 * (int) JournalSettings.LEAST_COMMIT_LOG);
+    assertThat(whole.length).isGreaterThan(3 * (int) JournalSettings.MIN_COMMIT_LOG);
 
-    int onDisk = whole.length - (int) JournalSettings.LEAST_COMMIT_LOG / 2;
+    int onDisk = whole.length - (int) JournalSettings.MIN_COMMIT_LOG / 2;
     Files.write(data, Arrays.copyOf(whole, onDisk));
     Redo.run(directory);
     assertThat(Files.readAllBytes(data)).isEqualTo(whole);
@@ -83,7 +83,7 @@ final class RedoTest {
     assertThat(Files.readAllBytes(data)).isEqualTo(first);
   }
 
-  /** The records after the damage are not read; their events must not be cut off for that. */
+  /** The records after the damage are not read; their events must not be truncated for that. */
   @Test
   void aDamagedLogLeavesWholeEventsAlone() throws IOException {
     written(50);
@@ -104,7 +104,7 @@ final class RedoTest {
     Path log = Redo.pathOf(directory, 0);
     byte[] whole = Files.readAllBytes(log);
     Path data = WrittenEvents.dataIn(directory);
-    byte[] first = Arrays.copyOf(Files.readAllBytes(data), DataFile.FIRST);
+    byte[] first = Arrays.copyOf(Files.readAllBytes(data), DataFile.HEADER_BYTES);
     for (int length = 0; length < whole.length; length += 97) {
       Files.write(log, Arrays.copyOf(whole, length));
       Files.write(data, first);
@@ -126,9 +126,9 @@ final class RedoTest {
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.create();
     try (CommitLog log = openLog()) {
-      log.append(List.of(record(file, (int) JournalSettings.LEAST_COMMIT_LOG)));
-      // The disk had no room for any of these.
-      log.append(List.of(record(file, (int) JournalSettings.LEAST_COMMIT_LOG)));
+      log.append(List.of(record(file, (int) JournalSettings.MIN_COMMIT_LOG)));
+      // The disk had no space for any of these.
+      log.append(List.of(record(file, (int) JournalSettings.MIN_COMMIT_LOG)));
       write(log, file);
     }
     for (int start = 0; start < 3; start++) {
@@ -146,7 +146,7 @@ final class RedoTest {
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.create();
     try (CommitLog log = openLog()) {
-      log.append(List.of(record(file, (int) JournalSettings.LEAST_COMMIT_LOG)));
+      log.append(List.of(record(file, (int) JournalSettings.MIN_COMMIT_LOG)));
       write(log, file);
       byte[] whole = Files.readAllBytes(file.path());
       log.clear(1).join();
@@ -156,10 +156,10 @@ final class RedoTest {
   }
 
   @Test
-  void bothHalvesAreOverwrittenEvenIfAppendsSwitchThemMeanwhile() throws IOException {
+  void bothSegmentsAreZeroedDespiteConcurrentSwitches() throws IOException {
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.create();
-    int half = (int) JournalSettings.LEAST_COMMIT_LOG;
+    int half = (int) JournalSettings.MIN_COMMIT_LOG;
     try (CommitLog log = openLog();
         Committer committer = new Committer(Optional.of(log), 1, new WriteFailures())) {
       for (int length : List.of(1, half, 1)) {
@@ -179,13 +179,13 @@ final class RedoTest {
   }
 
   private CommitLog openLog() throws IOException {
-    return CommitLog.open(directory, JournalSettings.LEAST_COMMIT_LOG, Runnable::run);
+    return CommitLog.open(directory, JournalSettings.MIN_COMMIT_LOG, Runnable::run);
   }
 
   private static void write(CommitLog log, DataFile file) throws IOException {
     CommitRecord record = record(file, 1000);
     log.append(List.of(record));
-    file.append(record.place(), record.bytes(), 1);
+    file.append(record.offset(), record.bytes(), 1);
     file.close();
   }
 
@@ -219,14 +219,14 @@ final class RedoTest {
         .containsExactly(1L, 2L, 3L, 4L);
   }
 
-  /** The log's two halves are emptied meanwhile, so that they have the records no more. */
+  /** Both log segments are cleared in the meantime, so they no longer contain the records. */
   @Test
   void aFileThatCannotBeOpenedGetsItsRecordsLater() throws IOException {
     written(50);
     Path data = WrittenEvents.dataIn(directory);
     byte[] whole = Files.readAllBytes(data);
     Path away = data.resolveSibling("away");
-    Files.write(away, Arrays.copyOf(whole, DataFile.FIRST));
+    Files.write(away, Arrays.copyOf(whole, DataFile.HEADER_BYTES));
     Files.delete(data);
     // The system cannot open a link to itself.
     Files.createSymbolicLink(data, data.getFileName());
@@ -248,7 +248,7 @@ final class RedoTest {
 
   /** To write them may make the disk use another sector. */
   @Test
-  void bytesThatCannotBeReadAreWrittenAnew() throws IOException {
+  void bytesThatCannotBeReadAreRewritten() throws IOException {
     Path file = Files.write(directory.resolve("file"), new byte[100]);
     ByteBuffer zeros = ByteBuffer.allocate(50);
     try (FileChannel faulty = new FaultyChannel(FileChannel.open(file), 70)) {
@@ -257,7 +257,7 @@ final class RedoTest {
     }
   }
 
-  /** A node may have written to more copies than its process may have files open. */
+  /** A node may have written to more replicas than its process may have files open. */
   @Test
   @Tag("system")
   void aLogOfVeryManyFilesIsRedone() throws Exception {
@@ -277,7 +277,8 @@ final class RedoTest {
     try (CommitLog log = openLog()) {
       log.append(records);
     }
-    assertThat(expected.keySet()).allSatisfy(file -> assertThat(file).hasSize(DataFile.FIRST));
+    assertThat(expected.keySet())
+        .allSatisfy(file -> assertThat(file).hasSize(DataFile.HEADER_BYTES));
 
     UnixOperatingSystemMXBean process =
         (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -291,9 +292,9 @@ final class RedoTest {
     expected.forEach((file, content) -> assertThat(file).hasBinaryContent(content));
   }
 
-  private static void limitOpenFiles(long most) throws Exception {
+  private static void limitOpenFiles(long max) throws Exception {
     String pid = Long.toString(ProcessHandle.current().pid());
-    Process limit = new ProcessBuilder("prlimit", "--pid", pid, "--nofile=" + most + ":").start();
+    Process limit = new ProcessBuilder("prlimit", "--pid", pid, "--nofile=" + max + ":").start();
     assertThat(limit.waitFor()).isZero();
   }
 

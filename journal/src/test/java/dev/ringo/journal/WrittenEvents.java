@@ -1,11 +1,11 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.Serialized;
 import dev.ringo.format.file.Trailer;
-import dev.ringo.format.EntryId;
-import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ final class WrittenEvents {
 
   static JournalSettings settings(Path directory, JournalSettings.Fsync fsync) {
     return new JournalSettings(
-        directory, fsync, Duration.ofMillis(100), JournalSettings.LEAST_COMMIT_LOG, 2);
+        directory, fsync, Duration.ofMillis(100), JournalSettings.MIN_COMMIT_LOG, 2);
   }
 
   static Committer.Event event(Random random, long number) {
@@ -78,8 +78,8 @@ final class WrittenEvents {
     return both;
   }
 
-  private static byte[] bytes(Random random, int most) {
-    byte[] bytes = new byte[random.nextInt(most)];
+  private static byte[] bytes(Random random, int max) {
+    byte[] bytes = new byte[random.nextInt(max)];
     random.nextBytes(bytes);
     return bytes;
   }
@@ -111,7 +111,7 @@ final class WrittenEvents {
   static List<Found> read(Path data) throws IOException {
     List<Found> found = new ArrayList<>();
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
-      EventReader events = new EventReader(file, DataFile.FIRST, Files.size(data));
+      EventReader events = new EventReader(file, DataFile.HEADER_BYTES, Files.size(data));
       while (events.next()) {
         Trailer trailer = events.event().orElseThrow();
         byte[] bytes = Disk.read(file, events.entriesAt(), trailer.entryBytes());

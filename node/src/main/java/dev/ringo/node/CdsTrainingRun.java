@@ -2,8 +2,8 @@ package dev.ringo.node;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.server.local.ChildNode;
 import dev.ringo.node.server.Endpoint;
+import dev.ringo.node.server.local.ChildNode;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -13,8 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * A node and its clients in this JVM, which then archives the classes that they loaded. This halves
- * the time of a start. A node in a second process makes them load the classes for messages, too.
+ * The training run for class data sharing (CDS): runs a node and its clients in this JVM, which
+ * then archives the loaded classes. This halves the startup time. A second node in another process
+ * makes them load the classes for remote messages, too.
  */
 public final class CdsTrainingRun {
 
@@ -43,15 +44,15 @@ public final class CdsTrainingRun {
     } catch (RuntimeException e) {
       System.err.println("the CDS training run failed: " + e);
     }
-    other.tellToStop();
+    other.requestStop();
     System.exit(exitCode);
   }
 
   private static void startHere(List<Integer> ports) {
-    List<String> words = start(ports);
-    // The second node ends soon, so that there is no use in handing over to it.
-    words.addAll(List.of("--set", "ringo.leave.hand-over-on-shutdown=off"));
-    Thread node = new Thread(() -> execute(words), "ringo-training");
+    List<String> args = start(ports);
+    // The second node exits soon, so there is no point in handing over to it.
+    args.addAll(List.of("--set", "ringo.leave.hand-over-on-shutdown=off"));
+    Thread node = new Thread(() -> execute(args), "ringo-training");
     node.setDaemon(true);
     // Without this halt, the second node would wait for this one.
     node.setUncaughtExceptionHandler(
@@ -63,9 +64,9 @@ public final class CdsTrainingRun {
   }
 
   private static List<String> start(List<Integer> ports) {
-    List<String> words = new ArrayList<>(List.of("start", "--port", ports.get(0).toString()));
-    words.addAll(List.of("--http-port", ports.get(1).toString()));
-    return words;
+    List<String> args = new ArrayList<>(List.of("start", "--port", ports.get(0).toString()));
+    args.addAll(List.of("--http-port", ports.get(1).toString()));
+    return args;
   }
 
   /** Waits for the gateway of this JVM's node, which may open after that of the second node. */
@@ -88,16 +89,16 @@ public final class CdsTrainingRun {
     execute(List.of("table", "create", "table", "--url", gateway));
     execute(List.of("table", "put", "table", "key", "value", "--url", gateway));
     execute(List.of("table", "get", "table", "key", "--url", gateway));
-    // Its exit code does not matter: two nodes cannot keep three copies.
+    // Its exit code does not matter: two nodes cannot keep three replicas.
     String[] status = {"status", "--url", gateway};
     Main.ringo(status).execute(status);
     Stream.of("domains", "ls").forEach(command -> execute(List.of(command, "--url", gateway)));
   }
 
-  private static void execute(List<String> words) {
-    String[] arguments = words.toArray(String[]::new);
+  private static void execute(List<String> args) {
+    String[] arguments = args.toArray(String[]::new);
     if (Main.ringo(arguments).execute(arguments) != ExitCode.OK) {
-      throw CommandFailure.failed("command failed: " + String.join(" ", words));
+      throw CommandFailure.failed("command failed: " + String.join(" ", args));
     }
   }
 

@@ -9,8 +9,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "completion",
-    description =
-        "Prints a completion script for bash and zsh.",
+    description = "Prints a completion script for bash and zsh.",
     footer = {
       "  source <(ringo completion)                          for this shell",
       "  ringo completion > /etc/bash_completion.d/ringo     for all, on Debian"
@@ -18,14 +17,15 @@ import picocli.CommandLine.Spec;
 final class CompletionCommand implements Runnable {
 
   /** The commands of the module testkit, which the launcher runs. */
-  private static final List<String> ELSEWHERE = List.of("simulate", "chaos", "bench", "acceptance");
+  private static final List<String> TESTKIT_COMMANDS =
+      List.of("simulate", "chaos", "bench", "acceptance");
 
   @Spec private CommandSpec spec;
 
   @Override
   public void run() {
     CommandLine root = spec.root().commandLine();
-    ELSEWHERE.forEach(name -> root.addSubcommand(name, CommandSpec.create()));
+    TESTKIT_COMMANDS.forEach(name -> root.addSubcommand(name, CommandSpec.create()));
     System.out.print(AutoComplete.bash("ringo", root));
   }
 }

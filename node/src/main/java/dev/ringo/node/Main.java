@@ -8,7 +8,7 @@ import dev.ringo.node.bulk.ImportCommand;
 import dev.ringo.node.bulk.ReadCommands;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.node.cli.OutputEnded;
+import dev.ringo.node.cli.OutputClosedException;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.Version;
 import dev.ringo.node.cli.files.DirectoryCommands;
@@ -19,7 +19,7 @@ import dev.ringo.node.cli.remote.ClusterCommands;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
 import dev.ringo.node.cli.remote.ErasureCommands;
-import dev.ringo.node.cli.remote.RuleCommands;
+import dev.ringo.node.cli.remote.RetentionCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
 import dev.ringo.node.cli.table.TableCommand;
 import dev.ringo.node.server.ConfigCommand;
@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ITypeConverter;
@@ -41,9 +42,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
-import picocli.CommandLine;
 
-/** The command line. A failed command prints one line, and ends with a code of {@link ExitCode}. */
+/**
+ * The command line. A failed command prints one line, and exits with a code of {@link ExitCode}.
+ */
 @Command(
     name = "ringo",
     description = "A distributed, replicating key-value store for immutable data.",
@@ -59,8 +61,8 @@ import picocli.CommandLine;
           + " Ringo.",
       "",
       "Exit codes: 0 success; 1 failure; 2 usage error; 3 a node ran out of memory; 4 a"
-            + " node was repeatedly removed during startup; 5 no such domain or key; 6 version"
-            + " conflict on a table key."
+          + " node was repeatedly removed during startup; 5 no such domain or key; 6 version"
+          + " conflict on a table key."
     })
 public final class Main {
 
@@ -76,7 +78,7 @@ public final class Main {
   public static void main(String[] args) {
     try {
       int code = ringo(args).execute(args);
-      if (code == ExitCode.OK && StandardOutput.isCutOff()) {
+      if (code == ExitCode.OK && StandardOutput.isTruncated()) {
         System.err.println(
             "ringo: the output is truncated because writing failed; the disk may be full");
         code = ExitCode.FAILED;
@@ -131,7 +133,7 @@ public final class Main {
       case "verify-backup" -> method(ReadBackupCommands.class, "verify");
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
-      case "rules" -> method(RuleCommands.class, name);
+      case "rules" -> method(RetentionCommands.class, name);
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);
       default -> method(DomainCommands.class, name);
@@ -154,7 +156,7 @@ public final class Main {
             report(commandLine, failure.getMessage());
             return failure.exitCode();
           }
-          if (exception instanceof OutputEnded) {
+          if (exception instanceof OutputClosedException) {
             return ExitCode.OK;
           }
           if (exception instanceof IOException failure) {
@@ -177,7 +179,7 @@ public final class Main {
         .setAbbreviatedOptionsAllowed(false)
         .setExpandAtFiles(false)
         .setUsageHelpAutoWidth(true)
-        .setParameterExceptionHandler((exception, args) -> onWrongUsage(exception))
+        .setParameterExceptionHandler((exception, args) -> onUsageError(exception))
         .setExecutionExceptionHandler(onFailure);
   }
 
@@ -207,14 +209,14 @@ public final class Main {
     };
   }
 
-  private static int onWrongUsage(ParameterException exception) {
+  private static int onUsageError(ParameterException exception) {
     CommandLine commandLine = exception.getCommandLine();
     String name = commandLine.getCommandSpec().qualifiedName();
-    report(commandLine, wordsOf(exception) + " ('" + name + " --help' shows the usage)");
+    report(commandLine, messageOf(exception) + " ('" + name + " --help' shows the usage)");
     return ExitCode.USAGE;
   }
 
-  private static String wordsOf(ParameterException exception) {
+  private static String messageOf(ParameterException exception) {
     if (exception instanceof UnmatchedArgumentException unmatched
         && exception.getCommandLine().getParent() == null
         && !unmatched.isUnknownOption()) {

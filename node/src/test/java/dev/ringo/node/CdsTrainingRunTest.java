@@ -14,7 +14,7 @@ final class CdsTrainingRunTest {
 
   @TempDir private Path root;
 
-  /** With an invitation, the rehearsal would join a real cluster, or fail for good. */
+  /** With an invitation, the training run would join a real cluster, or fail permanently. */
   @Test
   void onlyTheNodeGetsTheInvitation() throws Exception {
     start("echo \"invitation: ${RINGO_INVITATION-none}\"");
@@ -23,7 +23,7 @@ final class CdsTrainingRunTest {
   }
 
   @Test
-  void aFailedRehearsalIsReportedAndTheNodeStarts() throws Exception {
+  void aFailedTrainingRunIsReportedAndTheNodeStarts() throws Exception {
     start("echo started");
     assertThat(root.resolve("err")).content().contains("starts are slower", "cds-training.log");
     assertThat(root.resolve("out")).hasContent("started");

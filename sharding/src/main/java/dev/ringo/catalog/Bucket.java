@@ -24,17 +24,17 @@ final class Bucket extends AbstractDeltaReplicatedData<Bucket, Bucket> implement
   private final TreeMap<String, CatalogEntry> entries;
 
   /** Changes since the last {@link #resetDelta}, or null. */
-  private final Bucket added;
+  private final Bucket pendingDelta;
 
-  private Bucket(TreeMap<String, CatalogEntry> entries, Bucket added) {
+  private Bucket(TreeMap<String, CatalogEntry> entries, Bucket pendingDelta) {
     this.entries = entries;
-    this.added = added;
+    this.pendingDelta = pendingDelta;
   }
 
   static Bucket of(Iterable<CatalogEntry> entries) {
     Bucket bucket = EMPTY;
     for (CatalogEntry entry : entries) {
-      bucket = new Bucket(bucket.merged(entry), null);
+      bucket = new Bucket(bucket.mergeEntry(entry), null);
     }
     return bucket;
   }
@@ -49,13 +49,13 @@ final class Bucket extends AbstractDeltaReplicatedData<Bucket, Bucket> implement
   }
 
   Bucket with(CatalogEntry entry) {
-    Bucket before = added == null ? EMPTY : added;
-    return new Bucket(merged(entry), new Bucket(before.merged(entry), null));
+    Bucket before = pendingDelta == null ? EMPTY : pendingDelta;
+    return new Bucket(mergeEntry(entry), new Bucket(before.mergeEntry(entry), null));
   }
 
-  private TreeMap<String, CatalogEntry> merged(CatalogEntry entry) {
-    CatalogEntry sum = find(entry.domain()).map(entry::merge).orElse(entry);
-    return entries.updated(entry.domain().latin1(), sum);
+  private TreeMap<String, CatalogEntry> mergeEntry(CatalogEntry entry) {
+    CatalogEntry merged = find(entry.domain()).map(entry::merge).orElse(entry);
+    return entries.updated(entry.domain().latin1(), merged);
   }
 
   @Override
@@ -63,13 +63,13 @@ final class Bucket extends AbstractDeltaReplicatedData<Bucket, Bucket> implement
     if (entries.size() < other.entries.size()) {
       return other.mergeData(this);
     }
-    Bucket sum = resetDelta();
+    Bucket merged = resetDelta();
     for (CatalogEntry entry : other.entries()) {
-      if (!sum.find(entry.domain()).equals(Optional.of(entry))) {
-        sum = new Bucket(sum.merged(entry), null);
+      if (!merged.find(entry.domain()).equals(Optional.of(entry))) {
+        merged = new Bucket(merged.mergeEntry(entry), null);
       }
     }
-    return sum;
+    return merged;
   }
 
   @Override
@@ -79,12 +79,12 @@ final class Bucket extends AbstractDeltaReplicatedData<Bucket, Bucket> implement
 
   @Override
   public Optional<Bucket> deltaData() {
-    return Optional.ofNullable(added);
+    return Optional.ofNullable(pendingDelta);
   }
 
   @Override
   public Bucket resetDelta() {
-    return added == null ? this : new Bucket(entries, null);
+    return pendingDelta == null ? this : new Bucket(entries, null);
   }
 
   @Override

@@ -9,18 +9,18 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.cluster.ddata.GSet;
 import akka.cluster.ddata.ReplicatedData;
+import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
-import akka.cluster.ddata.typed.javadsl.Replicator;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
-import dev.ringo.retention.DomainRules;
-import dev.ringo.retention.RuleChange;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,24 +38,24 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The known domains with their parameters, rules and number of chunks. Every node with copies has
- * the whole list, in Akka Distributed Data and in a local view; other members have none. The list
- * may lack domains that no node has published since the cluster started: the chunks' logs are
- * authoritative. Thread-safe.
+ * The known domains with their parameters, retention policies and chunk counts. Every storage node
+ * holds the complete list, in Akka Distributed Data and in a local view; client members do not. The
+ * list may be missing domains that no node has published since the cluster started: the chunks'
+ * logs are authoritative. Thread-safe.
  */
 public final class Catalog extends CatalogView implements Extension {
 
-  /** The actor that lists domains for members without copies. */
+  /** Name of the actor that serves the catalog to client members. */
   public static final String NAME = "ringo-catalog";
 
-  /** Time for most nodes to take part in a deletion or in a change of rules. */
-  static final Duration DECIDE_TIMEOUT = Duration.ofSeconds(5);
+  /** Timeout of the majority reads and writes of a deletion or policy change. */
+  static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Time for the answer of one node; longer than a deletion takes. */
-  private static final Duration ATTEMPT = Duration.ofSeconds(15);
+  /** Timeout of a request to one node; longer than a deletion takes. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Time after which a member without copies asks again which chunks have expired. */
-  private static final Duration RULES_AGE = Duration.ofSeconds(10);
+  /** Interval at which a client member refreshes which chunks have expired. */
+  private static final Duration POLICY_REFRESH_INTERVAL = Duration.ofSeconds(10);
 
   private static final ExtensionId<Catalog> ID = new OnePerSystem<>(Catalog::new);
 
@@ -63,14 +63,14 @@ public final class Catalog extends CatalogView implements Extension {
   private final ClusterView nodes;
   private final ClusterClock clock;
 
-  /** Exists on nodes with copies. */
+  /** Present on storage nodes only. */
   private final Optional<SharedData> shared;
 
-  /** Names that are being asked for by {@link #isDeletedOrAsk}. */
-  private final Set<DomainName> asked = ConcurrentHashMap.newKeySet();
+  /** Names for which {@link #isDeletedOrRefresh} has a lookup in flight. */
+  private final Set<DomainName> refreshing = ConcurrentHashMap.newKeySet();
 
-  /** The time when {@link #rulesOrAsk} last asked for each given name, in nanoseconds. */
-  private final Map<DomainName, Long> rulesAsked = new ConcurrentHashMap<>();
+  /** When {@link #policyOrRefresh} last refreshed each user-visible name, in nanoseconds. */
+  private final Map<DomainName, Long> policyRefreshedAt = new ConcurrentHashMap<>();
 
   /** Domains of which a chunk is about to expire. */
   private final Set<DomainName> expiring = ConcurrentHashMap.newKeySet();
@@ -83,7 +83,7 @@ public final class Catalog extends CatalogView implements Extension {
     this.shared = nodes.self().map(node -> new SharedData(system, settings));
     shared.ifPresent(
         data ->
-            LastingActor.start(
+            PermanentActor.start(
                 system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
   }
 
@@ -91,79 +91,87 @@ public final class Catalog extends CatalogView implements Extension {
     return ID.apply(system);
   }
 
-  public boolean isKept() {
+  public boolean isStoredLocally() {
     return shared.isPresent();
   }
 
-  /**
-   * Whether a domain or table is deleted. If this member knows of no deletion, it asks the nodes,
-   * so that a later call knows.
-   */
-  public boolean isDeletedOrAsk(DomainName kept) {
-    if (!isDeleted(kept) && asked.add(kept)) {
-      askForName(kept.given()).whenComplete((name, failure) -> asked.remove(kept));
+  /** Whether a domain or table is known to be deleted. If not, starts a background refresh. */
+  public boolean isDeletedOrRefresh(DomainName internalName) {
+    if (!isDeleted(internalName) && refreshing.add(internalName)) {
+      resolveName(internalName.given())
+          .whenComplete((name, failure) -> refreshing.remove(internalName));
     }
-    return isDeleted(kept);
+    return isDeleted(internalName);
   }
 
   /**
-   * Returns the known rules of a domain. As an expired chunk can come back, a member without copies
-   * asks the nodes from time to time, so that a later call knows.
+   * Returns the cached retention policy of a domain. Because an expired chunk can be reinstated, a
+   * client member periodically refreshes the policy in the background.
    */
-  public DomainRules rulesOrAsk(DomainName kept) {
-    DomainRules known = rules(kept);
-    if (!isKept() && known.first() > 0) {
+  public RetentionPolicy policyOrRefresh(DomainName internalName) {
+    RetentionPolicy known = policy(internalName);
+    if (!isStoredLocally() && known.first() > 0) {
       long now = System.nanoTime();
-      Long last = rulesAsked.get(kept.given());
-      boolean isOld = last == null || now - last >= RULES_AGE.toNanos();
-      if (isOld && Objects.equals(last, rulesAsked.put(kept.given(), now))) {
-        askForName(kept.given());
+      Long last = policyRefreshedAt.get(internalName.given());
+      boolean isOld = last == null || now - last >= POLICY_REFRESH_INTERVAL.toNanos();
+      if (isOld && Objects.equals(last, policyRefreshedAt.put(internalName.given(), now))) {
+        resolveName(internalName.given());
       }
     }
     return known;
   }
 
   /**
-   * Returns the rules that this node has stored for a domain, also for a deleted one; empty if they
-   * cannot be read now. Never fails.
+   * Returns the retention policy that this node has stored for a domain, even for a deleted one;
+   * empty if it cannot be read now. Never fails.
    */
-  public CompletionStage<Optional<DomainRules>> storedRules(DomainName kept) {
-    AtomicReference<RuleSet> found = new AtomicReference<>(RuleSet.EMPTY);
+  public CompletionStage<Optional<RetentionPolicy>> storedPolicy(DomainName internalName) {
+    AtomicReference<PolicySet> found = new AtomicReference<>(PolicySet.EMPTY);
     return shared
         .orElseThrow()
-        .read(SharedKeys.RULES.of(kept.given()), Replicator.readLocal(), DECIDE_TIMEOUT, found::set)
+        .read(
+            SharedKeys.RULES.of(internalName.given()),
+            Replicator.readLocal(),
+            DECISION_TIMEOUT,
+            found::set)
         .thenApply(
             isRead ->
-                Optional.of(found.get().domains().getOrDefault(kept.latin1(), DomainRules.NONE))
+                Optional.of(
+                        found
+                            .get()
+                            .domains()
+                            .getOrDefault(internalName.latin1(), RetentionPolicy.NONE))
                     .filter(rules -> isRead));
   }
 
-  /** Whether a chunk is gone for good: its domain or table was deleted, or it has expired. */
-  public boolean isGone(ChunkInfo chunk) {
-    return isDeleted(chunk.domain()) || rules(chunk.domain()).isExpired(chunk.number());
+  /** Whether a chunk is permanently removed: its domain or table was deleted, or it has expired. */
+  public boolean isRemoved(ChunkInfo chunk) {
+    return isDeleted(chunk.domain()) || policy(chunk.domain()).isExpired(chunk.number());
   }
 
   /**
-   * Whether a chunk is so old that only copies which were made before may count: its domain or
-   * table was deleted, or it has expired. It may still stay for a held key.
+   * Whether only previously created replicas of a chunk are valid, because its domain or table was
+   * deleted or it has expired. It may still be retained for a legal hold.
    */
-  public boolean hasEnded(ChunkInfo chunk) {
-    return isDeleted(chunk.domain()) || chunk.number() < rules(chunk.domain()).first();
+  public boolean isRetired(ChunkInfo chunk) {
+    return isDeleted(chunk.domain()) || chunk.number() < policy(chunk.domain()).first();
   }
 
   /**
-   * Returns domains after a name, in the order of the names; other members give at most 500. Fails
-   * with an {@link IllegalStateException} if no node that has the list answers in time.
+   * Lists the domains after a name, sorted by name; client members return at most 500. Fails with
+   * an {@link IllegalStateException} if no storage node responds in time.
    */
   public CompletionStage<List<CatalogEntry>> list(
-      Optional<DomainName> after, int most, Duration timeout) {
-    if (most < 0) {
-      throw new IllegalArgumentException("the page size must be at least 1, not " + most);
+      Optional<DomainName> after, int max, Duration timeout) {
+    if (max < 0) {
+      throw new IllegalArgumentException("the page size must be at least 1, not " + max);
     }
-    return isKept()
-        ? completedFuture(page(after, most))
+    return isStoredLocally()
+        ? completedFuture(page(after, max))
         : this.<List<CatalogEntry>>askAny(
-                replyTo -> new CatalogHost.ListDomains(after, most, replyTo), timeout, ATTEMPT)
+                replyTo -> new CatalogHost.ListDomains(after, max, replyTo),
+                timeout,
+                ATTEMPT_TIMEOUT)
             .thenApply(
                 list ->
                     list.orElseThrow(
@@ -171,12 +179,12 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
-   * Publishes the domain of a chunk, with its least number of chunks. Costs only a look-up if both
-   * are known. A table is published with its first chunk.
+   * Publishes the domain of a chunk, with a lower bound on its chunk count. Costs only a look-up if
+   * both are known. A table is published with its first chunk.
    */
   public void publish(ChunkInfo info, long chunks) {
     CatalogEntry entry = CatalogEntry.of(info, chunks);
-    if (isListed(info) && isKept() && learn(entry)) {
+    if (isListed(info) && isStoredLocally() && learn(entry)) {
       update(entry, Replicator.writeLocal());
     }
   }
@@ -187,7 +195,7 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public CompletionStage<Boolean> publishAndAwait(ChunkInfo info, long chunks) {
     CatalogEntry entry = CatalogEntry.of(info, chunks);
-    if (!isListed(info) || !isKept() || isDeleted(info.domain())) {
+    if (!isListed(info) || !isStoredLocally() || isDeleted(info.domain())) {
       return completedFuture(true);
     }
     // Even if this node knows the domain already, the others may not.
@@ -212,7 +220,7 @@ public final class Catalog extends CatalogView implements Extension {
 
   /**
    * Reads a domain from a majority of the nodes, and so finds every domain that {@link
-   * #publishAndAwait} confirmed. Returns false if no majority answers in time. Never fails.
+   * #publishAndAwait} confirmed. Returns false if no majority responds in time. Never fails.
    */
   public CompletionStage<Boolean> refresh(DomainName domain) {
     return refresh(domain, majorityTimeout);
@@ -227,21 +235,21 @@ public final class Catalog extends CatalogView implements Extension {
             bucket -> bucket.find(domain).ifPresent(this::learn));
   }
 
-  /** Learns whether a name is or was in use. Returns false if a reachable node is silent. */
-  public CompletionStage<Boolean> askReachable(DomainName given, Duration timeout) {
+  /** Learns whether a name is or was in use. Returns false if a reachable node does not respond. */
+  public CompletionStage<Boolean> refreshFromReachable(DomainName visibleName, Duration timeout) {
     SharedData data = shared.orElseThrow();
-    return data.readReachable(SharedKeys.DOMAINS.of(given), timeout, this::learn)
+    return data.readReachable(SharedKeys.DOMAINS.of(visibleName), timeout, this::learn)
         .thenCombine(
-            data.readReachable(SharedKeys.DELETED.of(given), timeout, this::learn),
+            data.readReachable(SharedKeys.DELETED.of(visibleName), timeout, this::learn),
             Boolean::logicalAnd);
   }
 
-  /** Reads the name under which a domain is kept, and its rules, from a majority of the nodes. */
-  CompletionStage<Boolean> refreshName(DomainName given, Duration timeout) {
+  /** Reads a domain's internal name and retention policy from a majority of the nodes. */
+  CompletionStage<Boolean> refreshName(DomainName visibleName, Duration timeout) {
     SharedData data = shared.orElseThrow();
-    return data.read(SharedKeys.DELETED.of(given.given()), timeout, this::learn)
+    return data.read(SharedKeys.DELETED.of(visibleName.given()), timeout, this::learn)
         .thenCombine(
-            data.read(SharedKeys.RULES.of(given.given()), timeout, this::learn),
+            data.read(SharedKeys.RULES.of(visibleName.given()), timeout, this::learn),
             Boolean::logicalAnd);
   }
 
@@ -249,98 +257,105 @@ public final class Catalog extends CatalogView implements Extension {
   void learn(ReplicatedData data) {
     if (data instanceof Bucket bucket) {
       bucket.entries().forEach(this::learn);
-    } else if (data instanceof RuleSet rules) {
-      rules.domains().forEach((name, some) -> learn(new DomainName(name), some));
+    } else if (data instanceof PolicySet rules) {
+      rules.domains().forEach((name, policy) -> learn(new DomainName(name), policy));
     } else {
       ((GSet<String>) data).getElements().forEach(name -> delete(new DomainName(name)));
     }
   }
 
   /**
-   * Asks for the name under which a domain or table is kept, after which {@link #current} and
-   * {@link #rules} know it. Never fails.
+   * Resolves the internal name of a domain or table, and updates what {@link #current} and {@link
+   * #rules} return. Never fails.
    */
-  public CompletionStage<DomainName> askForName(DomainName given) {
-    return askForName(given, DECIDE_TIMEOUT).thenApply(reply -> current(given));
+  public CompletionStage<DomainName> resolveName(DomainName visibleName) {
+    return resolveName(visibleName, DECISION_TIMEOUT).thenApply(reply -> current(visibleName));
   }
 
-  /** Does the same; empty if most nodes do not answer in time. */
-  public CompletionStage<Optional<DomainName>> askForName(DomainName given, Duration timeout) {
-    return isKept()
-        ? readName(given, timeout, majorityTimeout)
-        : this.<CatalogHost.KeptName>askAny(
-                replyTo -> new CatalogHost.AskForName(given, replyTo),
+  /** Resolves the internal name; empty if no majority responds within the timeout. */
+  public CompletionStage<Optional<DomainName>> resolveName(
+      DomainName visibleName, Duration timeout) {
+    return isStoredLocally()
+        ? readName(visibleName, timeout, majorityTimeout)
+        : this.<CatalogHost.ResolvedName>askAny(
+                replyTo -> new CatalogHost.ResolveName(visibleName, replyTo),
                 timeout,
                 majorityTimeout.plusSeconds(1))
-            .thenApply(kept -> kept.map(this::learnName));
-  }
-
-  /** Begins with short attempts, as an attempt waits for a silent node for a fifth of its time. */
-  private CompletionStage<Optional<DomainName>> readName(
-      DomainName given, Duration left, Duration attempt) {
-    Duration rest = left.minus(attempt);
-    return refreshName(given, attempt)
-        .thenCompose(
-            isSure ->
-                isSure || rest.compareTo(majorityTimeout) < 0
-                    ? completedFuture(Optional.of(current(given)).filter(name -> isSure))
-                    : readName(
-                        given,
-                        rest,
-                        Collections.min(List.of(attempt.multipliedBy(2), rest, DECIDE_TIMEOUT))));
-  }
-
-  private DomainName learnName(CatalogHost.KeptName kept) {
-    deleteUpTo(kept.name());
-    learn(kept.name(), kept.rules());
-    return current(kept.name().given());
-  }
-
-  /** Returns the changes that this node decides; fails in a member without copies. */
-  CatalogChanges here() {
-    return new CatalogChanges(this, shared.orElseThrow(), nodes);
-  }
-
-  /** Returns the time that most clocks have reached. Waits for it only if the domain has a lock. */
-  public CompletionStage<Optional<Instant>> timeFor(DomainName kept, Duration timeout) {
-    return clock.awaitReached(
-        rules(kept).lockEnd().equals(Instant.EPOCH) ? Duration.ZERO : timeout);
+            .thenApply(internalName -> internalName.map(this::learnName));
   }
 
   /**
-   * Deletes a domain or table. Its copies are dropped within seconds, on absent nodes when they
+   * Starts with short attempts, because each waits a fifth of its timeout for an unresponsive node.
+   */
+  private CompletionStage<Optional<DomainName>> readName(
+      DomainName visibleName, Duration left, Duration attempt) {
+    Duration rest = left.minus(attempt);
+    return refreshName(visibleName, attempt)
+        .thenCompose(
+            hasQuorum ->
+                hasQuorum || rest.compareTo(majorityTimeout) < 0
+                    ? completedFuture(Optional.of(current(visibleName)).filter(name -> hasQuorum))
+                    : readName(
+                        visibleName,
+                        rest,
+                        Collections.min(List.of(attempt.multipliedBy(2), rest, DECISION_TIMEOUT))));
+  }
+
+  private DomainName learnName(CatalogHost.ResolvedName internalName) {
+    deleteUpTo(internalName.name());
+    learn(internalName.name(), internalName.rules());
+    return current(internalName.name().given());
+  }
+
+  /** Returns this node's coordinator of catalog changes; throws on a client member. */
+  CatalogChanges localChanges() {
+    return new CatalogChanges(this, shared.orElseThrow(), nodes);
+  }
+
+  /**
+   * Returns the time that a majority of the clocks have reached. Waits for it only if the domain
+   * has a lock.
+   */
+  public CompletionStage<Optional<Instant>> timeFor(DomainName internalName, Duration timeout) {
+    return clock.awaitReached(
+        policy(internalName).lockEnd().equals(Instant.EPOCH) ? Duration.ZERO : timeout);
+  }
+
+  /**
+   * Deletes a domain or table. Its replicas are dropped within seconds, on absent nodes when they
    * come back. Never fails.
    */
-  public CompletionStage<Decision> delete(DomainName given, boolean isTable, Duration timeout) {
-    return isKept()
-        ? here().delete(given, false, isTable)
-        : askToChange(
-            given,
-            (kept, replyTo) -> new CatalogHost.Delete(kept, isTable, replyTo),
+  public CompletionStage<Decision> delete(
+      DomainName visibleName, boolean isTable, Duration timeout) {
+    return isStoredLocally()
+        ? localChanges().delete(visibleName, false, isTable)
+        : requestChange(
+            visibleName,
+            (internalName, replyTo) -> new CatalogHost.Delete(internalName, isTable, replyTo),
             timeout);
   }
 
-  /** Sends a change with the name under which its domain is kept now, as it may be resent. */
-  private CompletionStage<Decision> askToChange(
-      DomainName given,
-      BiFunction<DomainName, ActorRef<CatalogHost.Answer<Decision>>, CatalogHost.Command> change,
+  /** Sends a change with the domain's current internal name, so that it is safe to resend. */
+  private CompletionStage<Decision> requestChange(
+      DomainName visibleName,
+      BiFunction<DomainName, ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command> change,
       Duration timeout) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     AtomicInteger sent = new AtomicInteger();
-    return askForName(given, timeout)
+    return resolveName(visibleName, timeout)
         .thenCompose(
-            kept -> {
-              Duration left = timeout.minusNanos(System.nanoTime() - begun);
-              return kept.isEmpty()
+            internalName -> {
+              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+              return internalName.isEmpty()
                   ? completedFuture(Decision.UNAVAILABLE)
                   : this.<Decision>askAny(
                           replyTo -> {
                             sent.incrementAndGet();
-                            return change.apply(kept.get(), replyTo);
+                            return change.apply(internalName.get(), replyTo);
                           },
                           left,
-                          ATTEMPT)
-                      // A node that has not answered may still do it.
+                          ATTEMPT_TIMEOUT)
+                      // A node that has not replied may still apply the change.
                       .thenApply(
                           reply ->
                               reply.filter(it -> it != Decision.UNAVAILABLE || sent.get() == 1))
@@ -348,52 +363,53 @@ public final class Catalog extends CatalogView implements Extension {
                           reply ->
                               reply.isEmpty()
                                   ? completedFuture(Decision.UNKNOWN)
-                                  : askForName(given).thenApply(name -> reply.get()));
+                                  : resolveName(visibleName).thenApply(name -> reply.get()));
             });
   }
 
-  /** Changes the rules of a domain, after which {@link #rules} has them. Never fails. */
-  public CompletionStage<Decision> changeRules(
-      DomainName given, List<RuleChange> changes, Duration timeout) {
+  /** Changes a domain's retention policy, and updates what {@link #rules} returns. Never fails. */
+  public CompletionStage<Decision> changePolicy(
+      DomainName visibleName, List<PolicyChange> changes, Duration timeout) {
     boolean isExact = !changes.isEmpty();
-    return isKept()
-        ? here().change(given, false, changes)
-        : askToChange(
-            given,
-            (kept, replyTo) -> new CatalogHost.ChangeRules(kept, isExact, changes, replyTo),
+    return isStoredLocally()
+        ? localChanges().change(visibleName, false, changes)
+        : requestChange(
+            visibleName,
+            (internalName, replyTo) ->
+                new CatalogHost.ChangePolicy(internalName, isExact, changes, replyTo),
             timeout);
   }
 
   /**
-   * Lets a domain's oldest chunk expire, or decides again whether an expired chunk stays.
+   * Expires a domain's oldest chunk, or re-evaluates whether an expired chunk is retained.
    *
-   * @param isHeld whether the chunk stays, as it has a held key or is not due
-   * @param newest the time of the newest entry in the copy that decides
-   * @param seen the rules on which this is based; if there are newer ones, nothing is done
+   * @param isHeld whether to retain the chunk, because it has a held key or is not yet due
+   * @param newest timestamp of the newest entry in the deciding replica
+   * @param seen the policy on which the decision is based; nothing is done if it is stale
    */
   public void expire(
-      DomainName kept, long chunk, boolean isHeld, Instant newest, DomainRules seen) {
-    List<RuleChange> changes = seen.expire(chunk, isHeld, newest);
-    if (!changes.isEmpty() && expiring.add(kept)) {
+      DomainName internalName, long chunk, boolean isHeld, Instant newest, RetentionPolicy seen) {
+    List<PolicyChange> changes = seen.expire(chunk, isHeld, newest);
+    if (!changes.isEmpty() && expiring.add(internalName)) {
       shared
           .orElseThrow()
-          .read(SharedKeys.RULES.of(kept.given()), DECIDE_TIMEOUT, this::learn)
+          .read(SharedKeys.RULES.of(internalName.given()), DECISION_TIMEOUT, this::learn)
           .thenCompose(
-              isSure ->
-                  isSure && rules(kept).equals(seen)
-                      ? here().update(kept, changes)
+              hasQuorum ->
+                  hasQuorum && policy(internalName).equals(seen)
+                      ? localChanges().update(internalName, changes)
                       : completedFuture(false))
-          .whenComplete((isDone, failure) -> expiring.remove(kept));
+          .whenComplete((isDone, failure) -> expiring.remove(internalName));
     }
   }
 
-  /** Asks a node, and another one if it does not answer; empty if none does in time. */
+  /** Asks a node, and another one if it does not respond; empty if none does in time. */
   private <T> CompletionStage<Optional<T>> askAny(
-      Function<ActorRef<CatalogHost.Answer<T>>, CatalogHost.Command> request,
+      Function<ActorRef<CatalogHost.Reply<T>>, CatalogHost.Command> request,
       Duration timeout,
       Duration attempt) {
     return nodes
-        .askInTurn(NAME, request, timeout, attempt)
-        .thenApply(answer -> answer.map(CatalogHost.Answer::value));
+        .askRoundRobin(NAME, request, timeout, attempt)
+        .thenApply(answer -> answer.map(CatalogHost.Reply::value));
   }
 }

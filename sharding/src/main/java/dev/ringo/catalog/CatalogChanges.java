@@ -1,34 +1,36 @@
 package dev.ringo.catalog;
 
-import dev.ringo.retention.Decision;
-import dev.ringo.retention.RuleChange;
-import static dev.ringo.catalog.Catalog.DECIDE_TIMEOUT;
+import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.cluster.ddata.GSet;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Deletions and changes of rules, which a node with copies decides with most other nodes. */
+/**
+ * Deletions and retention policy changes, which a storage node applies on a majority of the nodes.
+ */
 record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   /** Looks a domain or table of this kind up at a majority of the nodes. */
-  private CompletionStage<Decision> lookUp(DomainName given, boolean isTable) {
+  private CompletionStage<Decision> lookUp(DomainName visibleName, boolean isTable) {
     return catalog
-        .refreshName(given, DECIDE_TIMEOUT)
+        .refreshName(visibleName, DECISION_TIMEOUT)
         .thenCompose(
-            isSure ->
-                isSure
-                    ? catalog.refresh(catalog.current(given), DECIDE_TIMEOUT)
+            hasQuorum ->
+                hasQuorum
+                    ? catalog.refresh(catalog.current(visibleName), DECISION_TIMEOUT)
                     : completedFuture(false))
         .thenApply(
-            isSure -> {
-              Optional<CatalogEntry> found = catalog.find(catalog.current(given));
-              if (!isSure) {
+            hasQuorum -> {
+              Optional<CatalogEntry> found = catalog.find(catalog.current(visibleName));
+              if (!hasQuorum) {
                 return Decision.UNAVAILABLE;
               } else if (found.isEmpty()) {
                 return Decision.NO_SUCH_DOMAIN;
@@ -38,71 +40,76 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
   }
 
   /** Deletes a domain or table, unless a lock or a legal hold forbids it. */
-  CompletionStage<Decision> delete(DomainName given, boolean isExact, boolean isTable) {
-    return lookUp(given, isTable)
+  CompletionStage<Decision> delete(DomainName visibleName, boolean isExact, boolean isTable) {
+    return lookUp(visibleName, isTable)
         .thenCompose(
             found -> {
-              DomainName kept = catalog.current(given);
-              if (isExact && !kept.equals(given)) {
+              DomainName internalName = catalog.current(visibleName);
+              if (isExact && !internalName.equals(visibleName)) {
                 // An earlier attempt has deleted it, or the sender's name was out of date.
                 boolean isFree = found == Decision.NO_SUCH_DOMAIN;
-                return isFree ? markDeleted(given) : completedFuture(Decision.UNKNOWN);
+                return isFree ? markDeleted(visibleName) : completedFuture(Decision.UNKNOWN);
               }
-              return found == Decision.DONE ? deleteIfAllowed(kept) : completedFuture(found);
+              return found == Decision.DONE
+                  ? deleteIfAllowed(internalName)
+                  : completedFuture(found);
             });
   }
 
-  private CompletionStage<Decision> deleteIfAllowed(DomainName kept) {
+  private CompletionStage<Decision> deleteIfAllowed(DomainName internalName) {
     return catalog
-        .timeFor(kept, DECIDE_TIMEOUT)
-        .thenApply(now -> catalog.rules(kept).removal(Optional.empty(), now))
+        .timeFor(internalName, DECISION_TIMEOUT)
+        .thenApply(now -> catalog.policy(internalName).checkRemoval(Optional.empty(), now))
         .thenCompose(
-            allowed -> allowed == Decision.DONE ? markDeleted(kept) : completedFuture(allowed));
+            allowed ->
+                allowed == Decision.DONE ? markDeleted(internalName) : completedFuture(allowed));
   }
 
-  private CompletionStage<Decision> markDeleted(DomainName kept) {
+  private CompletionStage<Decision> markDeleted(DomainName internalName) {
     return shared
         .update(
-            SharedKeys.DELETED.of(kept.given()),
+            SharedKeys.DELETED.of(internalName.given()),
             GSet.<String>create(),
-            new WriteMajority(DECIDE_TIMEOUT),
-            DECIDE_TIMEOUT,
-            names -> names.add(kept.latin1()))
+            new WriteMajority(DECISION_TIMEOUT),
+            DECISION_TIMEOUT,
+            names -> names.add(internalName.latin1()))
         .thenCompose(
             isWritten -> {
-              catalog.delete(kept);
+              catalog.delete(internalName);
               return isWritten
-                  ? CatalogHost.tellAll(nodes, kept).thenApply(announced -> Decision.DONE)
+                  ? CatalogHost.broadcastDeletion(nodes, internalName)
+                      .thenApply(announced -> Decision.DONE)
                   : completedFuture(Decision.UNKNOWN);
             });
   }
 
-  /** Changes the rules of a domain, unless a lock forbids it. */
-  CompletionStage<Decision> change(DomainName given, boolean isExact, List<RuleChange> changes) {
-    return lookUp(given, false)
+  /** Changes the retention policy of a domain, unless a lock forbids it. */
+  CompletionStage<Decision> change(
+      DomainName visibleName, boolean isExact, List<PolicyChange> changes) {
+    return lookUp(visibleName, false)
         .thenCompose(
             found -> {
-              DomainName kept = catalog.current(given);
-              if (isExact && !kept.equals(given)) {
+              DomainName internalName = catalog.current(visibleName);
+              if (isExact && !internalName.equals(visibleName)) {
                 return completedFuture(Decision.UNKNOWN);
               }
               Decision allowed =
-                  found == Decision.DONE ? catalog.rules(kept).check(changes) : found;
+                  found == Decision.DONE ? catalog.policy(internalName).check(changes) : found;
               return changes.isEmpty() || allowed != Decision.DONE
                   ? completedFuture(allowed)
-                  : update(kept, changes)
+                  : update(internalName, changes)
                       .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
             });
   }
 
-  CompletionStage<Boolean> update(DomainName kept, List<RuleChange> changes) {
+  CompletionStage<Boolean> update(DomainName internalName, List<PolicyChange> changes) {
     return shared.update(
-        SharedKeys.RULES.of(kept.given()),
-        RuleSet.EMPTY,
-        new WriteMajority(DECIDE_TIMEOUT),
-        DECIDE_TIMEOUT,
+        SharedKeys.RULES.of(internalName.given()),
+        PolicySet.EMPTY,
+        new WriteMajority(DECISION_TIMEOUT),
+        DECISION_TIMEOUT,
         rules -> {
-          RuleSet changed = rules.with(kept, changes);
+          PolicySet changed = rules.with(internalName, changes);
           catalog.learn(changed);
           return changed;
         });

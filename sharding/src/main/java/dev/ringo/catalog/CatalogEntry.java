@@ -64,22 +64,16 @@ public record CatalogEntry(
   }
 
   /**
-   * Merges entries of one name, which two parts of a split cluster may have created, in any order.
-   * The lower creation wins, and a domain wins over a table. A domain has the most chunks that any
-   * part knows; a table has the partitions of its own creation.
+   * Merges two entries with the same name, which both sides of a network partition may have
+   * created. Commutative. The lower creation id wins, and a domain wins over a table. A domain gets
+   * the higher chunk count; a table keeps the partition count it was created with.
    */
   CatalogEntry merge(CatalogEntry other) {
     CatalogEntry first = BY_KIND_AND_CREATION.compare(this, other) <= 0 ? this : other;
-    long most = table || other.table ? first.chunks : Math.max(chunks, other.chunks);
-    return first.chunks == most
+    long max = table || other.table ? first.chunks : Math.max(chunks, other.chunks);
+    return first.chunks == max
         ? first
         : new CatalogEntry(
-            domain,
-            first.nrepl,
-            first.keycache,
-            first.noindex,
-            first.creation,
-            most,
-            first.table);
+            domain, first.nrepl, first.keycache, first.noindex, first.creation, max, first.table);
   }
 }

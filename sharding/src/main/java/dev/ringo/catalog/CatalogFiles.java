@@ -1,11 +1,11 @@
 package dev.ringo.catalog;
 
-import akka.cluster.ddata.DurableStore.LoadAll$;
-import akka.cluster.ddata.DurableStore.LoadAllCompleted$;
 import akka.actor.AbstractActor;
 import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
+import akka.cluster.ddata.DurableStore.LoadAll$;
+import akka.cluster.ddata.DurableStore.LoadAllCompleted$;
 import akka.cluster.ddata.DurableStore.LoadData;
 import akka.cluster.ddata.DurableStore.Store;
 import akka.cluster.ddata.DurableStore.StoreReply;
@@ -29,7 +29,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * The durable storage of Akka's replicator: the names of deleted domains and tables in a node's
- * file {@code deleted}, and the rules of domains in {@code rules}. A node confirms a change only
+ * file {@code deleted}, and retention policies in {@code rules}. A node confirms a change only
  * after it has written it.
  */
 final class CatalogFiles extends AbstractActor {
@@ -43,7 +43,7 @@ final class CatalogFiles extends AbstractActor {
   /** Names by the key of their set. */
   private final Map<String, Set<String>> deleted = new TreeMap<>();
 
-  private final Map<String, RuleSet> rules = new TreeMap<>();
+  private final Map<String, PolicySet> rules = new TreeMap<>();
 
   /**
    * The text that this process last wrote to each file. Akka also stores data that it only read.
@@ -55,7 +55,7 @@ final class CatalogFiles extends AbstractActor {
     this.rulesFile = directory.resolve("rules");
   }
 
-  static Props in(Path directory) {
+  static Props props(Path directory) {
     return Props.create(CatalogFiles.class, () -> new CatalogFiles(directory))
         .withDispatcher("akka.actor.default-blocking-io-dispatcher");
   }
@@ -70,15 +70,16 @@ final class CatalogFiles extends AbstractActor {
 
   private void load() {
     deleted.putAll(read(deletedFile, new TypeReference<Map<String, Set<String>>>() {}));
-    rules.putAll(read(rulesFile, new TypeReference<Map<String, RuleSet>>() {}));
+    rules.putAll(read(rulesFile, new TypeReference<Map<String, PolicySet>>() {}));
     Map<String, DurableDataEnvelope> data = new HashMap<>();
     deleted.forEach((key, names) -> data.put(key, new DurableDataEnvelope(setOf(names))));
     rules.forEach((key, set) -> data.put(key, new DurableDataEnvelope(set)));
-    loaded(data, sender(), self());
+    sendLoaded(data, sender(), self());
   }
 
-  /** Gives the replicator the data from before its start. */
-  static void loaded(Map<String, DurableDataEnvelope> data, ActorRef replicator, ActorRef store) {
+  /** Sends the persisted data to the replicator at startup. */
+  static void sendLoaded(
+      Map<String, DurableDataEnvelope> data, ActorRef replicator, ActorRef store) {
     if (!data.isEmpty()) {
       replicator.tell(
           new LoadData(
@@ -93,19 +94,20 @@ final class CatalogFiles extends AbstractActor {
       try {
         return JSON.readValue(CheckedFile.read(file), type);
       } catch (IOException e) {
-        Path kept = file.resolveSibling(file.getFileName() + ".damaged");
-        String what = "{} cannot be read, and is kept as {}. Its contents may be recovered from other"
-            + " nodes: {}";
-        LOG.error(what, file, kept, e.toString());
-        keep(file, kept);
+        Path quarantined = file.resolveSibling(file.getFileName() + ".damaged");
+        String message =
+            "{} cannot be read, and is kept as {}. Its contents may be recovered from other"
+                + " nodes: {}";
+        LOG.error(message, file, quarantined, e.toString());
+        quarantine(file, quarantined);
       }
     }
     return Map.of();
   }
 
-  private static void keep(Path damaged, Path kept) {
+  private static void quarantine(Path damaged, Path quarantined) {
     try {
-      Files.copy(damaged, kept, StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(damaged, quarantined, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       LOG.error("{} cannot be quarantined: {}", damaged, e.toString());
     }
@@ -130,7 +132,7 @@ final class CatalogFiles extends AbstractActor {
 
   @SuppressWarnings("unchecked")
   private boolean write(String key, ReplicatedData data) {
-    if (data instanceof RuleSet set) {
+    if (data instanceof PolicySet set) {
       rules.put(key, set);
       return write(rulesFile, rules);
     }

@@ -1,8 +1,5 @@
 package dev.ringo.catalog;
 
-import dev.ringo.retention.Decision;
-import dev.ringo.retention.DomainRules;
-import dev.ringo.retention.RuleChange;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -14,6 +11,9 @@ import akka.cluster.ddata.typed.javadsl.Replicator.Changed;
 import akka.cluster.ddata.typed.javadsl.Replicator.Subscribe;
 import akka.cluster.ddata.typed.javadsl.Replicator.SubscribeResponse;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
@@ -26,42 +26,45 @@ import java.util.function.Function;
 /** The actor that updates a node's view of the catalog, and answers members without a view. */
 final class CatalogHost {
 
-  private static final int MOST_LISTED = 500;
+  private static final int MAX_LISTED = 500;
 
-  /** Time for nodes to learn of a deletion at once. Others learn of it later. */
-  private static final Duration TELL = Duration.ofSeconds(2);
+  /** Timeout of a deletion broadcast. Nodes that miss it learn of the deletion later. */
+  private static final Duration BROADCAST_TIMEOUT = Duration.ofSeconds(2);
 
   sealed interface Command
-      permits ListDomains, AskForName, Delete, ChangeRules, LearnDeletion, Learned {
+      permits ListDomains, ResolveName, Delete, ChangePolicy, LearnDeletion, Learned {
     void run(Catalog catalog);
   }
 
   /** A request for domains after a name, at most 500. */
   record ListDomains(
-      Optional<DomainName> after, int most, ActorRef<Answer<List<CatalogEntry>>> replyTo)
+      Optional<DomainName> after, int max, ActorRef<Reply<List<CatalogEntry>>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      replyTo.tell(new DomainList(catalog.page(after, Math.min(most, MOST_LISTED))));
+      replyTo.tell(new DomainList(catalog.page(after, Math.min(max, MAX_LISTED))));
     }
   }
 
   /** Domains sorted by name; empty at the end of the list. */
-  record DomainList(List<CatalogEntry> domains) implements Answer<List<CatalogEntry>> {
+  record DomainList(List<CatalogEntry> domains) implements Reply<List<CatalogEntry>> {
     @Override
     public List<CatalogEntry> value() {
       return domains;
     }
   }
 
-  /** A request for the name under which a domain or table is kept, and for its rules. */
-  record AskForName(DomainName given, ActorRef<Answer<KeptName>> replyTo)
+  /** A request for the internal name and retention policy of a domain or table. */
+  record ResolveName(DomainName visibleName, ActorRef<Reply<ResolvedName>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
       catalog
-          .askForName(given, Catalog.DECIDE_TIMEOUT)
-          .thenApply(kept -> kept.map(name -> new Named(new KeptName(name, catalog.rules(name)))))
+          .resolveName(visibleName, Catalog.DECISION_TIMEOUT)
+          .thenApply(
+              internalName ->
+                  internalName.map(
+                      name -> new NameReply(new ResolvedName(name, catalog.policy(name)))))
           .thenAccept(answer -> answer.ifPresent(replyTo::tell));
     }
   }
@@ -69,16 +72,15 @@ final class CatalogHost {
   /**
    * A request for a deletion, which may arrive late or twice.
    *
-   * @param given the stored name of the domain, so that a recreated domain is not affected
+   * @param visibleName the stored name of the domain, so that a recreated domain is not affected
    */
-  record Delete(
-      DomainName given, boolean isTable, ActorRef<Answer<Decision>> replyTo)
+  record Delete(DomainName visibleName, boolean isTable, ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
       catalog
-          .here()
-          .delete(given, true, isTable)
+          .localChanges()
+          .delete(visibleName, true, isTable)
           .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
@@ -86,43 +88,43 @@ final class CatalogHost {
   /**
    * A request to change a retention policy.
    *
-   * @param isExact whether {@code given} is the stored name, as in {@link Delete}
+   * @param isExact whether {@code visibleName} is the stored name, as in {@link Delete}
    */
-  record ChangeRules(
-      DomainName given,
+  record ChangePolicy(
+      DomainName visibleName,
       boolean isExact,
-      List<RuleChange> changes,
-      ActorRef<Answer<Decision>> replyTo)
+      List<PolicyChange> changes,
+      ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
       catalog
-          .here()
-          .change(given, isExact, changes)
+          .localChanges()
+          .change(visibleName, isExact, changes)
           .thenAccept(done -> replyTo.tell(new Outcome(done)));
     }
   }
 
   /** The announcement that a domain or table was deleted. */
-  record LearnDeletion(DomainName kept, ActorRef<Answer<Decision>> replyTo)
+  record LearnDeletion(DomainName internalName, ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      catalog.delete(kept);
+      catalog.delete(internalName);
       replyTo.tell(new Outcome(Decision.DONE));
     }
   }
 
-  /** An answer to another member. */
-  sealed interface Answer<T> extends ControlMessage {
+  /** A reply to another member. */
+  sealed interface Reply<T> extends ControlMessage {
     T value();
   }
 
-  record KeptName(DomainName name, DomainRules rules) {}
+  record ResolvedName(DomainName name, RetentionPolicy rules) {}
 
-  record Named(KeptName value) implements Answer<KeptName> {}
+  record NameReply(ResolvedName value) implements Reply<ResolvedName> {}
 
-  record Outcome(Decision value) implements Answer<Decision> {}
+  record Outcome(Decision value) implements Reply<Decision> {}
 
   private record Learned(SubscribeResponse<?> response) implements Command {
     @Override
@@ -136,12 +138,16 @@ final class CatalogHost {
   private CatalogHost() {}
 
   /** Announces a deletion to all reachable nodes, so that none uses the old name any more. */
-  static CompletionStage<Void> tellAll(ClusterView nodes, DomainName deleted) {
-    Function<ActorRef<Answer<Decision>>, Command> news =
+  static CompletionStage<Void> broadcastDeletion(ClusterView nodes, DomainName deleted) {
+    Function<ActorRef<Reply<Decision>>, Command> notification =
         replyTo -> new LearnDeletion(deleted, replyTo);
     return CompletableFuture.allOf(
         nodes.membership().reachable().stream()
-            .map(node -> nodes.ask(node, Catalog.NAME, news, TELL).toCompletableFuture())
+            .map(
+                node ->
+                    nodes
+                        .ask(node, Catalog.NAME, notification, BROADCAST_TIMEOUT)
+                        .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 

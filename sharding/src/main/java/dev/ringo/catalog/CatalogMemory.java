@@ -8,7 +8,10 @@ import akka.cluster.ddata.DurableStore.Store;
 import akka.cluster.ddata.DurableStore.StoreReply;
 import java.util.Map;
 
-/** The twin of {@link CatalogFiles} for a node without a disk: lasts as long as its copies. */
+/**
+ * In-memory equivalent of {@link CatalogFiles} for a diskless node. Has the same lifetime as the
+ * node's replicas.
+ */
 final class CatalogMemory extends AbstractActor {
 
   private final Map<String, DurableDataEnvelope> data;
@@ -17,14 +20,14 @@ final class CatalogMemory extends AbstractActor {
     this.data = data;
   }
 
-  static Props in(Map<String, DurableDataEnvelope> data) {
+  static Props props(Map<String, DurableDataEnvelope> data) {
     return Props.create(CatalogMemory.class, () -> new CatalogMemory(data));
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
-        .matchEquals(LoadAll$.MODULE$, load -> CatalogFiles.loaded(data, sender(), self()))
+        .matchEquals(LoadAll$.MODULE$, load -> CatalogFiles.sendLoaded(data, sender(), self()))
         .match(Store.class, this::store)
         .build();
   }

@@ -1,6 +1,6 @@
 package dev.ringo.catalog;
 
-import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.Collections;
@@ -16,16 +16,16 @@ import java.util.stream.LongStream;
 /** The catalog as one node knows it, sorted by name. Thread-safe. */
 class CatalogView {
 
-  /** By the names that users gave. */
+  /** Keyed by user-visible name. */
   private final ConcurrentNavigableMap<String, CatalogEntry> byName = new ConcurrentSkipListMap<>();
 
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
 
-  /** The number of deletions of each name that users gave. */
+  /** How many times each user-visible name has been deleted. */
   private final Map<DomainName, Integer> deletions = new ConcurrentHashMap<>();
 
-  /** By the names under which the domains are kept. */
-  private final Map<DomainName, DomainRules> rules = new ConcurrentHashMap<>();
+  /** Keyed by internal name. */
+  private final Map<DomainName, RetentionPolicy> policy = new ConcurrentHashMap<>();
 
   /** Adds an entry. Returns false if it is not new. */
   boolean learn(CatalogEntry entry) {
@@ -41,7 +41,10 @@ class CatalogView {
     return !isOld && !isDeleted(entry.domain());
   }
 
-  /** Changes both maps before another thread deletes the domain, which would leave its chunks. */
+  /**
+   * Updates both maps atomically, because a concurrent deletion would otherwise leak the domain's
+   * chunks.
+   */
   private synchronized boolean add(CatalogEntry entry) {
     if (!isNew(entry)) {
       return false;
@@ -58,7 +61,7 @@ class CatalogView {
   }
 
   private void index(CatalogEntry entry, LongStream chunks) {
-    DomainRules known = rules(entry.domain());
+    RetentionPolicy known = policy(entry.domain());
     chunks.forEach(
         chunk -> {
           if (known.isExpired(chunk)) {
@@ -69,12 +72,12 @@ class CatalogView {
         });
   }
 
-  /** Learns rules of a domain. */
-  synchronized void learn(DomainName kept, DomainRules more) {
-    DomainRules before = rules(kept);
-    if (!isDeleted(kept) && !before.merge(more).equals(before)) {
-      DomainRules now = rules.merge(kept, more, DomainRules::merge);
-      find(kept)
+  /** Merges an update into a domain's retention policy. */
+  synchronized void learn(DomainName internalName, RetentionPolicy more) {
+    RetentionPolicy before = policy(internalName);
+    if (!isDeleted(internalName) && !before.merge(more).equals(before)) {
+      RetentionPolicy now = policy.merge(internalName, more, RetentionPolicy::merge);
+      find(internalName)
           .ifPresent(
               entry ->
                   index(
@@ -84,24 +87,24 @@ class CatalogView {
     }
   }
 
-  /** Returns the rules of a domain as this member knows them. */
-  public DomainRules rules(DomainName kept) {
-    return rules.getOrDefault(kept, DomainRules.NONE);
+  /** Returns this member's view of a domain's retention policy. */
+  public RetentionPolicy policy(DomainName internalName) {
+    return policy.getOrDefault(internalName, RetentionPolicy.NONE);
   }
 
-  /** Learns the name under which a domain is kept: domains under earlier names were deleted. */
-  void deleteUpTo(DomainName kept) {
-    if (kept.deletions() > 0) {
-      delete(kept.after(kept.deletions() - 1));
+  /** Records a domain's internal name, which implies that all earlier generations were deleted. */
+  void deleteUpTo(DomainName internalName) {
+    if (internalName.deletions() > 0) {
+      delete(internalName.after(internalName.deletions() - 1));
     }
   }
 
   /** Deletes a domain or table, and those that had its name before. */
-  synchronized void delete(DomainName kept) {
-    for (int before = deletionsOf(kept); before <= kept.deletions(); before++) {
-      DomainName name = kept.after(before);
-      deletions.put(kept.given(), before + 1);
-      rules.remove(name);
+  synchronized void delete(DomainName internalName) {
+    for (int before = deletionsOf(internalName); before <= internalName.deletions(); before++) {
+      DomainName name = internalName.after(before);
+      deletions.put(internalName.given(), before + 1);
+      policy.remove(name);
       forget(name);
     }
   }
@@ -110,25 +113,26 @@ class CatalogView {
     return deletions.getOrDefault(name.given(), 0);
   }
 
-  private void forget(DomainName kept) {
-    find(kept)
+  private void forget(DomainName internalName) {
+    find(internalName)
         .ifPresent(
             entry -> {
-              byName.remove(kept.given().latin1(), entry);
+              byName.remove(internalName.given().latin1(), entry);
               LongStream.range(0, entry.chunks()).mapToObj(entry::chunk).forEach(byChunk::remove);
             });
   }
 
-  public boolean isDeleted(DomainName kept) {
-    return kept.deletions() < deletionsOf(kept);
+  public boolean isDeleted(DomainName internalName) {
+    return internalName.deletions() < deletionsOf(internalName);
   }
 
   /**
-   * Returns the name under which a domain or table is kept, or would be if there were one: another
-   * one after each deletion. A member without the list may have to {@link Catalog#askForName}.
+   * Returns the current internal name of a domain or table, whether or not it exists. The internal
+   * name changes after each deletion. A client member may have to call {@link Catalog#resolveName}
+   * first.
    */
-  public DomainName current(DomainName given) {
-    return isDeleted(given) ? given.after(deletionsOf(given)) : given;
+  public DomainName current(DomainName visibleName) {
+    return isDeleted(visibleName) ? visibleName.after(deletionsOf(visibleName)) : visibleName;
   }
 
   public Optional<CatalogEntry> find(DomainName domain) {
@@ -147,13 +151,13 @@ class CatalogView {
   }
 
   /** Returns domains after a name, in the order of the names. */
-  public List<CatalogEntry> page(Optional<DomainName> after, int most) {
+  public List<CatalogEntry> page(Optional<DomainName> after, int max) {
     return after
         .map(domain -> byName.tailMap(domain.given().latin1(), false))
         .orElse(byName)
         .values()
         .stream()
-        .limit(most)
+        .limit(max)
         .toList();
   }
 }

@@ -24,8 +24,8 @@ import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -35,11 +35,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The data that all nodes with copies share, in a replicator separate from Cluster Sharding's. */
+/** The data that all storage nodes share, in a replicator separate from Cluster Sharding's. */
 final class SharedData {
 
-  /** The size from which on a value causes a warning. */
-  private static final int MOST_OF_A_FRAME = 1024 * 1024;
+  /** Value size in bytes above which a warning is logged. */
+  private static final int WARN_SIZE_BYTES = 1024 * 1024;
 
   private final ActorSystem<?> system;
   private final ActorRef<Replicator.Command> replicator;
@@ -54,9 +54,9 @@ final class SharedData {
             .withDurableKeys(Set.of("deleted-*", "rules-*"))
             .withDurableStoreProps(
                 system.settings().config().getBoolean("ringo.store.on-disk")
-                    ? CatalogFiles.in(FileJournal.directory(system))
-                    : CatalogMemory.in(NodeMemory.get(system).catalog()))
-            .withLogDataSizeExceeding(MOST_OF_A_FRAME);
+                    ? CatalogFiles.props(FileJournal.directory(system))
+                    : CatalogMemory.props(NodeMemory.get(system).catalog()))
+            .withLogDataSizeExceeding(WARN_SIZE_BYTES);
     replicator =
         system.systemActorOf(
             Replicator.behavior(replication), "ringo-catalog-replicator", Props.empty());
@@ -86,7 +86,7 @@ final class SharedData {
     return read(key, new ReadMajority(timeout), timeout, found);
   }
 
-  /** Does the same with all reachable nodes of the ring; false until this node is on the ring. */
+  /** Reads a value from all reachable nodes of the ring; false until this node is on the ring. */
   <D extends ReplicatedData> CompletionStage<Boolean> readReachable(
       Key<D> key, Duration timeout, Consumer<D> found) {
     ClusterView view = ClusterView.get(system);
@@ -111,7 +111,7 @@ final class SharedData {
         });
   }
 
-  /** Asks the replicator, which has its own time limit. */
+  /** Asks the replicator, which has its own timeout. */
   private <R> CompletionStage<Boolean> ask(
       Function<ActorRef<R>, Replicator.Command> request,
       Duration timeout,
@@ -119,7 +119,7 @@ final class SharedData {
     Duration limit = timeout.multipliedBy(2);
     return AskPattern.ask(replicator, request::apply, limit, system.scheduler())
         .toCompletableFuture()
-        // The actor system may end, and its timers with it.
+        // The actor system may terminate, which cancels its timers.
         .orTimeout(2 * limit.toMillis(), TimeUnit.MILLISECONDS)
         .handleAsync(
             (response, failure) -> failure == null && outcome.apply(response),

@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The keys of the values that all nodes with copies share. Each value is for a part of the domains,
+ * The keys of the values that all storage nodes share. Each value covers a subset of the domains,
  * and has to fit into a message (1,280 KiB). Their number cannot be changed in a running cluster.
  */
 record SharedKeys<D extends ReplicatedData>(List<Key<D>> all) {
 
-  /** The lists of domains: at a million with names of 24 bytes, each has 180 KiB. */
+  /** The domain lists. With a million 24-byte names, each takes 180 KiB. */
   static final SharedKeys<Bucket> DOMAINS = of("domains-", 256);
 
   /**
-   * The names of deleted domains and tables, which are never removed: there is room for half a
-   * million of 24 bytes, but only for a sixteenth of that under one name.
+   * Tombstones of deleted domains and tables, which are never removed. The capacity is half a
+   * million 24-byte names, or a sixteenth of that for repeated deletions of one name.
    */
   static final SharedKeys<GSet<String>> DELETED = of("deleted-", 16);
 
-  static final SharedKeys<RuleSet> RULES = of("rules-", 64);
+  static final SharedKeys<PolicySet> RULES = of("rules-", 64);
 
   private static final class PartKey<D extends ReplicatedData> extends Key<D> {
     private static final long serialVersionUID = 1L;

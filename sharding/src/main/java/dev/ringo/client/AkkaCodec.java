@@ -46,7 +46,8 @@ record AkkaCodec<T>(Class<T> type, Serialization serialization) implements Codec
       Object value = serialization.deserialize(rest, serializer, manifest).get();
       return type.cast(Objects.requireNonNull(value));
     } catch (Exception e) { // Serializers throw any exception, even undeclared checked ones.
-      throw new CodecException("Akka cannot deserialize " + type.getName() + " from these bytes: " + e, e);
+      throw new CodecException(
+          "Akka cannot deserialize " + type.getName() + " from these bytes: " + e, e);
     }
   }
 

@@ -1,19 +1,24 @@
 package dev.ringo.client;
 
+import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeName;
-import dev.ringo.replica.ReplicaHost.CopyList;
 
 /**
- * A copy of a chunk on a node.
+ * A replica of a chunk on a node.
  *
- * @param copiesWanted how many copies the ring places; fewer than the domain's if nodes are too few
- * @param wanted whether the ring places a copy on this node
+ * @param replicasWanted target number of replicas; lower than the domain's replication factor if
+ *     there are too few nodes
+ * @param wanted whether the ring places a replica on this node
  * @param ownerWanted whether the ring places the owner on this node
  */
 public record ChunkStatus(
-    NodeName node, CopyList.Copy state, int copiesWanted, boolean wanted, boolean ownerWanted) {
+    NodeName node,
+    ReplicaList.ReplicaStatus state,
+    int replicasWanted,
+    boolean wanted,
+    boolean ownerWanted) {
 
   public ChunkId chunk() {
     return state.info().id();

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 
 /**
- * The conversion of a type's keys or values to bytes and back; {@code null} is not allowed. Ringo
- * compares and stores only bytes, so a codec for keys must encode equal keys as equal bytes. Must
- * be thread-safe.
+ * Converts keys or values of a type to and from bytes; {@code null} is not allowed. Ringo compares
+ * and stores only bytes, so a codec for keys must encode equal keys as equal bytes. Must be
+ * thread-safe.
  */
 public interface Codec<T> {
 
@@ -33,22 +33,22 @@ public interface Codec<T> {
     return BytesCodec.INSTANCE;
   }
 
-  /** Returns a codec for UTF-8. Refuses invalid Unicode, such as half of a surrogate pair. */
+  /** Returns a codec for UTF-8. Refuses invalid Unicode, such as an unpaired surrogate. */
   static Codec<String> utf8() {
     return Utf8Codec.INSTANCE;
   }
 
   /**
-   * Returns a codec for JSON by Jackson: records and beans, {@code java.time} as text, properties
-   * and maps in the order of their names. Ignores unknown properties, so that values from a newer
-   * version of the type can be read.
+   * Returns a Jackson JSON codec: records and beans, {@code java.time} as text, properties and maps
+   * sorted by name. Ignores unknown properties, so that values from a newer version of the type can
+   * be read.
    */
   static <T> Codec<T> json(Class<T> type) {
     return new JsonCodec<>(
         JsonCodec.MAPPER.writerFor(type), JsonCodec.MAPPER.readerFor(type), type.getTypeName());
   }
 
-  /** Returns a codec for JSON, or another format of Jackson, by an application's own mapper. */
+  /** Returns a codec that uses the given mapper, for JSON or any other Jackson format. */
   static <T> Codec<T> json(TypeReference<T> type, ObjectMapper mapper) {
     ObjectWriter writer = mapper.writerFor(type);
     ObjectReader reader = mapper.readerFor(type);

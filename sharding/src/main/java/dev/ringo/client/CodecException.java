@@ -1,6 +1,6 @@
 package dev.ringo.client;
 
-/** The failure of a {@link Codec} to encode a value or to decode bytes. */
+/** Thrown when a {@link Codec} cannot encode a value or decode bytes. */
 public final class CodecException extends RuntimeException {
 
   private static final long serialVersionUID = 1;

@@ -8,10 +8,10 @@ public sealed interface CreateResult {
   /**
    * This call created the domain.
    *
-   * @param copies number of copies that exist now; fewer than {@code wanted} if the cluster has too
-   *     few nodes
+   * @param replicas number of replicas that exist now; fewer than {@code wanted} if the cluster has
+   *     too few nodes
    */
-  record Created(NodeName owner, ChunkId chunk, int copies, int wanted) implements CreateResult {}
+  record Created(NodeName owner, ChunkId chunk, int replicas, int wanted) implements CreateResult {}
 
   record AlreadyExists() implements CreateResult {}
 

@@ -1,6 +1,5 @@
 package dev.ringo.client;
 
-
 public sealed interface CreateTableResult {
 
   /** The table was created, by this call or by a concurrent one with the same options. */

@@ -6,6 +6,6 @@ import dev.ringo.format.EntryId;
  * An entry of a domain.
  *
  * @param id contains the second in which the entry was put
- * @param next the place after the entry, from which another stream can continue
+ * @param next the position after the entry, from which another stream can continue
  */
 public record DomainEntry<K, V>(K key, V value, EntryId id, ScanCursor next) {}

@@ -1,18 +1,19 @@
 package dev.ringo.client;
 
-
-/** The outcome of the erasure of a key. */
+/** The result of erasing a key. */
 public sealed interface EraseResult {
 
   /**
-   * The erasure is decided, and cannot be undone.
+   * The erasure is committed and cannot be undone.
    *
-   * @param values how many values a get found before the erasure, in half of its time
+   * @param values number of values found before the erasure; counting stops after half of the
+   *     timeout
    */
   record Erased(ErasureReport report, long values) implements EraseResult {}
 
   /**
-   * After {@link Failure.Reason#TIMEOUT} the erasure may be decided or not; otherwise it is not.
+   * After {@link Failure.Reason#TIMEOUT} the outcome is unknown; after any other reason nothing was
+   * erased.
    */
   record NotErased(Failure failure) implements EraseResult, FailedResult {}
 }

@@ -12,15 +12,15 @@ public interface FailedResult {
   }
 
   /** Returns an outcome if it is a success; throws a {@link ReadException} otherwise. */
-  static <R> R succeeded(R outcome) {
+  static <R> R orThrow(R outcome) {
     if (outcome instanceof FailedResult failed) {
       throw new ReadException(failed.failure());
     }
     return outcome;
   }
 
-  /** Whether an outcome is a failure, and the same request may succeed a little later. */
-  static boolean isPassing(Object outcome) {
-    return outcome instanceof FailedResult failed && failed.failure().isPassing();
+  /** Whether an outcome is a transient failure that can be retried. */
+  static boolean isRetryable(Object outcome) {
+    return outcome instanceof FailedResult failed && failed.failure().isRetryable();
   }
 }

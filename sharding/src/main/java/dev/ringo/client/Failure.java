@@ -9,20 +9,19 @@ import java.util.List;
  */
 public record Failure(Reason reason, String message) {
 
-  public static final Failure NO_COPY =
+  public static final Failure NO_REPLICA =
       new Failure(Reason.UNAVAILABLE, "no reachable node has a replica of the domain");
 
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
 
   public static final Failure NAME_LOOKUP_TIMEOUT =
-      new Failure(
-          Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
+      new Failure(Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
 
-  private static final int MOST_NAMES = 5;
+  private static final int MAX_NAMES = 5;
 
   /**
-   * Returns the refusal of a request because too many others are under way.
+   * Returns the refusal of a request because too many others are in flight.
    *
    * @param what the kind of thing that they are for, such as {@code domain}
    */
@@ -32,10 +31,10 @@ public record Failure(Reason reason, String message) {
   }
 
   /**
-   * Whether the same request may succeed a little later. The refused one had no effect: there was
-   * no room for it, or no node, for instance before this member has joined.
+   * Whether the failure is transient. The request had no effect: it was rejected because of
+   * overload, or because no node is known, for example before this member has joined.
    */
-  public boolean isPassing() {
+  public boolean isRetryable() {
     return reason == Reason.BUSY || reason == Reason.NO_NODES;
   }
 
@@ -52,8 +51,8 @@ public record Failure(Reason reason, String message) {
     if (missing.isEmpty() || !mayBeCause) {
       return this;
     }
-    int more = missing.size() - MOST_NAMES;
-    String names = String.join(", ", missing.subList(0, Math.min(missing.size(), MOST_NAMES)));
+    int more = missing.size() - MAX_NAMES;
+    String names = String.join(", ", missing.subList(0, Math.min(missing.size(), MAX_NAMES)));
     return new Failure(
         Reason.UNAVAILABLE,
         message + "; missing nodes: " + names + (more > 0 ? " and " + more + " more" : ""));
@@ -64,25 +63,25 @@ public record Failure(Reason reason, String message) {
     NO_SUCH_DOMAIN,
     /** A table has the domain's name, or a domain the table's. */
     OTHER_KIND,
-    /** Too many requests or bytes are under way: try again a little later. */
+    /** Too many requests or bytes are in flight: try again later. */
     BUSY,
     /** The stores have reached their limit of stored bytes: gets still work, puts do not. */
     FULL,
-    /** No owner, or no majority of the copies, answered within the caller's deadline. */
+    /** No owner, or no majority of the replicas, answered within the caller's deadline. */
     TIMEOUT,
     /**
-     * No node that answers has a copy, or nodes are missing and no majority of the copies answered
-     * a read. The message names the missing nodes.
+     * No reachable node has a replica, or nodes are missing and no majority of the replicas
+     * answered a read. The message names the missing nodes.
      */
     UNAVAILABLE,
-    /** No copy that answers can read the next entry of a scan; later entries can be read. */
+    /** No reachable replica can read the next entry of a scan; later entries can be read. */
     DAMAGED,
     NO_NODES,
     /** The idempotency key was used for another key or value: the entry is not stored. */
     IDEMPOTENCY_KEY_REUSED,
     /** A lock or a legal hold of the domain forbids the request. */
     LOCKED,
-    /** The request itself is wrong, for instance a key that is too long. */
+    /** The request itself is invalid, for instance a key that is too long. */
     INVALID,
     /** The caller's codec cannot decode a stored key or value; it can still be read as bytes. */
     UNDECODABLE

@@ -1,6 +1,5 @@
 package dev.ringo.client;
 
-
 public sealed interface FetchResult<V> {
 
   /** The value of a key. Bytes must not be modified. */

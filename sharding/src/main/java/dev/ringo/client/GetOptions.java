@@ -7,16 +7,16 @@ import java.time.Instant;
 /**
  * The options of a read.
  *
- * @param timeout longest time for the request, retries included
+ * @param timeout request timeout, including retries
  * @param times selects values by the time when a node received them, on that node's clock
  */
 public record GetOptions(Read read, Duration timeout, TimeSpan times) {
 
-  /** The entries that a read may miss. */
+  /** The consistency level of a read. */
   public enum Read {
-    /** None: the answer has every entry that was acknowledged before the read began. */
+    /** The result includes every entry that was acknowledged before the read began. */
     CONFIRMED,
-    /** The newest ones: the nearest copy answers alone, which is faster. */
+    /** The nearest replica serves the read alone. Faster, but may miss the newest entries. */
     ANY
   }
 
@@ -32,12 +32,12 @@ public record GetOptions(Read read, Duration timeout, TimeSpan times) {
     return new GetOptions(newRead, timeout, times);
   }
 
-  /** Returns these options for values that were put at this time or later. */
+  /** Returns options that select values put at or after this time, rounded up to whole seconds. */
   public GetOptions since(Instant time) {
     return new GetOptions(read, timeout, new TimeSpan(secondOf(time), times.until()));
   }
 
-  /** Returns these options for values that were put before this time. */
+  /** Returns options that select values put before this time, rounded up to whole seconds. */
   public GetOptions until(Instant time) {
     return new GetOptions(read, timeout, new TimeSpan(times.since(), secondOf(time)));
   }

@@ -10,10 +10,10 @@ import java.util.Optional;
  *
  * @param idempotencyKey 1 to 128 bytes: a put that repeats it within 10 minutes, through any
  *     client, stores nothing and gets the first put's result
- * @param timeout longest time for the request, retries included
+ * @param timeout request timeout, including retries
  * @param id the id of a restored entry, which contains its time; empty for a new id. An entry that
  *     is restored after many newer ones gets a new id anyway
- * @param sequence the puts after whose failure this one is not stored
+ * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
  */
 public record PutOptions(
     Ack ack,
@@ -24,13 +24,13 @@ public record PutOptions(
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
 
-  /** The copies that must store the entry before it is acknowledged. */
+  /** The replicas that must store the entry before it is acknowledged. */
   public enum Ack {
     MAJORITY,
     ALL
   }
 
-  /** Whether a put may have this idempotency key. */
+  /** Whether a string is a valid idempotency key: 1 to 128 bytes of UTF-8. */
   public static boolean isIdempotencyKey(String key) {
     int length = key.getBytes(StandardCharsets.UTF_8).length;
     return length >= 1 && length <= MAX_IDEMPOTENCY_KEY_BYTES;

@@ -1,9 +1,10 @@
 package dev.ringo.client;
 
 /**
- * Puts to one domain of which none is stored after an earlier one has failed, even if the caller
- * has not heard of that failure yet. Only for values that are sent in a message ({@link
- * ValueLimits#inline}). A put that is refused at once, with a completed stage, does not count.
+ * A sequence of puts to one domain in which no put is stored after an earlier one has failed, even
+ * if the caller has not seen that failure yet. Applies only to inline values ({@link
+ * ValueLimits#inline}). A put that is rejected immediately, with an already completed stage, does
+ * not break the sequence.
  */
 public final class PutSequence {
 

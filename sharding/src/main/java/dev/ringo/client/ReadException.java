@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * The failure of a stream of values or entries, so that a part is not taken for the whole. Other
- * requests return a failed result instead, which a stream cannot.
+ * Fails a stream of values or entries, so that a partial result is not mistaken for a complete one.
+ * Other requests return a failed result instead.
  */
 public final class ReadException extends RuntimeException {
 
@@ -23,9 +23,9 @@ public final class ReadException extends RuntimeException {
     return new Failure(reason, getMessage());
   }
 
-  /** Returns the name under which a domain or table is kept, or throws if no node told it. */
-  public static DomainName nameOrThrow(Optional<DomainName> kept) {
-    return kept.orElseThrow(() -> new ReadException(Failure.NAME_LOOKUP_TIMEOUT));
+  /** Returns the internal name of a domain or table, or throws if the lookup timed out. */
+  public static DomainName nameOrThrow(Optional<DomainName> internalName) {
+    return internalName.orElseThrow(() -> new ReadException(Failure.NAME_LOOKUP_TIMEOUT));
   }
 
   public static Failure failureOf(Throwable thrown) {

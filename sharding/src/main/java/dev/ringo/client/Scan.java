@@ -4,13 +4,13 @@ import dev.ringo.ring.DomainName;
 import java.util.Optional;
 
 /**
- * A scan of a domain's entries, in the order of their acknowledgement.
+ * A scan of a domain's entries, in acknowledgement order.
  *
- * @param from the place of the next entry
- * @param end the place before which the scan ends; empty, or the start of a later chunk, for the
+ * @param from the position of the next entry
+ * @param end the position before which the scan ends; empty, or the start of a later chunk, for the
  *     end of all entries that are acknowledged when the scan begins
- * @param domain internal name of the domain to which the place belongs: the scan fails if that was
- *     deleted. Empty for the domain that has the name now
+ * @param domain internal name of the domain to which the position belongs: the scan fails if that
+ *     was deleted. Empty for the domain that has the name now
  */
 public record Scan(ScanCursor from, Optional<ScanCursor> end, Optional<DomainName> domain) {
 

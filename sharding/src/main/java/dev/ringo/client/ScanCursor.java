@@ -4,15 +4,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A place in a domain, before an existing or a future entry. */
+/** A position in a domain, before an existing or a future entry. */
 public record ScanCursor(long chunk, long index) implements Comparable<ScanCursor> {
 
-  /** The place before the first entry of a domain. */
+  /** The position before the first entry of a domain. */
   public static final ScanCursor START = new ScanCursor(0, 1);
 
   private static final Pattern TEXT = Pattern.compile("(\\d{1,9}):(\\d{1,9})");
 
-  /** Parses a place written by {@link #toString}; empty if the text is not valid. */
+  /** Parses a position written by {@link #toString}; empty if the text is not valid. */
   public static Optional<ScanCursor> parse(String text) {
     Matcher matcher = TEXT.matcher(text);
     if (!matcher.matches() || Long.parseLong(matcher.group(2)) == 0) {

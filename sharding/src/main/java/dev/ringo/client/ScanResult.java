@@ -10,18 +10,18 @@ public sealed interface ScanResult {
   /**
    * An entry.
    *
-   * @param next the place after the entry
+   * @param next the position after the entry
    */
   record Entry(byte[] key, Value value, ScanCursor next) {
 
     /**
-     * Returns the bytes before the value in a {@link Frame} that contains the whole value, also if
-     * the value is stored in a file of its own.
+     * Returns the bytes before the value in a {@link Frame} that contains the value inline, even if
+     * it is stored as a blob.
      */
     public byte[] beforeValue() {
       int crc =
           value
-              .elsewhere()
+              .blobLocation()
               .map(where -> where.value().crc())
               .orElseGet(() -> Frame.crcOf(value.bytes()));
       return Frame.beforeValue(value.entry(), 0, key, Math.toIntExact(value.length()), crc);
@@ -29,9 +29,9 @@ public sealed interface ScanResult {
   }
 
   /**
-   * Some entries, perhaps none.
+   * A page of entries, possibly empty.
    *
-   * @param later the scan that continues after these entries, also with those that are put later
+   * @param later the scan that continues after these entries, including those that are put later
    * @param more the rest of this scan; empty at its end
    */
   record Page(List<Entry> entries, Scan later, Optional<Scan> more) implements ScanResult {
@@ -40,7 +40,7 @@ public sealed interface ScanResult {
       entries = List.copyOf(entries);
     }
 
-    /** Returns the place after the entries. */
+    /** Returns the position after the entries. */
     public ScanCursor next() {
       return later.from();
     }

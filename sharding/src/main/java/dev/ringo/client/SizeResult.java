@@ -1,6 +1,5 @@
 package dev.ringo.client;
 
-
 public sealed interface SizeResult {
 
   /** The sum of the partitions, each counted at one moment. */

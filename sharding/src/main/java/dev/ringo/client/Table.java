@@ -14,36 +14,36 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * A replicated map whose keys and values have an application's own types. Cheap to create, and
- * thread-safe. An encoded key has 1 to 4,096 bytes, and an encoded value at most {@code
- * ringo.value.inline-max}, or {@code ringo.value.max} in a cluster without disks.
+ * A typed, replicated map. Cheap to create, and thread-safe. An encoded key has 1 to 4,096 bytes,
+ * and an encoded value at most {@code ringo.value.inline-max}, or {@code ringo.value.max} in a
+ * cluster without disks.
  *
  * <p>All operations on a key are linearizable: each takes effect at one moment between its call and
- * its answer, for all clients, also while nodes fail or the network is cut. Only a read with {@link
- * GetOptions.Read#ANY} may return an older value. Every change gives a key a higher version.
+ * its response, for all clients, even during node failures and network partitions. Only a read with
+ * {@link GetOptions.Read#ANY} may return an older value. Every change gives a key a higher version.
  *
- * <p>By default, a write may take 10 s and a read 30 s (in a stream: each page), retries included;
- * {@link #withWriteTimeout} and {@link #withGets} change that. Stages complete with a result, also
- * after failures that a caller can meet, and on the system's default dispatcher, so blocking work
- * belongs on another one. Arrays that are passed in must not change before the stage completes.
+ * <p>By default, a write times out after 10 s and a read after 30 s (per page in a stream), retries
+ * included; {@link #withWriteTimeout} and {@link #withGets} change that. Expected failures are
+ * returned as results. Stages complete on the system's default dispatcher, so run blocking work on
+ * a different one. Arrays that are passed in must not change before the stage completes.
  */
 public interface Table<K, V> {
 
-  int PUTS_UNDER_WAY = Domain.PUTS_UNDER_WAY;
+  int DEFAULT_PUT_PARALLELISM = Domain.DEFAULT_PUT_PARALLELISM;
 
-  int GETS_UNDER_WAY = Domain.GETS_UNDER_WAY;
+  int DEFAULT_GET_PARALLELISM = Domain.DEFAULT_GET_PARALLELISM;
 
   DomainName name();
 
-  /** Returns the table with another time limit for writes and for its creation. */
+  /** Returns a view of this table with the given timeout for writes and creation. */
   Table<K, V> withWriteTimeout(Duration timeout);
 
-  /** Returns the table with other options for reads. */
+  /** Returns a view of this table that uses the given read options. */
   Table<K, V> withGets(GetOptions options);
 
   /**
-   * Creates the table with {@code ringo.domain.replicas} and a partition for each node with copies,
-   * at least {@code ringo.table.partitions}.
+   * Creates the table with {@code ringo.domain.replicas} and a partition for each storage node, at
+   * least {@code ringo.table.partitions}.
    */
   CompletionStage<CreateTableResult> create();
 
@@ -61,13 +61,22 @@ public interface Table<K, V> {
 
   CompletionStage<WriteResult> delete(K key);
 
-  /** Sets a key if it has no value. */
+  /** Sets a key if it has no value; otherwise returns a {@link WriteResult.Conflict}. */
   CompletionStage<WriteResult> putIfAbsent(K key, V value);
 
-  /** Sets a key if it has this version; 0 means that it has no value. */
+  /**
+   * Sets a key if it has the given version; otherwise returns a {@link WriteResult.Conflict}.
+   *
+   * @param version the expected version, or 0 if the key must have no value
+   * @throws IllegalArgumentException if the version is negative
+   */
   CompletionStage<WriteResult> compareAndSet(K key, long version, V value);
 
-  /** Deletes a key if it has this version. */
+  /**
+   * Deletes a key if it has the given version; otherwise returns a {@link WriteResult.Conflict}.
+   *
+   * @throws IllegalArgumentException if the version is negative
+   */
   CompletionStage<WriteResult> compareAndDelete(K key, long version);
 
   /**
@@ -80,31 +89,31 @@ public interface Table<K, V> {
    */
   CompletionStage<UpdateResult<V>> update(K key, V initial, UnaryOperator<V> function);
 
-  /** Sets many keys, each independently, within the time limit of one write. */
+  /** Sets many keys, each independently, within the timeout of one write. */
   CompletionStage<List<WriteResult>> putAll(List<Map.Entry<K, V>> entries);
 
   Flow<Pair<K, V>, WriteResult, NotUsed> puts();
 
   /**
    * Sets keys to values, and returns the results in order. Puts of one key run one after the other,
-   * so the last one stays, unless one before it is an {@link WriteResult.UnknownWrite}. Repeats
-   * puts for which the cluster or this client is too busy.
+   * so the last one wins, unless one before it is an {@link WriteResult.UnknownWrite}. Retries puts
+   * for which the cluster or this client is too busy.
    *
-   * @param parallelism most puts under way; fewer if their keys and values exceed 2 MiB
+   * @param parallelism maximum number of puts in flight; fewer if their keys and values exceed 2
+   *     MiB
    */
   Flow<Pair<K, V>, WriteResult, NotUsed> puts(int parallelism);
 
-  /** Sets keys as {@link #puts(int)} does, each with a context such as a place in a queue. */
-  <C> FlowWithContext<Pair<K, V>, C, WriteResult, C, NotUsed> putsWithContext(
-      int parallelism);
+  /** Sets keys as {@link #puts(int)} does, each with a context such as an offset in a queue. */
+  <C> FlowWithContext<Pair<K, V>, C, WriteResult, C, NotUsed> putsWithContext(int parallelism);
 
   Flow<K, ValueResult<V>, NotUsed> gets();
 
   /**
-   * Returns the values of keys in order. Repeats gets for which the cluster or this client is too
+   * Returns the values of keys in order. Retries gets for which the cluster or this client is too
    * busy.
    *
-   * @param parallelism most gets under way and results not yet taken downstream
+   * @param parallelism maximum number of gets in flight and results not yet taken downstream
    */
   Flow<K, ValueResult<V>, NotUsed> gets(int parallelism);
 
@@ -113,8 +122,8 @@ public interface Table<K, V> {
 
   /**
    * Returns all keys with a value, unordered, each partition as of one moment. The stream fails
-   * with a {@link ReadException} if a partition cannot be read, if the copy that is read goes away,
-   * or if the reader pauses for more than 30 s.
+   * with a {@link ReadException} if a partition cannot be read, if the replica that is read goes
+   * away, or if the reader pauses for more than 30 s.
    */
   Source<TableItem<K, V>, NotUsed> entries();
 
@@ -128,16 +137,16 @@ public interface Table<K, V> {
   Source<TableChange<K, V>, NotUsed> watch();
 
   /**
-   * Streams all changes after a place, and never ends. The changes of a key come in order, none
-   * twice. Begins with all entries at {@link TableCursor#START}. Omits changes that were compacted
-   * away, but never the newest one of a key. Fails with a {@link ReadException} if a partition does
-   * not answer in the time for reads. Another stream can resume at the last {@link
-   * TableChange#next}.
+   * Streams all changes after a cursor, indefinitely. The changes of a key come in order, without
+   * duplicates. Begins with all entries at {@link TableCursor#START}. Omits changes that were
+   * compacted away, but never the newest one of a key. Fails with a {@link ReadException} if a
+   * partition does not respond within the read timeout. Another stream can resume at the last
+   * {@link TableChange#next}.
    */
   Source<TableChange<K, V>, NotUsed> watch(TableCursor from);
 
   /**
-   * Returns the changes of one key after a version, without an end; no value stands for a deletion.
+   * Returns the changes of one key after a version, indefinitely; an empty value means a deletion.
    * Begins with the present value after version 0. Fails like {@link #watch(TableCursor)}.
    */
   Source<TableItem<K, Optional<V>>, NotUsed> watch(K key, long version);
@@ -147,12 +156,12 @@ public interface Table<K, V> {
 
   /**
    * Returns the keys with a value that begin with the bytes of {@code prefix} and come after {@code
-   * after}, in the order of the unsigned bytes. A key that is set meanwhile may be missing. Fails
-   * with a {@link ReadException} if a partition does not answer in the time for reads.
+   * after}, in unsigned lexicographic order. A key that is set concurrently may be missing. Fails
+   * with a {@link ReadException} if a partition does not respond within the read timeout.
    *
-   * @param most number of keys after which the stream ends
+   * @param max maximum number of keys to emit
    */
-  Source<K, NotUsed> keys(K prefix, Optional<K> after, long most);
+  Source<K, NotUsed> keys(K prefix, Optional<K> after, long max);
 
   CompletionStage<SizeResult> size();
 }

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 /** A change of a table, for a watch. */
 public sealed interface TableChange<K, V> {
 
-  /** Returns the place after the change, where another watch can resume. */
+  /** Returns the position after the change, where another watch can resume. */
   TableCursor next();
 
   /** A key was set. Bytes must not be modified. */
@@ -24,6 +24,6 @@ public sealed interface TableChange<K, V> {
   record Reset<K, V>(int partition, Predicate<K> covers, TableCursor next)
       implements TableChange<K, V> {}
 
-  /** All entries that were acknowledged before the watch began have been reported. Comes once. */
+  /** All entries that were acknowledged before the watch began have been reported. Emitted once. */
   record CaughtUp<K, V>(TableCursor next) implements TableChange<K, V> {}
 }

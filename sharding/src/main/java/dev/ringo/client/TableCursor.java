@@ -1,6 +1,6 @@
 package dev.ringo.client;
 
-import dev.ringo.storage.log.TablePlace;
+import dev.ringo.storage.log.WatchPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,47 +8,47 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The progress of a watch: a place in each partition. As text it is {@code start}, or a number for
- * each partition such as {@code 17.4.102.9}, with a second one while existing entries are reported,
- * as in {@code 17.4~90.102.9}. {@code @2} at the end says that two tables of the name were deleted
- * before the one that is watched.
+ * The progress of a watch: a position in each partition. As text it is {@code start}, or a number
+ * for each partition such as {@code 17.4.102.9}, with a second one while existing entries are
+ * reported, as in {@code 17.4~90.102.9}. {@code @2} at the end says that two tables of the name
+ * were deleted before the one that is watched.
  */
 public final class TableCursor {
 
   public static final TableCursor START = new TableCursor(List.of(), 0);
 
   private static final String START_TEXT = "start";
-  private static final Pattern PLACE = Pattern.compile("(\\d{1,18})(?:~(\\d{1,18}))?");
+  private static final Pattern POSITION = Pattern.compile("(\\d{1,18})(?:~(\\d{1,18}))?");
   private static final Pattern TEXT = Pattern.compile("(.*?)(?:@([1-9]\\d{0,8}))?");
 
-  private final List<TablePlace> places;
+  private final List<WatchPosition> positions;
   private final int deletions;
 
   /**
    * Creates a cursor.
    *
-   * @param places one in each partition; none for the start
+   * @param positions one in each partition; none for the start
    * @param deletions the number of tables of the name that were deleted before this one
    */
-  public TableCursor(List<TablePlace> places, int deletions) {
-    this.places = List.copyOf(places);
+  public TableCursor(List<WatchPosition> positions, int deletions) {
+    this.positions = List.copyOf(positions);
     this.deletions = deletions;
   }
 
   /** Moves one partition. */
-  public TableCursor with(int partition, TablePlace place) {
-    List<TablePlace> moved = new ArrayList<>(places);
-    moved.set(partition, place);
+  public TableCursor with(int partition, WatchPosition position) {
+    List<WatchPosition> moved = new ArrayList<>(positions);
+    moved.set(partition, position);
     return new TableCursor(moved, deletions);
   }
 
-  public List<TablePlace> places() {
-    return places;
+  public List<WatchPosition> positions() {
+    return positions;
   }
 
   /** Returns the number of partitions; 0 for the start of any table. */
   public int partitions() {
-    return places.size();
+    return positions.size();
   }
 
   /** Returns the number of tables of the name that were deleted before the watched one. */
@@ -56,18 +56,18 @@ public final class TableCursor {
     return deletions;
   }
 
-  /** Parses the result of {@link #toString}. */
+  /** Parses the result of {@link #toString}; empty if the text is not valid. */
   public static Optional<TableCursor> parse(String text) {
     if (text.equals(START_TEXT)) {
       return Optional.of(START);
     }
-    List<TablePlace> places = new ArrayList<>();
+    List<WatchPosition> positions = new ArrayList<>();
     Matcher whole = TEXT.matcher(text);
     if (!whole.matches()) {
       return Optional.empty();
     }
     for (String part : whole.group(1).split("\\.", TableOptions.MAX_PARTITIONS + 1)) {
-      Matcher matcher = PLACE.matcher(part);
+      Matcher matcher = POSITION.matcher(part);
       if (!matcher.matches()) {
         return Optional.empty();
       }
@@ -76,30 +76,31 @@ public final class TableCursor {
       if (next < 1 || known < next - 1) {
         return Optional.empty();
       }
-      places.add(new TablePlace(next, known));
+      positions.add(new WatchPosition(next, known));
     }
-    return places.size() > TableOptions.MAX_PARTITIONS
+    return positions.size() > TableOptions.MAX_PARTITIONS
         ? Optional.empty()
         : Optional.of(
-            new TableCursor(places, whole.group(2) == null ? 0 : Integer.parseInt(whole.group(2))));
+            new TableCursor(
+                positions, whole.group(2) == null ? 0 : Integer.parseInt(whole.group(2))));
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof TableCursor cursor
-        && places.equals(cursor.places)
+        && positions.equals(cursor.positions)
         && deletions == cursor.deletions;
   }
 
   @Override
   public int hashCode() {
-    return places.hashCode();
+    return positions.hashCode();
   }
 
   @Override
   public String toString() {
     List<String> texts =
-        places.stream()
+        positions.stream()
             .map(at -> at.known() < at.next() ? "" + at.next() : at.next() + "~" + at.known())
             .toList();
     return texts.isEmpty()

@@ -35,8 +35,8 @@ public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duratio
     }
   }
 
-  private static boolean isWithin(int value, int least, int most) {
-    return value >= least && value <= most;
+  private static boolean isWithin(int value, int min, int max) {
+    return value >= min && value <= max;
   }
 
   public static TableOptions within(Duration timeout) {
@@ -51,7 +51,7 @@ public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duratio
     return new TableOptions(partitions, OptionalInt.of(newReplicas), timeout);
   }
 
-  /** Puts a copy on every node, also on later ones. */
+  /** Places a replica on every node, including nodes that join later. */
   public TableOptions onAllNodes() {
     return withReplicas(ALL_NODES);
   }

@@ -10,7 +10,10 @@ public sealed interface UpdateResult<V> {
   /** Nothing was changed and never will be. */
   record NotUpdated<V>(Failure failure) implements UpdateResult<V>, FailedResult {}
 
-  /** The deadline passed, or the answer was lost: the update may be done now, later or never. */
+  /**
+   * The outcome is unknown, because the deadline passed or the reply was lost. The update may have
+   * taken effect, or may do so later.
+   */
   record UnknownUpdate<V>(String message) implements UpdateResult<V>, FailedResult {
 
     @Override

@@ -1,34 +1,34 @@
 package dev.ringo.client;
 
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 
 /**
- * A value of a key, with the id of its entry. The bytes of a small value are in memory, checked,
- * and may be changed by the caller; a large one is read with {@link RingoClient#stream}.
+ * A value of a key, with the id of its entry. The bytes of an inline value are in memory, verified,
+ * and may be changed by the caller; a blob is read with {@link RingoClient#stream}.
  */
 public final class Value {
 
-  /** The place of a large value. */
-  public record Elsewhere(ChunkId chunk, ExternalValue value) {}
+  /** The location of a blob. */
+  public record BlobLocation(ChunkId chunk, BlobRef value) {}
 
   private final EntryId entry;
   private final byte[] bytes;
-  private final Elsewhere elsewhere;
+  private final BlobLocation blobLocation;
 
   public Value(EntryId entry, byte[] bytes) {
     this.entry = entry;
     this.bytes = bytes;
-    this.elsewhere = null;
+    this.blobLocation = null;
   }
 
-  /** Creates a large value, which the nodes with copies of the chunk store in a file of its own. */
-  public Value(EntryId entry, ChunkId chunk, ExternalValue value) {
+  /** Creates a reference to a blob, which the chunk's replicas store in a separate file. */
+  public Value(EntryId entry, ChunkId chunk, BlobRef value) {
     this.entry = entry;
     this.bytes = null;
-    this.elsewhere = new Elsewhere(chunk, value);
+    this.blobLocation = new BlobLocation(chunk, value);
   }
 
   public EntryId entry() {
@@ -36,17 +36,17 @@ public final class Value {
   }
 
   public long length() {
-    return elsewhere == null ? bytes.length : elsewhere.value().length();
+    return blobLocation == null ? bytes.length : blobLocation.value().length();
   }
 
-  public boolean isHere() {
-    return elsewhere == null;
+  public boolean isInline() {
+    return blobLocation == null;
   }
 
   /**
-   * Returns the bytes of a small value.
+   * Returns the bytes of an inline value.
    *
-   * @throws IllegalStateException if the value is a large one
+   * @throws IllegalStateException if the value is a blob
    */
   public byte[] bytes() {
     if (bytes == null) {
@@ -56,7 +56,7 @@ public final class Value {
     return bytes;
   }
 
-  public Optional<Elsewhere> elsewhere() {
-    return Optional.ofNullable(elsewhere);
+  public Optional<BlobLocation> blobLocation() {
+    return Optional.ofNullable(blobLocation);
   }
 }

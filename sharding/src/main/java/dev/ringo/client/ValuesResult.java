@@ -3,7 +3,6 @@ package dev.ringo.client;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /**
  * The outcome of a get of all values of a key.
@@ -27,7 +26,7 @@ public sealed interface ValuesResult<V> {
 
   record Failed<V>(Failure failure) implements ValuesResult<V>, FailedResult {}
 
-  /** The place where a get with many values continues; later puts are not included. */
+  /** The position where a get with many values continues; later puts are not included. */
   interface Cursor {
 
     /** Requests the next page of values. */

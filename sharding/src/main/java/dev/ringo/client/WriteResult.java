@@ -13,7 +13,10 @@ public sealed interface WriteResult {
   /** Nothing was changed and never will be. */
   record NotWritten(Failure failure) implements WriteResult, FailedResult {}
 
-  /** The deadline passed, or the answer was lost: the write may be done now, later or never. */
+  /**
+   * The outcome is unknown, because the deadline passed or the reply was lost. The write may have
+   * taken effect, or may do so later.
+   */
   record UnknownWrite(String message) implements WriteResult, FailedResult {
 
     @Override

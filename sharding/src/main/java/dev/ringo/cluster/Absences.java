@@ -15,35 +15,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The absent stores, and the time since when. For one writer and many readers. */
+/** Tracks which stores are absent and since when. Supports one writer and many readers. */
 final class Absences {
 
-  /** The limit after which all absences are forgotten: the copies were replaced long ago. */
+  /** The limit after which all absences are forgotten: the replicas were replaced long ago. */
   private static final int MAX_ABSENT = 10_000;
 
   private record Store(NodeId node, long id) {}
 
   private record Presence(UniqueAddress address, NodeName name) {}
 
-  /** The absence of a store, with its member unless that left in good order. */
-  private record Absence(long sinceNanos, boolean dead, Optional<Presence> missed) {}
+  /** The absence of a store, with its member unless that left gracefully. */
+  private record Absence(long sinceNanos, boolean dead, Optional<Presence> missing) {}
 
-  private final Absence never = new Absence(System.nanoTime(), false, Optional.empty());
+  private final Absence neverSeen = new Absence(System.nanoTime(), false, Optional.empty());
   private volatile Map<Store, Presence> present = Map.of();
   private volatile Set<NodeId> onRing = Set.of();
   private final Map<Store, Absence> absent = new ConcurrentHashMap<>();
 
-  /** Members that an operator gave up, and that the cluster is about to remove. */
-  private final Set<NodeName> givenUp = new HashSet<>();
+  /** Members that an operator has forgotten, and that the cluster is about to remove. */
+  private final Set<NodeName> forgotten = new HashSet<>();
 
   /**
    * Compares the membership with the last one.
    *
-   * @param isDead whether a process is known to have ended
-   * @param leaving stores that leave in good order
+   * @param isDead whether a process is known to have exited
+   * @param leaving stores that are leaving gracefully
    */
   void update(Membership membership, Predicate<UniqueAddress> isDead, Set<Long> leaving) {
-    givenUp.removeIf(node -> membership.reachable().contains(node.id()));
+    forgotten.removeIf(node -> membership.reachable().contains(node.id()));
     Map<Store, Presence> now = new HashMap<>();
     membership
         .stores()
@@ -61,21 +61,21 @@ final class Absences {
     present.forEach(
         (store, member) -> {
           if (!now.containsKey(store)) {
-            Optional<Presence> missed =
+            Optional<Presence> missing =
                 Optional.of(member)
-                    .filter(one -> !leaving.contains(store.id()) && !givenUp.remove(one.name()));
+                    .filter(one -> !leaving.contains(store.id()) && !forgotten.remove(one.name()));
             absent.put(
-                store, new Absence(System.nanoTime(), isDead.test(member.address()), missed));
+                store, new Absence(System.nanoTime(), isDead.test(member.address()), missing));
           }
         });
-    // A joining node stays missing until its copies can be read.
+    // A joining node stays missing until its replicas can be read.
     now.keySet().stream().filter(store -> nowOnRing.contains(store.node())).forEach(absent::remove);
     Set<Address> addresses =
         now.entrySet().stream()
             .filter(member -> nowOnRing.contains(member.getKey().node()))
             .map(member -> member.getValue().address().address())
             .collect(Collectors.toSet());
-    missNoLonger(
+    clearMissing(
         member ->
             nowOnRing.contains(member.name().id())
                 || addresses.contains(member.address().address()));
@@ -86,39 +86,39 @@ final class Absences {
     onRing = nowOnRing;
   }
 
-  /** Returns former members that did not leave in good order and were not replaced. */
-  List<NodeName> missed() {
+  /** Returns former members that did not leave gracefully and were not replaced. */
+  List<NodeName> missing() {
     return absent.values().stream()
-        .flatMap(absence -> absence.missed().stream())
+        .flatMap(absence -> absence.missing().stream())
         .map(Presence::name)
         .distinct()
         .toList();
   }
 
-  /** Stops counting a node as missing, also after its removal if it is still a member. */
+  /** Stops counting a node as missing, even after its removal if it is still a member. */
   void forget(String node) {
-    missNoLonger(member -> member.name().toString().equals(node));
+    clearMissing(member -> member.name().toString().equals(node));
     present.values().stream()
         .map(Presence::name)
         .filter(name -> name.toString().equals(node))
-        .forEach(givenUp::add);
+        .forEach(forgotten::add);
   }
 
-  private void missNoLonger(Predicate<Presence> nodes) {
+  private void clearMissing(Predicate<Presence> nodes) {
     absent.replaceAll(
         (store, absence) ->
             new Absence(
-                absence.sinceNanos(), absence.dead(), absence.missed().filter(nodes.negate())));
+                absence.sinceNanos(), absence.dead(), absence.missing().filter(nodes.negate())));
   }
 
   Duration of(NodeId node, long id) {
     Store store = new Store(node, id);
     return present.containsKey(store)
         ? Duration.ZERO
-        : Duration.ofNanos(System.nanoTime() - absent.getOrDefault(store, never).sinceNanos());
+        : Duration.ofNanos(System.nanoTime() - absent.getOrDefault(store, neverSeen).sinceNanos());
   }
 
   boolean isDead(NodeId node, long id) {
-    return absent.getOrDefault(new Store(node, id), never).dead();
+    return absent.getOrDefault(new Store(node, id), neverSeen).dead();
   }
 }

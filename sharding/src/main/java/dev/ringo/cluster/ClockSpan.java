@@ -6,34 +6,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The span of time that the clocks of most nodes allow.
+ * The time range that is consistent with a majority of the nodes' clocks.
  *
- * @param earliest the time that most clocks have reached
- * @param latest the time that most clocks have not passed
+ * @param earliest the time that a majority of the clocks has reached
+ * @param latest the time that a majority of the clocks has not passed
  */
 record ClockSpan(Instant earliest, Instant latest) {
 
-  /** The difference that is due to slow answers and to clocks that are nearly right. */
-  static final Duration SLACK = Duration.ofSeconds(10);
+  /** Tolerance for reply latency and minor clock skew. */
+  static final Duration TOLERANCE = Duration.ofSeconds(10);
 
-  /** Returns the span of the clocks that were read; empty if these are not most of the nodes. */
+  /** Returns the span of the clocks that were read; empty if they are not a majority. */
   static Optional<ClockSpan> of(List<Instant> clocks, int nodes) {
-    int most = nodes / 2 + 1;
+    int majority = nodes / 2 + 1;
     List<Instant> sorted = clocks.stream().sorted().toList();
-    return sorted.size() < most
+    return sorted.size() < majority
         ? Optional.empty()
-        : Optional.of(new ClockSpan(sorted.get(sorted.size() - most), sorted.get(most - 1)));
+        : Optional.of(
+            new ClockSpan(sorted.get(sorted.size() - majority), sorted.get(majority - 1)));
   }
 
   ClockSpan plus(Duration elapsed) {
     return new ClockSpan(earliest.plus(elapsed), latest.plus(elapsed));
   }
 
-  /** Returns the time of a clock if most others allow it, or else the nearest one they allow. */
+  /**
+   * Returns a clock's time if it is within the tolerance of this range, otherwise the nearest
+   * bound.
+   */
   Instant correct(Instant clock) {
-    if (clock.isBefore(earliest.minus(SLACK))) {
+    if (clock.isBefore(earliest.minus(TOLERANCE))) {
       return earliest;
     }
-    return clock.isAfter(latest.plus(SLACK)) ? latest : clock;
+    return clock.isAfter(latest.plus(TOLERANCE)) ? latest : clock;
   }
 }

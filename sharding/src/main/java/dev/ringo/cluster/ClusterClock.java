@@ -8,8 +8,8 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time by the clocks of most nodes. The times of entries, the expiry of values and the end of
- * locks depend on it, so that one wrong clock does no harm. Thread-safe.
+ * The time according to a majority of the nodes. Entry timestamps, value expiry and lock expiry use
+ * it, so that one skewed clock does no harm. Thread-safe.
  */
 public final class ClusterClock implements Extension {
 
@@ -38,39 +38,39 @@ public final class ClusterClock implements Extension {
 
   private static final String NAME = "ringo-clock";
 
-  /** The pause between two looks at the membership. */
+  /** Interval between membership checks. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** The pause before the first answers. */
-  private static final Duration SHORT_PAUSE = Duration.ofMillis(50);
+  /** Poll interval until the first replies arrive. */
+  private static final Duration STARTUP_INTERVAL = Duration.ofMillis(50);
 
   /** The time after which the same nodes are asked again. */
-  private static final Duration VALID = Duration.ofSeconds(30);
+  private static final Duration READING_TTL = Duration.ofSeconds(30);
 
-  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private enum Step {
-    LOOK,
+    CHECK,
     PAUSE
   }
 
   /** A request for the time of a node. */
-  record AskForTime(ActorRef<NodeTime> replyTo) implements ControlMessage {}
+  record GetTime(ActorRef<NodeTime> replyTo) implements ControlMessage {}
 
   /**
-   * The time by the clock of a node.
+   * A node's wall-clock time.
    *
-   * @param millis milliseconds since 1970
+   * @param millis milliseconds since the epoch
    */
   record NodeTime(long millis) implements ControlMessage {}
 
   /**
-   * The clocks of most nodes, as they were when this object was created.
+   * The clocks of a majority of the nodes, as they were when this object was created.
    *
    * @param nodes all nodes that were asked
-   * @param clocks the number of nodes that answered
+   * @param clocks the number of nodes that replied
    * @param own this machine's clock then
-   * @param age the time from then to the answers
+   * @param age the time from then to the replies
    */
   record Reading(Set<NodeId> nodes, int clocks, ClockSpan span, Instant own, Duration age) {
 
@@ -79,18 +79,19 @@ public final class ClusterClock implements Extension {
     }
 
     /** Whether this machine did not sleep, and its clock was not set, since the reading. */
-    boolean holds(Instant now, Duration sinceStart) {
+    boolean isValid(Instant now, Duration sinceStart) {
       long difference = Duration.between(own, now.minus(sinceStart)).toMillis();
-      return Math.abs(difference) < ClockSpan.SLACK.toMillis();
+      return Math.abs(difference) < ClockSpan.TOLERANCE.toMillis();
     }
 
-    /** Returns the time of this machine's clock, corrected if those of most nodes contradict it. */
+    /** Returns the local time, corrected if a majority of the nodes disagrees. */
     Instant correct(Instant now, Duration sinceStart) {
       ClockSpan allowed = span.plus(sinceStart);
-      if (holds(now, sinceStart)) {
+      if (isValid(now, sinceStart)) {
         return allowed.correct(now);
       }
-      // After a sleep, the clock is ahead of the reading, and right. A clock behind it is wrong.
+      // After a suspend, the clock is legitimately ahead of the reading. A clock behind it is
+      // wrong.
       return now.isBefore(allowed.earliest()) ? allowed.earliest() : now;
     }
   }
@@ -98,18 +99,18 @@ public final class ClusterClock implements Extension {
   private final ClusterView view;
   private final long startNanos = System.nanoTime();
   private volatile Optional<Reading> last = Optional.empty();
-  private boolean isWrong;
+  private boolean isSkewed;
 
   private ClusterClock(ActorSystem<?> system) {
     view = ClusterView.get(system);
-    LastingActor.start(system, Behaviors.withTimers(this::run), NAME, Props.empty());
+    PermanentActor.start(system, Behaviors.withTimers(this::run), NAME, Props.empty());
   }
 
   public static ClusterClock get(ActorSystem<?> system) {
     return ID.apply(system);
   }
 
-  /** Returns the time of this machine's clock, corrected if those of most nodes contradict it. */
+  /** Returns the local time, corrected if a majority of the nodes disagrees. */
   public Instant now() {
     return correct(Instant.now());
   }
@@ -119,8 +120,8 @@ public final class ClusterClock implements Extension {
   }
 
   /**
-   * Returns the time that the clocks of most nodes have reached. Empty for some seconds after nodes
-   * came or went, and longer if most nodes do not answer.
+   * Returns the time that a majority of the nodes' clocks has reached. Empty for a few seconds
+   * after a membership change, and longer if no majority responds.
    */
   public Optional<Instant> reached() {
     return reading()
@@ -129,23 +130,23 @@ public final class ClusterClock implements Extension {
   }
 
   /**
-   * Waits for {@link #reached()}, for the limit at most, and no longer than a new reading takes.
-   * Never fails.
+   * Waits for {@link #reached()}, up to the limit, and no longer than a new reading takes. Never
+   * fails.
    */
   public CompletionStage<Optional<Instant>> awaitReached(Duration limit) {
-    return reachedBefore(age().plus(Collections.min(List.of(limit, PAUSE.plus(ANSWER)))));
+    return reachedBefore(age().plus(Collections.min(List.of(limit, PAUSE.plus(REPLY_TIMEOUT)))));
   }
 
   private CompletionStage<Optional<Instant>> reachedBefore(Duration lastAge) {
     Optional<Instant> reached = reached();
-    return reached.isPresent() || age().plus(SHORT_PAUSE).compareTo(lastAge) > 0
+    return reached.isPresent() || age().plus(STARTUP_INTERVAL).compareTo(lastAge) > 0
         ? CompletableFuture.completedFuture(reached)
-        : view.after(SHORT_PAUSE, () -> reachedBefore(lastAge));
+        : view.after(STARTUP_INTERVAL, () -> reachedBefore(lastAge));
   }
 
   /** Returns the last reading, unless this machine slept or its clock was set since then. */
   private Optional<Reading> reading() {
-    return last.filter(reading -> reading.holds(Instant.now(), age()));
+    return last.filter(reading -> reading.isValid(Instant.now(), age()));
   }
 
   private Duration age() {
@@ -159,20 +160,20 @@ public final class ClusterClock implements Extension {
   private boolean isDue() {
     return reading()
         .filter(reading -> reading.isOf(nodes()))
-        .filter(reading -> age().minus(reading.age()).compareTo(VALID) < 0)
+        .filter(reading -> age().minus(reading.age()).compareTo(READING_TTL) < 0)
         .isEmpty();
   }
 
   private Behavior<Object> run(TimerScheduler<Object> timers) {
-    timers.startSingleTimer(Step.LOOK, Duration.ZERO);
+    timers.startSingleTimer(Step.CHECK, Duration.ZERO);
     return Behaviors.receive(
         (context, message) -> {
-          if (message instanceof AskForTime ask) {
+          if (message instanceof GetTime ask) {
             ask.replyTo().tell(new NodeTime(System.currentTimeMillis()));
-          } else if (message == Step.LOOK && isDue()) {
+          } else if (message == Step.CHECK && isDue()) {
             context.pipeToSelf(read(nodes()), (done, failure) -> Step.PAUSE);
           } else {
-            timers.startSingleTimer(Step.LOOK, last.isEmpty() ? SHORT_PAUSE : PAUSE);
+            timers.startSingleTimer(Step.CHECK, last.isEmpty() ? STARTUP_INTERVAL : PAUSE);
           }
           return Behaviors.same();
         });
@@ -184,7 +185,7 @@ public final class ClusterClock implements Extension {
             nodes.stream()
                 .map(
                     node ->
-                        view.<AskForTime, NodeTime>ask(node, NAME, AskForTime::new, ANSWER)
+                        view.<GetTime, NodeTime>ask(node, NAME, GetTime::new, REPLY_TIMEOUT)
                             .thenAccept(
                                 answer -> {
                                   answer.map(this::atStart).ifPresent(clocks::add);
@@ -215,10 +216,13 @@ public final class ClusterClock implements Extension {
   private void warn() {
     Instant own = Instant.now();
     Instant correct = correct(own);
-    if (isWrong == own.equals(correct)) {
-      isWrong = !isWrong;
-      if (isWrong) {
-        LOG.warn("Clock skew: the local time is {}; using {}, the time of a majority of the nodes", own, correct);
+    if (isSkewed == own.equals(correct)) {
+      isSkewed = !isSkewed;
+      if (isSkewed) {
+        LOG.warn(
+            "Clock skew: the local time is {}; using {}, the time of a majority of the nodes",
+            own,
+            correct);
       } else {
         LOG.info("The local clock is in sync again");
       }

@@ -15,8 +15,8 @@ import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
@@ -48,7 +48,7 @@ public final class ClusterView implements Extension {
 
   private static final Duration REFRESH = Duration.ofSeconds(1);
 
-  /** The pause after an event, as the state may be updated later. */
+  /** Refresh delay after an event, because the cluster state may lag behind it. */
   private static final Duration REFRESH_SOON = Duration.ofMillis(20);
 
   private static final String NAME = "ringo-cluster-view";
@@ -57,15 +57,15 @@ public final class ClusterView implements Extension {
     INSTANCE
   }
 
-  /** The announcement that a store leaves, and must get no new copies. */
+  /** Announces that a store is leaving and must receive no new replicas. */
   record Leaving(long store) implements ControlMessage {}
 
-  /** A request for those of some addresses that another member has seen. */
-  record AskForSeen(List<String> members, ActorRef<Seen> replyTo) implements ControlMessage {}
+  /** Asks another member which of the given addresses it has seen. */
+  record GetSeen(List<String> members, ActorRef<Seen> replyTo) implements ControlMessage {}
 
   record Seen(List<String> members) implements ControlMessage {}
 
-  /** A request to stop reporting a missing node that an operator gave up. */
+  /** A request to stop reporting a missing node that an operator has forgotten. */
   record Forget(String node) implements ControlMessage {}
 
   private final Cluster cluster;
@@ -77,7 +77,7 @@ public final class ClusterView implements Extension {
   /** The stores that are about to leave, and whether this node's is one. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean selfLeaves;
+  private volatile boolean isSelfLeaving;
 
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
@@ -88,7 +88,7 @@ public final class ClusterView implements Extension {
   private final UnseenMembers unseen = new UnseenMembers();
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
-  private final ProvenDead provenDead;
+  private final ProcessExits provenDead;
 
   private ClusterView(ActorSystem<?> system) {
     this.cluster = Cluster.get(system);
@@ -98,8 +98,8 @@ public final class ClusterView implements Extension {
     this.settleAfter = system.settings().config().getDuration("ringo.ring.rebalance-delay");
     this.membership =
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
-    this.provenDead = ProvenDead.get(system);
-    this.listener = LastingActor.start(system, listener(), NAME, Props.empty());
+    this.provenDead = ProcessExits.get(system);
+    this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
   }
 
   public static ClusterView get(ActorSystem<?> system) {
@@ -117,7 +117,7 @@ public final class ClusterView implements Extension {
                   timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
                   return Behaviors.receiveMessage(
                       event -> {
-                        if (!isOfUnseen(event)) {
+                        if (!handleUnseen(event)) {
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
                           onChange(event);
@@ -131,8 +131,8 @@ public final class ClusterView implements Extension {
    * Handles messages about unseen members; returns false for other events. These messages must not
    * cause a refresh, which asks all members again.
    */
-  private boolean isOfUnseen(Object event) {
-    if (event instanceof AskForSeen ask) {
+  private boolean handleUnseen(Object event) {
+    if (event instanceof GetSeen ask) {
       ask.replyTo().tell(new Seen(unseen.seenOf(ask.members())));
       return true;
     } else if (event instanceof Seen seen) {
@@ -148,8 +148,8 @@ public final class ClusterView implements Extension {
     } else if (event instanceof Forget lost) {
       absences.forget(lost.node());
       unseen.forget(lost.node());
-    } else if (selfLeaves) {
-      sayThatThisLeaves();
+    } else if (isSelfLeaving) {
+      announceLeaving();
     }
     refresh();
   }
@@ -166,7 +166,7 @@ public final class ClusterView implements Extension {
     unseen.update(
         now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
     askForUnseen();
-    noteMissing();
+    updateMissing();
   }
 
   private static String hostPort(Address address) {
@@ -176,12 +176,12 @@ public final class ClusterView implements Extension {
   private void askForUnseen() {
     List<String> missing = unseen.missing();
     if (!missing.isEmpty()) {
-      AskForSeen request = new AskForSeen(missing, listener.narrow());
+      GetSeen request = new GetSeen(missing, listener.narrow());
       membership.addresses().keySet().forEach(node -> tell(node, NAME, request));
     }
   }
 
-  /** Sends a message to all members, also those without copies. */
+  /** Sends a message to all members, including client members. */
   private void tellAll(ControlMessage message) {
     cluster.state().getMembers().forEach(member -> actorAt(member.address(), NAME).tell(message));
   }
@@ -192,12 +192,12 @@ public final class ClusterView implements Extension {
     listener.tell(Refresh.INSTANCE);
   }
 
-  /** Whether absent nodes may have all copies of a domain, so that no present one knows it. */
-  public boolean mayLackDomains(int copies) {
-    return unseen.missing().size() >= copies;
+  /** Whether absent nodes may have all replicas of a domain, so that no present one knows it. */
+  public boolean mayBeMissingDomains(int replicas) {
+    return unseen.missing().size() >= replicas;
   }
 
-  /** Returns the nodes that cannot be reached and did not leave in good order. */
+  /** Returns the nodes that cannot be reached and did not leave gracefully. */
   public List<MissingNode> missingNodes() {
     Instant now = Instant.now();
     return missingSince.entrySet().stream()
@@ -216,10 +216,10 @@ public final class ClusterView implements Extension {
     tellAll(new Forget(node));
   }
 
-  private void noteMissing() {
+  private void updateMissing() {
     List<String> missing = missing();
     missing.stream()
-        // A node that stops sees no members any more.
+        // A node that is shutting down no longer sees any members.
         .filter(node -> !cluster.isTerminated())
         .filter(node -> missingSince.putIfAbsent(node, System.nanoTime()) == null)
         .forEach(node -> log.warn("{} is missing", node));
@@ -239,36 +239,36 @@ public final class ClusterView implements Extension {
             .filter(node -> !now.reachable().contains(node))
             .map(this::nameOf);
     return Stream.concat(
-            Stream.concat(unreachable, absences.missed().stream()).map(NodeName::toString),
+            Stream.concat(unreachable, absences.missing().stream()).map(NodeName::toString),
             unseen.missing().stream())
         .sorted()
         .toList();
   }
 
-  /** Announces that this node leaves. Repeated for members that join meanwhile. */
-  private void sayThatThisLeaves() {
+  /** Announces that this node is leaving. Repeated for members that join meanwhile. */
+  private void announceLeaving() {
     Membership.storeOf(cluster.selfMember().getRoles())
         .ifPresent(store -> tellAll(new Leaving(store)));
   }
 
-  /** Moves all copies and owners away from this node. */
+  /** Moves all replicas and owners away from this node. */
   public void leave() {
-    selfLeaves = true;
+    isSelfLeaving = true;
     listener.tell(Refresh.INSTANCE);
   }
 
   public boolean isLeaving() {
-    return selfLeaves;
+    return isSelfLeaving;
   }
 
-  /** Whether the process of a store is known to have ended, and its memory to be lost. */
+  /** Whether the process of a store is known to have exited, and its memory to be lost. */
   public boolean isDead(NodeId node, long store) {
     UniqueAddress member = membership.addresses().get(node);
     boolean isMember = Long.valueOf(store).equals(membership.stores().get(node));
     return isMember ? provenDead.isProvenDead(member) : absences.isDead(node, store);
   }
 
-  /** Whether no node joined for a while, so that copies may be moved to better places. */
+  /** Whether no node has joined recently, so that replicas may be rebalanced. */
   public boolean isSettled() {
     return System.nanoTime() - joinedNanos > settleAfter.toNanos();
   }
@@ -278,7 +278,7 @@ public final class ClusterView implements Extension {
     return absences.of(node, store);
   }
 
-  /** Reuses the last ring if possible, as a new one costs some milliseconds. */
+  /** Reuses the last ring if possible, as a new one costs a few milliseconds. */
   private Ring ringOf(Map<NodeId, String> hosts) {
     Ring known = membership.ring();
     return known.hosts().equals(hosts) ? known : Ring.of(hosts, tokensPerNode);
@@ -288,7 +288,7 @@ public final class ClusterView implements Extension {
     return membership;
   }
 
-  /** Returns this node, if it holds copies. */
+  /** Returns this node, if it holds replicas. */
   public Optional<NodeName> self() {
     return Membership.nodeOf(cluster.selfMember().getRoles())
         .map(id -> new NodeName(id, Membership.hostOf(cluster.selfMember().getRoles()).orElse("")));
@@ -319,14 +319,14 @@ public final class ClusterView implements Extension {
     return resolver.resolveActorRef(member + "/system/" + name);
   }
 
-  /** Sends a message to a well-known actor on a node; returns false if that is no member. */
+  /** Sends a message to a well-known actor on a node; returns false if the node is not a member. */
   public boolean tell(NodeId node, String name, Object message) {
     Optional<ActorRef<Object>> actor = actorOn(node, name);
-    actor.ifPresent(there -> there.tell(message));
+    actor.ifPresent(ref -> ref.tell(message));
     return actor.isPresent();
   }
 
-  /** Asks a well-known actor on a node; empty if it is not there or does not answer in time. */
+  /** Asks a well-known actor on a node; empty if it is not there or does not respond in time. */
   public <Q, A> CompletionStage<Optional<A>> ask(
       NodeId node, String name, Function<ActorRef<A>, Q> request, Duration timeout) {
     Optional<ActorRef<Q>> actor = actorOn(node, name);
@@ -334,33 +334,33 @@ public final class ClusterView implements Extension {
         ? CompletableFuture.completedFuture(Optional.empty())
         : AskPattern.ask(actor.get(), request::apply, timeout, system.scheduler())
             .toCompletableFuture()
-            // The actor system may end, and its timers with it.
+            // The actor system may terminate, which cancels its timers.
             .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
             .handleAsync(
                 (answer, failure) -> Optional.ofNullable(answer), system.executionContext());
   }
 
   /**
-   * Asks the reachable nodes in turn, from a random one on; empty if none answers in time.
+   * Asks the reachable nodes round-robin, starting at a random one; empty if none replies in time.
    *
-   * @param attempt time after which the next node is asked; at most half of the timeout is used. A
-   *     late answer counts too
+   * @param attempt time after which the next node is asked; at most half of the timeout is used.
+   *     Late replies are still accepted
    */
-  public <Q, A> CompletionStage<Optional<A>> askInTurn(
+  public <Q, A> CompletionStage<Optional<A>> askRoundRobin(
       String name, Function<ActorRef<A>, Q> request, Duration timeout, Duration attempt) {
     Duration half = timeout.dividedBy(2).plusMillis(1);
     Duration each = half.compareTo(attempt) < 0 ? half : attempt;
-    return askInTurn(ThreadLocalRandom.current().nextInt(), name, request, timeout, each);
+    return askRoundRobin(ThreadLocalRandom.current().nextInt(), name, request, timeout, each);
   }
 
-  private <Q, A> CompletionStage<Optional<A>> askInTurn(
-      int turn, String name, Function<ActorRef<A>, Q> request, Duration left, Duration attempt) {
+  private <Q, A> CompletionStage<Optional<A>> askRoundRobin(
+      int index, String name, Function<ActorRef<A>, Q> request, Duration left, Duration attempt) {
     List<NodeId> nodes = membership.reachable().stream().sorted().toList();
     if (nodes.isEmpty() || left.isNegative() || left.isZero()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     CompletableFuture<Optional<A>> answer =
-        ask(nodes.get(Math.floorMod(turn, nodes.size())), name, request, left)
+        ask(nodes.get(Math.floorMod(index, nodes.size())), name, request, left)
             .toCompletableFuture();
     return answer
         .copy()
@@ -370,10 +370,11 @@ public final class ClusterView implements Extension {
                 early.isPresent()
                     ? answer
                     : either(
-                        answer, askInTurn(turn + 1, name, request, left.minus(attempt), attempt)));
+                        answer,
+                        askRoundRobin(index + 1, name, request, left.minus(attempt), attempt)));
   }
 
-  /** Returns the first of two answers that is not empty. */
+  /** Returns the first of two replies that is not empty. */
   private static <A> CompletionStage<Optional<A>> either(
       CompletionStage<Optional<A>> one, CompletionStage<Optional<A>> other) {
     return one.thenCompose(answer -> answer.isPresent() ? one : other)
@@ -381,17 +382,17 @@ public final class ClusterView implements Extension {
             other.thenCompose(answer -> answer.isPresent() ? other : one), first -> first);
   }
 
-  /** Does the same as {@link #ask}, but blocks the thread until the answer. */
+  /** Like {@link #ask}, but blocks until the reply or the timeout. */
   public <Q, A> Optional<A> await(
       NodeId node, String name, Function<ActorRef<A>, Q> request, Duration timeout) {
     return this.<Q, A>ask(node, name, request, timeout).toCompletableFuture().join();
   }
 
-  /** Makes a request after a pause, also if the actor system has ended by then. */
-  public <T> CompletionStage<T> after(Duration pause, Supplier<CompletionStage<T>> request) {
+  /** Sends a request after a delay, even if the actor system has terminated by then. */
+  public <T> CompletionStage<T> after(Duration delay, Supplier<CompletionStage<T>> request) {
     Executor later =
         CompletableFuture.delayedExecutor(
-            pause.toMillis(), TimeUnit.MILLISECONDS, system.executionContext());
-    return CompletableFuture.supplyAsync(request, later).thenCompose(made -> made);
+            delay.toMillis(), TimeUnit.MILLISECONDS, system.executionContext());
+    return CompletableFuture.supplyAsync(request, later).thenCompose(stage -> stage);
   }
 }

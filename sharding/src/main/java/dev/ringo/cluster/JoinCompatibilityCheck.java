@@ -10,8 +10,8 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The check of joining nodes: refuses a node that would compute another ring, or whose release is
- * not compatible with the cluster's. Created by Akka.
+ * Rejects a joining node that would compute a different ring, or whose release is not compatible
+ * with the cluster's. Created by Akka.
  */
 public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
 

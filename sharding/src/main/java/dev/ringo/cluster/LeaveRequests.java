@@ -8,7 +8,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
-import dev.ringo.extension.LastingActor;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class LeaveRequests {
               }
               return Behaviors.same();
             });
-    LastingActor.start(system, listener, NAME, Props.empty());
+    PermanentActor.start(system, listener, NAME, Props.empty());
   }
 
   /** Asks a node to leave. Completes with false on a timeout; the node may still leave then. */

@@ -18,17 +18,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * The nodes with copies, known from the roles of the cluster's members, and their ring. Immutable.
+ * The storage nodes, known from the roles of the cluster's members, and their ring. Immutable.
  *
- * @param ring of members that are up and do not leave
+ * @param ring of members that are up and not leaving
  * @param addresses of all members that are not downed. Of two members with the same node id the
  *     older one counts, as the other may run on a copy of its directory
  * @param hosts host names of the nodes; empty if a node has none
  * @param stores store ids of the nodes; a store in memory gets a new id at each start
  * @param joining members that are not on the ring yet
  * @param reachable members that the failure detector reaches
- * @param isStable whether no member is joining or unreachable, including those without copies,
- *     which matter when shards move
+ * @param isStable whether no member is joining or unreachable, including client members, which
+ *     matter when shards move
  */
 public record Membership(
     Ring ring,
@@ -53,17 +53,19 @@ public record Membership(
     reachable = Set.copyOf(reachable);
   }
 
-  /** Returns the reachable nodes, first those that the ring assigns to a chunk's copies. */
+  /** Returns the reachable nodes, first those that the ring assigns to a chunk's replicas. */
   public List<NodeId> nearest(ChunkId chunk) {
     return ring.placement(chunk, ring.nodes().size()).stream().filter(reachable::contains).toList();
   }
 
-  /** Whether the first node for a chunk's copies, which is also its owner's node, is reachable. */
+  /**
+   * Whether the first node for a chunk's replicas, which is also its owner's node, is reachable.
+   */
   public boolean isFirstNodeReachable(ChunkId chunk) {
     return !ring.isEmpty() && reachable.contains(ring.ownerOf(chunk.shard()));
   }
 
-  /** Returns the stores, without those that had another process in an earlier membership. */
+  /** Returns the stores whose process has not changed since an earlier membership. */
   List<Long> storesNotRestartedSince(Membership before) {
     return stores.keySet().stream()
         .filter(

@@ -11,18 +11,18 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.ClusterEvent.ReachableMember;
-import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import dev.ringo.membership.Change;
-import dev.ringo.membership.MembershipVote.Message;
-import dev.ringo.membership.MembershipVote.News;
-import dev.ringo.membership.MembershipVote.Sent;
 import dev.ringo.membership.MembershipVote;
+import dev.ringo.membership.MembershipVote.Decided;
+import dev.ringo.membership.MembershipVote.Message;
+import dev.ringo.membership.MembershipVote.Outgoing;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
@@ -33,27 +33,30 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The actor that votes on the members of the cluster, if it has copies, and downs members that were
- * voted out. It announces the last decision through {@link OtherClusters}: a part of the cluster
- * with an older decision ends, and its processes can join the newer part. A member without copies
- * has no vote, and ends when the cluster has removed it.
+ * The actor that votes on cluster membership (on storage nodes) and downs members that were voted
+ * out. It announces the latest decision through {@link OtherClusters}: a side of a network
+ * partition with an older decision shuts down, so that its processes can join the newer side. A
+ * client member has no vote, and shuts down when the cluster removes it.
  */
 final class MembershipVoter extends AbstractBehavior<Object> {
 
-  private static final Duration SOON = Duration.ofMillis(20);
-  private static final Duration BUSY = Duration.ofMillis(100);
-  private static final Duration REST = Duration.ofSeconds(5);
+  private static final Duration EVENT_DELAY = Duration.ofMillis(20);
+  private static final Duration ACTIVE_INTERVAL = Duration.ofMillis(100);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
-  /** Shortest interval of a store's attempts. */
-  private static final Duration ATTEMPT = Duration.ofMillis(500);
+  /** Minimum interval between a store's proposals. */
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
   /** Interval between the first attempts of two stores. */
-  private static final Duration TURN = Duration.ofMillis(150);
+  private static final Duration STAGGER = Duration.ofMillis(150);
 
-  /** Time after which a store leaves a cluster without most voters, which may be starting. */
-  private static final Duration ASTRAY = StoreMembers.LOST.multipliedBy(2);
+  /**
+   * Time after which a store leaves a cluster without a majority of the voters, which may be
+   * starting.
+   */
+  private static final Duration MINORITY_TIMEOUT = StoreMembers.LOST_AFTER.multipliedBy(2);
 
-  private enum Look {
+  private enum Check {
     INSTANCE
   }
 
@@ -65,24 +68,27 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   private final Duration stableAfter;
   private final Optional<Voter> self;
 
-  /** The voter of this store. A member without copies has an unknown id, and only listens. */
+  /** The voter of this store. A client member has an unknown id, and only listens. */
   private final Voter id;
 
-  private final VoteMemory memory;
+  private final VoteStorage memory;
   private final MembershipVote vote;
 
   private Optional<Change> wanted = Optional.empty();
   private long wantedSince;
   private long attemptedAt;
-  private long spreadAt;
+  private long announcedAt;
 
   /** The time when the others were first asked for a roster. */
   private OptionalLong askedAt = OptionalLong.empty();
 
-  /** The time when most voters were last in this cluster; empty before this store is a member. */
-  private OptionalLong withMostAt = OptionalLong.empty();
+  /**
+   * The time when a majority of the voters was last in this cluster; empty before this store is a
+   * member.
+   */
+  private OptionalLong withMajorityAt = OptionalLong.empty();
 
-  /** The time when a member without copies last reached a store. */
+  /** The time when a client member last reached a store. */
   private OptionalLong withStoreAt = OptionalLong.empty();
 
   private boolean hasWarned;
@@ -93,27 +99,27 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     this.timers = timers;
     this.system = Adapter.toClassic(context.getSystem());
     this.cluster = Cluster.get(system);
-    this.members = new StoreMembers(cluster, ProvenDead.get(context.getSystem()));
+    this.members = new StoreMembers(cluster, ProcessExits.get(context.getSystem()));
     this.stableAfter =
         system.settings().config().getDuration("ringo.failure-detection.stable-after");
     this.self = StoreMembers.voterOf(cluster.selfMember());
-    this.memory = VoteMemory.of(system);
+    this.memory = VoteStorage.of(system);
     this.others = new OtherClusters(context, cluster, members, memory);
     this.id = self.orElseGet(() -> new Voter(NodeId.random(), 0));
     this.vote = new MembershipVote(id, memory.read(system));
     akka.actor.ActorRef classic = Adapter.toClassic(context.getSelf());
     cluster.subscribe(classic, ClusterEvent.initialStateAsEvents(), ClusterDomainEvent.class);
     system.eventStream().subscribe(classic, ThisActorSystemQuarantinedEvent.class);
-    system.eventStream().subscribe(classic, ProcessDied.class);
+    system.eventStream().subscribe(classic, ProcessExited.class);
   }
 
   /**
-   * Creates the voter. It survives a disk that fails for a moment, and a start that fails because
-   * the machine is too busy.
+   * Creates the voter. It survives a transient disk failure, and a start that fails because the
+   * machine is too busy.
    */
   static Behavior<Object> create() {
     return Behaviors.supervise(Behaviors.setup(MembershipVoter::start))
-        .onFailure(SupervisorStrategy.restartWithBackoff(ATTEMPT, REST, 0));
+        .onFailure(SupervisorStrategy.restartWithBackoff(RETRY_INTERVAL, IDLE_INTERVAL, 0));
   }
 
   private static Behavior<Object> start(ActorContext<Object> context) {
@@ -130,28 +136,29 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     return newReceiveBuilder()
         .onMessage(Message.class, this::onMessage)
         .onMessage(ThisActorSystemQuarantinedEvent.class, this::onQuarantined)
-        .onMessage(ProcessDied.class, died -> look())
-        .onMessage(GivenUp.class, this::onGivenUp)
+        .onMessage(ProcessExited.class, died -> check())
+        .onMessage(ForgetNode.class, this::onForgetNode)
         .onMessage(OtherClusters.Greeting.class, this::onGreeting)
         .onMessage(OtherClusters.Found.class, this::onFound)
         .onMessage(MemberRemoved.class, this::onRemoved)
         .onMessage(ReachableMember.class, this::onReached)
-        .onMessage(ClusterDomainEvent.class, event -> lookAfter(SOON))
-        .onMessageEquals(Look.INSTANCE, this::look)
+        .onMessage(ClusterDomainEvent.class, event -> scheduleCheck(EVENT_DELAY))
+        .onMessageEquals(Check.INSTANCE, this::check)
         .onAnyMessage(other -> this)
         .build();
   }
 
-  private Behavior<Object> lookAfter(Duration pause) {
-    timers.startSingleTimer(Look.INSTANCE, pause);
+  private Behavior<Object> scheduleCheck(Duration delay) {
+    timers.startSingleTimer(Check.INSTANCE, delay);
     return this;
   }
 
-  private Behavior<Object> onGivenUp(GivenUp lost) {
+  private Behavior<Object> onForgetNode(ForgetNode lost) {
     members
-        .giveUp(lost.node())
-        .forEach(member -> getContext().getLog().warn("{} was declared lost by an operator", member));
-    return look();
+        .declareLost(lost.node())
+        .forEach(
+            member -> getContext().getLog().warn("{} was declared lost by an operator", member));
+    return check();
   }
 
   private Behavior<Object> onRemoved(MemberRemoved event) {
@@ -160,41 +167,41 @@ final class MembershipVoter extends AbstractBehavior<Object> {
           .ifPresent(voter -> members.left(voter, event.member().uniqueAddress()));
       memory.forget(event.member().address());
     }
-    return lookAfter(SOON);
+    return scheduleCheck(EVENT_DELAY);
   }
 
   private Behavior<Object> onReached(ReachableMember event) {
     members.reached(event.member());
-    return lookAfter(SOON);
+    return scheduleCheck(EVENT_DELAY);
   }
 
   private Behavior<Object> onMessage(Message message) {
     Roster known = vote.roster();
     send(vote.receive(message));
-    return vote.roster().equals(known) ? this : look();
+    return vote.roster().equals(known) ? this : check();
   }
 
-  /** Stores the votes before it sends them. */
-  private void send(List<Sent> messages) {
+  /** Persists the votes before sending them. */
+  private void send(List<Outgoing> messages) {
     if (self.isPresent()) {
       memory.write(system, vote.state());
     }
-    for (Sent sent : messages) {
+    for (Outgoing sent : messages) {
       if (sent.to().equals(id)) {
         getContext().getSelf().tell(sent.message());
       } else {
-        others.send(sent.to(), sent.message(), news());
+        others.send(sent.to(), sent.message(), announcement());
       }
     }
   }
 
-  private News news() {
-    return new News(id, vote.roster());
+  private Decided announcement() {
+    return new Decided(id, vote.roster());
   }
 
-  /** Ends this part of the cluster if the other part knows a newer decision. */
+  /** Shuts down this side of a network partition if the other side has a newer decision. */
   private Behavior<Object> onGreeting(OtherClusters.Greeting greeting) {
-    Voter from = greeting.news().from();
+    Voter from = greeting.announcement().from();
     if (self.isEmpty()
         || !isUp()
         || members.contains(greeting.from())
@@ -202,13 +209,13 @@ final class MembershipVoter extends AbstractBehavior<Object> {
       return this;
     }
     others.greetedBy(from, greeting.from().address());
-    send(vote.receive(greeting.news()));
-    boolean isOutdated = vote.roster().isNewerThan(greeting.news().roster());
-    if (!isOutdated && !isWithMost(Set.of())) {
-      memory.leavesFor(greeting.from().address());
+    send(vote.receive(greeting.announcement()));
+    boolean isOutdated = vote.roster().isNewerThan(greeting.announcement().roster());
+    if (!isOutdated && !hasMajority(Set.of())) {
+      memory.setNewerCluster(greeting.from().address());
       leave();
     }
-    return look();
+    return check();
   }
 
   private boolean isUp() {
@@ -217,12 +224,12 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   private Behavior<Object> onFound(OtherClusters.Found found) {
     if (self.isPresent()) {
-      others.greet(found.address(), news());
+      others.greet(found.address(), announcement());
     }
     return this;
   }
 
-  /** Ends this member if another member has removed it, and so drops its messages. */
+  /** Downs this member if another member has removed it, and so drops its messages. */
   private Behavior<Object> onQuarantined(ThisActorSystemQuarantinedEvent event) {
     Address remote = event.remoteAddress().address();
     if (members.all().anyMatch(member -> member.address().equals(remote))) {
@@ -232,26 +239,27 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> look() {
-    // Looks again even if a write of the votes fails below.
-    lookAfter(REST);
+  private Behavior<Object> check() {
+    // Schedules the next check even if persisting the votes fails below.
+    scheduleCheck(IDLE_INTERVAL);
     long now = System.nanoTime();
-    members.byStanding().forEach(this::see);
-    carryOut();
+    members.byPrecedence().forEach(this::observe);
+    applyDecision();
     if (self.isEmpty()) {
-      endWithoutStores(now);
+      downIfNoStores(now);
       return this;
     } else if (!isUp()) {
       return this;
     }
     Set<Voter> lost = members.lost(vote.roster(), now);
-    begin(lost, now);
-    leaveIfAstray(lost, now);
-    if (now - spreadAt > REST.toNanos()) {
-      spreadAt = now;
-      others.spread(news());
+    bootstrapRoster(lost, now);
+    leaveIfMinority(lost, now);
+    if (now - announcedAt > IDLE_INTERVAL.toNanos()) {
+      announcedAt = now;
+      others.announce(announcement());
     }
-    Optional<Change> change = members.attendance(vote.roster(), now).wanted(vote.roster(), uid());
+    Optional<Change> change =
+        members.membershipView(vote.roster(), now).desiredChange(vote.roster(), uid());
     if (!change.equals(wanted)) {
       wanted = change;
       wantedSince = now;
@@ -259,17 +267,18 @@ final class MembershipVoter extends AbstractBehavior<Object> {
       hasWarned = false;
     }
     wanted.filter(one -> vote.roster().number() > 0).ifPresent(one -> propose(one, lost, now));
-    return lookAfter(wanted.isPresent() || vote.roster().number() == 0 ? BUSY : REST);
+    return scheduleCheck(
+        wanted.isPresent() || vote.roster().number() == 0 ? ACTIVE_INTERVAL : IDLE_INTERVAL);
   }
 
-  private void see(Member member) {
+  private void observe(Member member) {
     Optional<Voter> store = StoreMembers.voterOf(member);
-    store.ifPresent(voter -> members.see(voter, member));
+    store.ifPresent(voter -> members.observe(voter, member));
     store.ifPresent(voter -> others.joined(voter, member));
   }
 
-  /** Ends a member without copies if all stores are gone: they may be in another cluster. */
-  private void endWithoutStores(long now) {
+  /** Downs a client member if all stores are gone: they may be in another cluster. */
+  private void downIfNoStores(long now) {
     boolean isWithStore =
         members
             .all()
@@ -278,7 +287,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     if (isWithStore) {
       withStoreAt = OptionalLong.of(now);
     } else if (withStoreAt.isPresent()
-        && now - withStoreAt.getAsLong() > StoreMembers.LOST.toNanos()) {
+        && now - withStoreAt.getAsLong() > StoreMembers.LOST_AFTER.toNanos()) {
       getContext()
           .getLog()
           .warn("No store of this cluster is reachable: shutting down this member");
@@ -286,18 +295,18 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     }
   }
 
-  /** Leaves this cluster if most voters of the last decision are not in it any more. */
-  private void leaveIfAstray(Set<Voter> lost, long now) {
-    if (withMostAt.isEmpty() || isWithMost(lost)) {
-      withMostAt = OptionalLong.of(now);
-    } else if (now - withMostAt.getAsLong() > ASTRAY.toNanos()
+  /** Leaves this cluster if it no longer has a majority of the last decision's voters. */
+  private void leaveIfMinority(Set<Voter> lost, long now) {
+    if (withMajorityAt.isEmpty() || hasMajority(lost)) {
+      withMajorityAt = OptionalLong.of(now);
+    } else if (now - withMajorityAt.getAsLong() > MINORITY_TIMEOUT.toNanos()
         || vote.roster().removed().contains(uid())) {
       leave();
     }
   }
 
-  /** Whether most voters of the last decision are members of this cluster. */
-  private boolean isWithMost(Set<Voter> lost) {
+  /** Whether this cluster has a majority of the last decision's voters. */
+  private boolean hasMajority(Set<Voter> lost) {
     Set<Voter> present = members.stores();
     present.removeAll(others.outside());
     return vote.roster().number() == 0 || vote.roster().isDecidedBy(present, lost);
@@ -305,7 +314,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   private void leave() {
     getContext().getLog().warn("A majority of the stores is in another cluster: leaving this one");
-    // Members without copies would be left alone.
+    // Client members would otherwise be left behind.
     members
         .all()
         .filter(member -> StoreMembers.voterOf(member).isEmpty())
@@ -317,12 +326,12 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     return cluster.selfUniqueAddress().longUid();
   }
 
-  private void carryOut() {
+  private void applyDecision() {
     Roster roster = vote.roster();
     members
         .all()
         .filter(member -> roster.removed().contains(member.uniqueAddress().longUid()))
-        .filter(member -> !isOnItsWayOut(member))
+        .filter(member -> !isDeparting(member))
         .forEach(
             member -> {
               getContext().getLog().warn("A majority of the stores voted to remove {}", member);
@@ -330,55 +339,55 @@ final class MembershipVoter extends AbstractBehavior<Object> {
             });
   }
 
-  private static boolean isOnItsWayOut(Member member) {
+  private static boolean isDeparting(Member member) {
     return member.status().equals(MemberStatus.exiting())
         || member.status().equals(MemberStatus.down())
         || member.status().equals(MemberStatus.removed());
   }
 
   /** Creates a roster on the oldest store, if no store knows one or all voters are lost. */
-  private void begin(Set<Voter> lost, long now) {
+  private void bootstrapRoster(Set<Voter> lost, long now) {
     Roster roster = vote.roster();
     Set<Voter> present = members.stores();
     boolean mayBeKnown = roster.number() == 0 && present.size() > 1;
     if (mayBeKnown) {
       present.stream()
           .filter(voter -> !voter.equals(id))
-          .forEach(voter -> send(List.of(new Sent(voter, news()))));
+          .forEach(voter -> send(List.of(new Outgoing(voter, announcement()))));
       askedAt = askedAt.isPresent() ? askedAt : OptionalLong.of(now);
     }
-    boolean isAnswered = !mayBeKnown || now - askedAt.getAsLong() > 4 * ATTEMPT.toNanos();
+    boolean isAnswered = !mayBeKnown || now - askedAt.getAsLong() > 4 * RETRY_INTERVAL.toNanos();
     if (isAnswered && lost.containsAll(roster.voters()) && members.isOldestStore()) {
-      vote.found(lost);
+      vote.bootstrap(lost);
       send(List.of());
     }
   }
 
   /**
-   * Proposes a change once the view was stable for a while, or at once if all removed processes are
-   * proven dead. The voters take turns, the one with the lowest id first.
+   * Proposes a change once the view was stable for a while, or immediately if all removed processes
+   * are proven dead. Proposals are staggered by voter id, lowest first.
    */
   private void propose(Change change, Set<Voter> lost, long now) {
-    boolean isSure =
+    boolean isProven =
         members
             .all()
             .filter(member -> change.removed().contains(member.uniqueAddress().longUid()))
             .allMatch(members::isDead);
-    long turn = change.voters().headSet(id).size();
-    long due = wantedSince + (isSure ? 0 : stableAfter.toNanos()) + turn * TURN.toNanos();
-    if (now - due >= 0 && now - attemptedAt >= ATTEMPT.toNanos()) {
+    long rank = change.voters().headSet(id).size();
+    long due = wantedSince + (isProven ? 0 : stableAfter.toNanos()) + rank * STAGGER.toNanos();
+    if (now - due >= 0 && now - attemptedAt >= RETRY_INTERVAL.toNanos()) {
       attemptedAt = now;
-      Set<Voter> needed = isSure ? Set.of() : members.staying(change, vote.roster());
+      Set<Voter> needed = isProven ? Set.of() : members.staying(change, vote.roster());
       send(vote.propose(change, needed, lost));
     }
     if (!hasWarned
-        && now - wantedSince > 2 * stableAfter.toNanos() + StoreMembers.LOST.toNanos() / 6) {
+        && now - wantedSince > 2 * stableAfter.toNanos() + StoreMembers.LOST_AFTER.toNanos() / 6) {
       hasWarned = true;
       getContext()
           .getLog()
           .warn(
               "Removing members requires a majority of the {} voting stores, but too few are"
-            + " reachable or their disks are slow",
+                  + " reachable or their disks are slow",
               vote.roster().voters().size());
     }
   }

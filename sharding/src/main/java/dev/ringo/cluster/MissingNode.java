@@ -3,7 +3,7 @@ package dev.ringo.cluster;
 import java.time.Instant;
 
 /**
- * A former member that cannot be reached and did not leave in good order, by its {@link
+ * A former member that cannot be reached and did not leave gracefully, identified by its {@link
  * dev.ringo.ring.NodeName} or, if no member has seen it since this node's start, its address.
  */
 public record MissingNode(String name, Instant since) {

@@ -7,11 +7,11 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
+import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.MembershipVote.Message;
-import dev.ringo.membership.MembershipVote.News;
 import dev.ringo.membership.Voter;
-import dev.ringo.rpc.DataTransport;
 import dev.ringo.rpc.ControlMessage;
+import dev.ringo.rpc.DataTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -23,27 +23,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The contact with the voters of other processes, also outside this cluster. Through it, two parts
- * that removed each other, for instance because a firewall refused connections, find each other
- * again. For one thread at a time.
+ * Communicates with the voters of other processes, including those outside this cluster. This lets
+ * two sides that removed each other, for example because a firewall refused connections, find each
+ * other again. Not thread-safe.
  */
 final class OtherClusters {
 
   /** The last decision, for a store outside this cluster. */
-  record Greeting(UniqueAddress from, News news) implements ControlMessage {}
+  record Greeting(UniqueAddress from, Decided announcement) implements ControlMessage {}
 
   /** A process accepts connections at the address of a former member. */
   record Found(Address address) {}
 
   private static final int CONNECT_MILLIS = 500;
 
-  /** Addresses that are tried in one round. */
-  private static final int MOST_TRIED = 4;
+  /** Maximum number of addresses probed per round. */
+  private static final int MAX_PROBES = 4;
 
   private final ActorContext<Object> context;
   private final Cluster cluster;
   private final StoreMembers members;
-  private final VoteMemory memory;
+  private final VoteStorage memory;
   private final DataTransport transport;
 
   /** Addresses of processes outside this cluster that have greeted this one. */
@@ -52,7 +52,7 @@ final class OtherClusters {
   private int tried;
 
   OtherClusters(
-      ActorContext<Object> context, Cluster cluster, StoreMembers members, VoteMemory memory) {
+      ActorContext<Object> context, Cluster cluster, StoreMembers members, VoteStorage memory) {
     this.context = context;
     this.cluster = cluster;
     this.members = members;
@@ -63,7 +63,7 @@ final class OtherClusters {
   void joined(Voter store, Member member) {
     // The transport must reach the process after its removal, too.
     transport.learn(member.uniqueAddress());
-    memory.isMember(store.node());
+    memory.addMember(store.node());
     // The old process of a store may still be a member while a new one greets.
     if (!members.isUnreachable(member)) {
       outside.remove(store);
@@ -80,9 +80,9 @@ final class OtherClusters {
   }
 
   /** Sends a message to a store, or the last decision if the store is outside this cluster. */
-  void send(Voter to, Message message, News news) {
+  void send(Voter to, Message message, Decided announcement) {
     if (outside.containsKey(to)) {
-      greet(outside.get(to), news);
+      greet(outside.get(to), announcement);
     } else {
       members.lastOf(to).ifPresent(member -> send(member, message));
     }
@@ -103,33 +103,33 @@ final class OtherClusters {
   }
 
   /** Sends the last decision to the store at an address. */
-  void greet(Address other, News news) {
-    voterAt(other).tell(new Greeting(cluster.selfUniqueAddress(), news));
+  void greet(Address other, Decided announcement) {
+    voterAt(other).tell(new Greeting(cluster.selfUniqueAddress(), announcement));
   }
 
   /** Sends the last decision to all stores that may not know it. */
-  void spread(News news) {
+  void announce(Decided announcement) {
     Set<Address> present =
         members
             .all()
             .filter(member -> StoreMembers.voterOf(member).isPresent())
             .map(Member::address)
             .collect(Collectors.toSet());
-    memory.know(present);
+    memory.addAddresses(present);
     List<Address> gone =
         memory.known().stream()
             .filter(address -> !present.contains(address))
             .sorted(Comparator.comparing(Address::toString))
             .toList();
-    for (int i = 0; i < Math.min(MOST_TRIED, gone.size()); i++) {
-      find(gone.get(Math.floorMod(tried++, gone.size())));
+    for (int i = 0; i < Math.min(MAX_PROBES, gone.size()); i++) {
+      probe(gone.get(Math.floorMod(tried++, gone.size())));
     }
     // Akka's heartbeats do not tell a member that it was removed.
-    members.outOfTouch().forEach(member -> send(member, news));
+    members.unreachedByGossip().forEach(member -> send(member, announcement));
   }
 
-  /** Looks for a process with a plain connection, as Akka would log each attempt. */
-  private void find(Address address) {
+  /** Probes for a process with a plain connection, as Akka would log each attempt. */
+  private void probe(Address address) {
     ActorRef<Object> voter = context.getSelf();
     context
         .getExecutionContext()

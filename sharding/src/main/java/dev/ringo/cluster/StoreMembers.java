@@ -4,10 +4,10 @@ import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
-import dev.ringo.membership.Attendance.Attendant;
-import dev.ringo.membership.Attendance.Stage;
-import dev.ringo.membership.Attendance;
 import dev.ringo.membership.Change;
+import dev.ringo.membership.MembershipView;
+import dev.ringo.membership.MembershipView.Participant;
+import dev.ringo.membership.MembershipView.Stage;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
@@ -25,40 +25,42 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The members of this cluster and its voting stores. For one thread at a time. */
+/** The members of this cluster and its voting stores. Not thread-safe. */
 final class StoreMembers {
 
   /** Time after which an absent voter counts as lost. */
-  static final Duration LOST = Duration.ofMinutes(1);
+  static final Duration LOST_AFTER = Duration.ofMinutes(1);
 
   /** Time for which an absent voter keeps its vote, as its node may be restarting. */
-  private static final Duration AWAY = Duration.ofSeconds(10);
+  private static final Duration RESTART_GRACE = Duration.ofSeconds(10);
 
-  private static final int MOST_SEEN = 1_000;
+  private static final int MAX_SEEN = 1_000;
 
   private final Cluster cluster;
-  private final ProvenDead provenDead;
+  private final ProcessExits provenDead;
 
-  /** The last process of each present or former store, unless it left in good order. */
+  /** The last process of each present or former store, unless it left gracefully. */
   private final Map<Voter, Member> lastSeen =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Voter, Member> eldest) {
-          return size() > MOST_SEEN;
+          return size() > MAX_SEEN;
         }
       };
 
-  private final Map<Voter, Long> awaySince = new HashMap<>();
+  private final Map<Voter, Long> absentSince = new HashMap<>();
 
-  /** The processes that left in good order, until their stores have new ones. */
+  /** The processes that left gracefully, until their stores have new ones. */
   private final Map<Voter, UniqueAddress> left = new HashMap<>();
 
-  /** Processes that an operator gave up. They count as dead until they are reached again. */
-  private final Set<UniqueAddress> givenUp = new HashSet<>();
+  /**
+   * Processes that an operator has declared lost. They count as dead until they are reached again.
+   */
+  private final Set<UniqueAddress> declaredLost = new HashSet<>();
 
-  StoreMembers(Cluster cluster, ProvenDead provenDead) {
+  StoreMembers(Cluster cluster, ProcessExits provenDead) {
     this.cluster = cluster;
     this.provenDead = provenDead;
   }
@@ -75,7 +77,7 @@ final class StoreMembers {
   }
 
   /** Returns the members. The process that votes for a store comes after its other processes. */
-  List<Member> byStanding() {
+  List<Member> byPrecedence() {
     Set<Member> unreachable = Set.copyOf(cluster.state().getUnreachable());
     return all()
         .sorted(
@@ -96,14 +98,14 @@ final class StoreMembers {
     return all().flatMap(member -> voterOf(member).stream()).collect(Collectors.toSet());
   }
 
-  void see(Voter voter, Member member) {
+  void observe(Voter voter, Member member) {
     lastSeen.put(voter, member);
     if (!member.uniqueAddress().equals(left.get(voter))) {
       left.remove(voter);
     }
   }
 
-  /** Records that a store left in good order, which is as sure as a proof of its death. */
+  /** Records that a store left gracefully, which is as conclusive as a proof of process exit. */
   void left(Voter voter, UniqueAddress process) {
     lastSeen.remove(voter);
     left.put(voter, process);
@@ -113,8 +115,10 @@ final class StoreMembers {
     return Optional.ofNullable(lastSeen.get(voter));
   }
 
-  /** Returns the last processes of stores that Akka's gossip does not reach, if they may live. */
-  List<Member> outOfTouch() {
+  /**
+   * Returns the last processes of stores that Akka's gossip does not reach, if they may be alive.
+   */
+  List<Member> unreachedByGossip() {
     return lastSeen.values().stream()
         .filter(member -> !contains(member.uniqueAddress()) || isUnreachable(member))
         .filter(member -> contains(member.uniqueAddress()) || !isReplaced(member))
@@ -122,27 +126,27 @@ final class StoreMembers {
   }
 
   /** Treats the processes of a node as dead until they are reached again, and returns them. */
-  List<Member> giveUp(NodeId node) {
+  List<Member> declareLost(NodeId node) {
     List<Member> lost =
         all()
             .filter(member -> Membership.nodeOf(member.getRoles()).equals(Optional.of(node)))
             .toList();
-    lost.forEach(member -> givenUp.add(member.uniqueAddress()));
+    lost.forEach(member -> declaredLost.add(member.uniqueAddress()));
     return lost;
   }
 
   /** Records that a process is reached again, so that it is not treated as dead any more. */
   void reached(Member member) {
-    givenUp.remove(member.uniqueAddress());
+    declaredLost.remove(member.uniqueAddress());
   }
 
-  /** Whether a process is proven dead, or was given up and cannot be reached. */
+  /** Whether a process is proven dead, or was declared lost and cannot be reached. */
   boolean isDead(Member member) {
     return provenDead.isProvenDead(member.uniqueAddress())
-        || (givenUp.contains(member.uniqueAddress()) && isUnreachable(member));
+        || (declaredLost.contains(member.uniqueAddress()) && isUnreachable(member));
   }
 
-  /** Whether another process has the member's address, which also proves its death. */
+  /** Whether another process has the member's address, which also proves that it has exited. */
   private boolean isReplaced(Member member) {
     return all()
         .anyMatch(
@@ -154,15 +158,15 @@ final class StoreMembers {
   /** Returns the voters whose votes are not needed. */
   Set<Voter> lost(Roster roster, long now) {
     Set<Voter> present = stores();
-    awaySince.keySet().retainAll(roster.voters());
-    awaySince.keySet().removeAll(present);
+    absentSince.keySet().retainAll(roster.voters());
+    absentSince.keySet().removeAll(present);
     left.keySet().retainAll(roster.voters());
     Set<Voter> lost = new HashSet<>(left.keySet());
     for (Voter voter : roster.voters()) {
-      long since = present.contains(voter) ? now : awaySince.computeIfAbsent(voter, away -> now);
+      long since = present.contains(voter) ? now : absentSince.computeIfAbsent(voter, away -> now);
       boolean isDead =
           lastOf(voter).filter(member -> isDead(member) || isReplaced(member)).isPresent();
-      if (isDead || now - since > LOST.toNanos()) {
+      if (isDead || now - since > LOST_AFTER.toNanos()) {
         lost.add(voter);
       }
     }
@@ -188,24 +192,24 @@ final class StoreMembers {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns the cluster as this process sees it. Requires a call of {@link #lost} before. */
-  Attendance attendance(Roster roster, long now) {
-    List<Attendant> attendants = new ArrayList<>();
+  /** Returns the cluster as this process sees it. Call {@link #lost} first. */
+  MembershipView membershipView(Roster roster, long now) {
+    List<Participant> participants = new ArrayList<>();
     Set<Long> dead = new HashSet<>();
     all()
         .filter(member -> !member.status().equals(MemberStatus.down()))
         .forEach(
             member -> {
               long uid = member.uniqueAddress().longUid();
-              attendants.add(new Attendant(uid, voterOf(member), stageOf(member)));
+              participants.add(new Participant(uid, voterOf(member), stageOf(member)));
               if (isDead(member)) {
                 dead.add(uid);
               }
             });
     Set<Voter> awaited = new HashSet<>(roster.voters());
     awaited.removeAll(stores());
-    awaited.removeIf(voter -> now - awaySince.getOrDefault(voter, now) > AWAY.toNanos());
-    return new Attendance(attendants, UnreachableLinks.of(cluster), dead, awaited);
+    awaited.removeIf(voter -> now - absentSince.getOrDefault(voter, now) > RESTART_GRACE.toNanos());
+    return new MembershipView(participants, UnreachableLinks.of(cluster), dead, awaited);
   }
 
   private static Stage stageOf(Member member) {

@@ -2,7 +2,7 @@ package dev.ringo.cluster;
 
 import akka.cluster.Cluster;
 import akka.cluster.Reachability;
-import dev.ringo.membership.MutualReach.Cut;
+import dev.ringo.membership.MaxClique.BrokenLink;
 import java.util.List;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -16,10 +16,10 @@ final class UnreachableLinks {
   private UnreachableLinks() {}
 
   /** Returns the pairs of observer and unreachable member, by their UIDs. */
-  static List<Cut<Long>> of(Cluster cluster) {
+  static List<BrokenLink<Long>> of(Cluster cluster) {
     return CollectionConverters.asJava(cluster.readView().reachability().records()).stream()
         .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
-        .map(record -> new Cut<>(record.observer().longUid(), record.subject().longUid()))
+        .map(record -> new BrokenLink<>(record.observer().longUid(), record.subject().longUid()))
         .toList();
   }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 final class UnseenMembers {
 
   /** The limit after which all seen addresses are forgotten. */
-  private static final int MOST_SEEN = 10_000;
+  private static final int MAX_SEEN = 10_000;
 
   private final Set<String> seen = new HashSet<>();
   private final Set<String> expected = new HashSet<>();
@@ -28,7 +28,7 @@ final class UnseenMembers {
   }
 
   synchronized void update(Collection<String> members) {
-    if (seen.size() > MOST_SEEN) {
+    if (seen.size() > MAX_SEEN) {
       seen.clear();
     }
     seen.addAll(members);

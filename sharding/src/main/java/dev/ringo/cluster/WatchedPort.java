@@ -3,35 +3,36 @@ package dev.ringo.cluster;
 import java.time.Duration;
 
 /**
- * The progress of the proof that one process is dead, from connections to its port. Each event
- * returns the pause before the next attempt.
+ * The state machine that proves a process exit from connections to its port. Each event returns the
+ * backoff before the next attempt.
  *
- * <p>The process is dead when its port was reached and then refused some connects in a row. A port
- * that was never reached proves nothing by a refusal, as it may be out of this node's reach.
+ * <p>The process has exited when its port was reached and then refused several consecutive
+ * connections. Refusals from a port that was never reached prove nothing, as it may not be
+ * accessible from this node.
  *
- * <p>A dying process closes its sockets one by one. A connect that meets the closing of the port
- * can be reset, or get no answer, or succeed without anybody at the other end. So the connection
- * after one that ended is only a trial, and an attempt that proves nothing is soon repeated.
+ * <p>An exiting process closes its sockets one by one. A connect that races with the closing of the
+ * port can be reset, time out, or leave a half-open connection. The connection that follows a
+ * disconnect is therefore only a trial, and an inconclusive attempt is retried soon.
  */
 final class WatchedPort {
 
-  /** The longest pause between two attempts. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  /** Maximum backoff between attempts. */
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
   /** The time after which a trial connection is replaced. */
   private static final Duration TRIAL = Duration.ofMillis(100);
 
-  private static final int MOST_DOUBLINGS = 10;
+  private static final int MAX_DOUBLINGS = 10;
 
-  private final DeathSettings settings;
+  private final FailureDetectionSettings settings;
   private boolean wasReached;
   private boolean isTrial;
   private int refusals;
 
-  /** Consecutive short connections and failed attempts, after which the pauses grow. */
+  /** Consecutive short connections and failed attempts, which increase the backoff. */
   private int failures;
 
-  WatchedPort(DeathSettings settings) {
+  WatchedPort(FailureDetectionSettings settings) {
     this.settings = settings;
   }
 
@@ -39,45 +40,45 @@ final class WatchedPort {
     return refusals >= settings.attempts();
   }
 
-  void reached() {
+  void onConnected() {
     wasReached = true;
     refusals = 0;
   }
 
-  /** Returns how long to wait for the end of the next connection; zero for as long as it lasts. */
+  /** Returns how long to wait for the next connection to close; zero means indefinitely. */
   Duration waitLimit() {
     return isTrial ? TRIAL : Duration.ZERO;
   }
 
   /** Handles a connection that was still open after {@link #waitLimit}. */
-  Duration lasted() {
+  Duration onStillOpen() {
     isTrial = false;
     return Duration.ZERO;
   }
 
-  Duration ended(Duration connected) {
+  Duration onClosed(Duration connected) {
     isTrial = true;
-    if (connected.compareTo(PAUSE) < 0) {
-      return longerPause();
+    if (connected.compareTo(MAX_BACKOFF) < 0) {
+      return nextBackoff();
     }
     failures = 0;
     return Duration.ZERO;
   }
 
-  Duration refused() {
+  Duration onRefused() {
     refusals = wasReached ? refusals + 1 : 0;
-    return wasReached ? settings.interval() : PAUSE;
+    return wasReached ? settings.interval() : MAX_BACKOFF;
   }
 
-  /** Handles everything else, such as an attempt without an answer. */
-  Duration provedNothing() {
+  /** Handles any other outcome, such as a connect timeout. */
+  Duration onInconclusive() {
     refusals = 0;
-    return wasReached ? longerPause() : PAUSE;
+    return wasReached ? nextBackoff() : MAX_BACKOFF;
   }
 
-  private Duration longerPause() {
-    failures = Math.min(failures + 1, MOST_DOUBLINGS);
-    Duration pause = settings.interval().multipliedBy((1L << failures) - 1);
-    return pause.compareTo(PAUSE) < 0 ? pause : PAUSE;
+  private Duration nextBackoff() {
+    failures = Math.min(failures + 1, MAX_DOUBLINGS);
+    Duration backoff = settings.interval().multipliedBy((1L << failures) - 1);
+    return backoff.compareTo(MAX_BACKOFF) < 0 ? backoff : MAX_BACKOFF;
   }
 }

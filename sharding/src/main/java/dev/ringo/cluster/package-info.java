@@ -1,2 +1,5 @@
-/** Cluster membership: the local view, failure detection and downing. The rules are in {@link dev.ringo.membership}. */
+/**
+ * Cluster membership: the local view, failure detection and downing. The rules are in {@link
+ * dev.ringo.membership}.
+ */
 package dev.ringo.cluster;

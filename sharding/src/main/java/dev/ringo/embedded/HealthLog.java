@@ -1,7 +1,7 @@
 package dev.ringo.embedded;
 
-import dev.ringo.client.RingoClient;
 import akka.actor.typed.ActorSystem;
+import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.monitoring.ClusterHealth;
@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of changes of the cluster's health. The node with the lowest id among the reachable ones
- * writes it. A node that logged a bad state also logs its end.
+ * Logs changes in the cluster's health, on the reachable node with the lowest id. A node that
+ * logged an unhealthy state also logs the recovery.
  */
 final class HealthLog {
 
@@ -34,13 +34,15 @@ final class HealthLog {
     this.view = ClusterView.get(system);
   }
 
-  /** Logs until the actor system ends. */
+  /** Logs until the actor system terminates. */
   static void start(ActorSystem<?> system) {
     HealthLog log = new HealthLog(system);
-    system.scheduler().scheduleWithFixedDelay(PERIOD, PERIOD, log::look, system.executionContext());
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(PERIOD, PERIOD, log::check, system.executionContext());
   }
 
-  private synchronized void look() {
+  private synchronized void check() {
     Membership membership = view.membership();
     Optional<NodeId> first =
         membership.ring().hosts().keySet().stream()
@@ -53,9 +55,9 @@ final class HealthLog {
 
   private synchronized void log(ClusterHealth health) {
     if (health.state() == State.OK && logged != State.OK) {
-      LOG.info("Health: {}. {}", health.state().word(), health.sentence());
+      LOG.info("Health: {}. {}", health.state().word(), health.summary());
     } else if (health.state() != logged) {
-      LOG.warn("Health: {}. {}", health.state().word(), health.sentence());
+      LOG.warn("Health: {}. {}", health.state().word(), health.summary());
     }
     logged = health.state();
   }

@@ -1,6 +1,6 @@
 package dev.ringo.embedded;
 
-import static dev.ringo.format.ExternalValue.BLOCK_BYTES;
+import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -10,59 +10,59 @@ import akka.cluster.sharding.ClusterShardingHealthCheck;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.client.ValueLimits;
-import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.entity.HandOver;
 import dev.ringo.entity.Owners;
-import dev.ringo.extension.LastingActor;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.proof.RootRecorder;
-import dev.ringo.maintenance.repair.Mending;
+import dev.ringo.maintenance.repair.RepairService;
 import dev.ringo.monitoring.HealthHost;
-import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The start of a node that stores copies, in the actor system of a cluster member. */
+/** Starts a storage node in the actor system of a cluster member. */
 public final class RingoStore {
 
-  /** Bytes of a message besides a value: a key, frames, addresses. */
-  private static final int AROUND_A_VALUE = 64 * 1024;
+  /** Message overhead in bytes in addition to the value: key, frames and addresses. */
+  private static final int MESSAGE_OVERHEAD_BYTES = 64 * 1024;
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
 
   private RingoStore() {}
 
   /**
-   * Starts the copies and owners of a node. Its cluster roles must be those of {@link
+   * Starts the replicas and owners of a node. Its cluster roles must be those of {@link
    * dev.ringo.cluster.Membership#roles}. Call this once, before the first {@link RingoClient#get}.
    *
    * @throws IllegalStateException if the roles are missing
-   * @throws ConfigException if a setting under {@code ringo} is wrong
+   * @throws ConfigException if a setting under {@code ringo} is invalid
    */
   public static void start(ActorSystem<?> system) {
     Config ringo = system.settings().config().getConfig("ringo");
     checkFrameSize(system.settings().config());
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
-    ActorRef<ReplicaHost.Command> host = LocalCopies.get(system).start(system, maxBytes);
-    Mending.start(system, host);
-    Contact.get(system);
+    ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
+    RepairService.start(system, host);
+    Connectivity.get(system);
     HandOver.install(system);
     LeaveRequests.start(system);
     Owners.get(system);
     Eraser.start(system, host);
     RootRecorder.start(system);
-    LastingActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
+    PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
     HealthLog.start(system);
   }
 
   /**
-   * Whether the node serves: its shards are registered, and most nodes with copies answer.
-   * Completes within seconds.
+   * Whether the node is ready: its shards are registered, and a majority of the storage nodes
+   * responds. Completes within seconds.
    */
   public static CompletionStage<Boolean> isReady(ActorSystem<?> system) {
     ClusterShardingHealthCheck shards = new ClusterShardingHealthCheck(Adapter.toClassic(system));
@@ -71,7 +71,7 @@ public final class RingoStore {
         .thenCompose(
             isRegistered ->
                 (Boolean) isRegistered
-                    ? Contact.get(system).reachMajority(READY_TIMEOUT)
+                    ? Connectivity.get(system).awaitMajority(READY_TIMEOUT)
                     : CompletableFuture.completedFuture(false));
   }
 
@@ -80,14 +80,14 @@ public final class RingoStore {
     ValueLimits values = ValueLimits.from(config.getConfig("ringo"));
     boolean hasBlocks = values.max() > values.inline();
     int longest = hasBlocks ? Math.max(values.inline(), BLOCK_BYTES) : values.inline();
-    long needed = (long) longest + AROUND_A_VALUE;
+    long needed = (long) longest + MESSAGE_OVERHEAD_BYTES;
     if (config.getBytes(path) < needed) {
       throw new ConfigException.BadValue(
           config.getValue(path).origin(),
           path,
           ("must be at least the largest inline value or block of a large value + %s = %s"
-            + " bytes")
-              .formatted(AROUND_A_VALUE, needed));
+                  + " bytes")
+              .formatted(MESSAGE_OVERHEAD_BYTES, needed));
     }
   }
 }

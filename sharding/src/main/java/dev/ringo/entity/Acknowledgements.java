@@ -1,27 +1,27 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The acknowledgements of writes, which wait until their entries are committed, and the answers to
- * reads, which wait until the copies have confirmed the ownership. Waiting clients resend their
- * requests, so a request that is not resent for a while is forgotten.
+ * Holds back write acknowledgements until their entries are committed, and read replies until the
+ * replicas have confirmed the ownership. Waiting clients resend their requests, so a request that
+ * is not resent for a while is forgotten.
  */
 final class Acknowledgements {
 
-  private static final Duration KEEP = Duration.ofSeconds(10);
+  private static final Duration TTL = Duration.ofSeconds(10);
 
   /**
-   * The condition that an answer waits for.
+   * The condition that a reply waits for.
    *
    * @param index up to which the log has to be committed
-   * @param isForAll whether all copies have to hold the log up to that index
+   * @param isForAll whether all replicas have to hold the log up to that index
    * @param round in which the ownership has to be confirmed; 0 if that is not necessary
    */
   record Goal(long index, boolean isForAll, long round) {}
@@ -32,7 +32,7 @@ final class Acknowledgements {
 
   private final ChunkContext chunk;
 
-  /** The waiting answers by their requests, the oldest first. */
+  /** Pending replies by request, oldest first. */
   private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
   private long confirmed;
@@ -77,7 +77,7 @@ final class Acknowledgements {
     answer();
   }
 
-  /** Gives the answers whose goals are reached. Must be called when more is committed. */
+  /** Sends the replies whose conditions are met. Must be called when the commit index advances. */
   void answer() {
     waiting
         .values()
@@ -91,10 +91,10 @@ final class Acknowledgements {
             });
   }
 
-  void forgetOld() {
+  void expireOld() {
     long now = System.nanoTime();
     Iterator<Waiting> oldest = waiting.values().iterator();
-    while (oldest.hasNext() && now - oldest.next().sinceNanos() > KEEP.toNanos()) {
+    while (oldest.hasNext() && now - oldest.next().sinceNanos() > TTL.toNanos()) {
       oldest.remove();
     }
   }

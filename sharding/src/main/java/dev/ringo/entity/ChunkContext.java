@@ -3,16 +3,16 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.OwnerMessage;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
-import dev.ringo.replica.LocalCopies;
 import dev.ringo.rpc.DataTransport;
 import java.util.List;
 import java.util.Optional;
@@ -26,11 +26,11 @@ record ChunkContext(
     ChunkInfo info,
     ChunkId id,
     Ownership ownership,
-    KnownEntriesLoader known,
+    DeduplicationWindowLoader deduplication,
     OwnerSettings settings,
     NodeLimits limits,
     ClusterView view,
-    LocalCopies local,
+    LocalReplicaInventory local,
     DataTransport transport,
     NodeName self) {
 
@@ -45,20 +45,20 @@ record ChunkContext(
         info,
         info.id(),
         ownership,
-        new KnownEntriesLoader(actor, info.id(), settings.knownOf(info)),
+        new DeduplicationWindowLoader(actor, info.id(), settings.deduplicationOf(info)),
         settings,
         limits,
         ClusterView.get(actor.getSystem()),
-        LocalCopies.get(actor.getSystem()),
+        LocalReplicaInventory.get(actor.getSystem()),
         DataTransport.get(actor.getSystem()),
         ClusterView.get(actor.getSystem()).self().orElseThrow());
   }
 
-  /** Returns the reachable copies that hold the log up to an index. */
+  /** Returns the reachable replicas that hold the log up to an index. */
   List<ReplicaId> holders(long index) {
     Set<NodeId> reachable = view.membership().reachable();
     return ownership.holding(index).stream()
-        .filter(copy -> reachable.contains(copy.node()))
+        .filter(replica -> reachable.contains(replica.node()))
         .toList();
   }
 
@@ -69,46 +69,46 @@ record ChunkContext(
         : Optional.of(all.get(ThreadLocalRandom.current().nextInt(all.size())));
   }
 
-  /** Returns this node's copy of a table, with its values in memory, if it reaches an index. */
-  Optional<PublishedCopy> tableHere(long index) {
+  /** Returns this node's replica of a table, with its values in memory, if it reaches an index. */
+  Optional<PublishedReplica> localTable(long index) {
     return local
         .ofTable(id)
-        .filter(copy -> copy.table().last() >= index && copy.table().isComplete())
-        .filter(copy -> holders(index).contains(copy.replica()));
+        .filter(replica -> replica.table().last() >= index && replica.table().isComplete())
+        .filter(replica -> holders(index).contains(replica.replica()));
   }
 
-  /** Registers a step of the ownership for the answers of a class. */
-  <T> ActorRef<T> onAnswer(Class<T> answers, Consumer<T> step) {
+  /** Registers a handler for replies of the given class. */
+  <T> ActorRef<T> onReply(Class<T> answers, Consumer<T> step) {
     return actor.messageAdapter(
         answers, answer -> new ChunkOwner.Answered(() -> step.accept(answer)));
   }
 
-  /** Sends a request to a copy; returns false if the copy's node is unknown now. */
-  boolean ask(ReplicaId copy, CopyReader.Command request) {
-    return view.tell(copy.node(), CopyReader.NAME, request);
+  /** Sends a request to a replica; returns false if the replica's node is unknown now. */
+  boolean ask(ReplicaId replica, ReplicaReader.Command request) {
+    return view.tell(replica.node(), ReplicaReader.NAME, request);
   }
 
-  void readKnown() {
+  void loadWindow() {
     long last = ownership.log().last();
-    known.start(last, holders(last));
+    deduplication.start(last, holders(last));
   }
 
   /**
-   * Whether the newest entries of the log are known, so that resent puts are recognised. If not,
-   * starts to read them: the owner of a sealed chunk reads them only when it needs them.
+   * Whether the deduplication window is loaded. If not, starts loading it: the owner of a sealed
+   * chunk loads it lazily.
    */
-  boolean isKnown() {
-    if (ownership.phase() == Ownership.Phase.SERVING && !known.isLoaded()) {
-      readKnown();
+  boolean ensureWindowLoaded() {
+    if (ownership.phase() == Ownership.Phase.SERVING && !deduplication.isLoaded()) {
+      loadWindow();
     }
-    return known.isLoaded();
+    return deduplication.isLoaded();
   }
 
   /** Whether the request would exceed the limits of this chunk or of the node. */
   boolean isBusy(int bytes, int pending) {
     long already = ownership.uncommittedBytes();
     return (already > 0 && already + bytes > settings.maxUncommittedBytes())
-        || !limits.hasRoomFor(bytes)
+        || !limits.hasCapacityFor(bytes)
         || pending >= settings.maxPending();
   }
 }

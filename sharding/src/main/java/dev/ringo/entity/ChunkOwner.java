@@ -13,12 +13,12 @@ import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol;
+import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -42,11 +42,11 @@ import java.time.Duration;
  */
 public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
-  /** The longest wait for missing answers to a survey. An unresponsive node is noticed earlier. */
-  private static final Duration HEARD_WITHIN = Duration.ofSeconds(10);
+  /** Timeout for outstanding survey replies. An unresponsive node is detected earlier. */
+  private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The least time between claims that keep failing at once. */
-  private static final Duration CLAIM_PAUSE = Duration.ofMillis(500);
+  /** Minimum backoff between claims that fail immediately. */
+  private static final Duration CLAIM_BACKOFF = Duration.ofMillis(500);
 
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -54,14 +54,15 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       EntityTypeKey.create(OwnerMessage.class, "domain");
 
   /**
-   * A node's report that the chunk's copies need attention, or that its own copy is in no list.
+   * A node's report that the chunk's replicas need reconciling, or that its own replica is in no
+   * replica set.
    *
-   * @param replica the copy on the reporting node, which follows {@code promised}
-   * @param log the copy's log; empty if it has no entries of users, and so nothing to lose
+   * @param replica the replica on the reporting node, which follows {@code promised}
+   * @param log the replica's log; empty if it has no user entries, and so nothing to lose
    * @param forced the last forced recovery in that log
-   * @param mustClose whether the chunk has to end even if it is not full
+   * @param mustClose whether the chunk must be closed even if it is not full
    */
-  public record LookAfter(
+  public record Reconcile(
       ChunkId chunk,
       ReplicaId replica,
       Epoch promised,
@@ -71,8 +72,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       implements OwnerMessage.ForChunk, ControlMessage, NotInfluenceReceiveTimeout {}
 
   /**
-   * An answer to a request of the ownership, as the step that processes it. The step ignores the
-   * answer if the request was made by an earlier ownership.
+   * A reply to a request of the ownership, wrapped in its handler. The handler ignores replies to
+   * an earlier ownership.
    */
   record Answered(Runnable step) implements OwnerMessage {}
 
@@ -83,10 +84,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** A replica child has terminated without being stopped by this entity. */
   record ChildTerminated(ChildId child) implements OwnerMessage {}
 
-  /** A create after its lookup; {@code sure} if a majority of the catalog has answered. */
-  private record LookedUp(CreateChunk create, boolean sure) implements OwnerMessage {}
+  /** A create after its lookup; {@code hasQuorum} if a majority of the catalog has answered. */
+  private record LookedUp(CreateChunk create, boolean hasQuorum) implements OwnerMessage {}
 
-  record SurveyAnswered(ReplicaHost.Answered answered) implements OwnerMessage {}
+  record SurveyAnswered(ReplicaHost.FindReplicaReply answered) implements OwnerMessage {}
 
   enum Tick implements OwnerMessage, NotInfluenceReceiveTimeout {
     INSTANCE
@@ -96,7 +97,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     INSTANCE
   }
 
-  /** The request to end the entity. The copies stay. */
+  /** Stops the entity. The replicas are unaffected. */
   public enum Stop implements OwnerMessage {
     INSTANCE
   }
@@ -112,11 +113,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** The current ownership; null while there is none. */
   private OwnedChunk owned;
 
-  /** The idle time after which this entity ends. */
+  /** The idle time after which this entity is passivated. */
   private Duration idleAfter;
 
   /** The number of claims in a row that were too slow. */
-  private int lateClaims;
+  private int slowClaims;
 
   private long childrenStarted;
 
@@ -135,10 +136,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     this.catalog = Catalog.get(context.getSystem());
     this.takeover =
         new Takeover(
-            new SurveyedNodes(context, chunk), HEARD_WITHIN.toNanos(), CLAIM_PAUSE.toNanos());
+            new SurveyedNodes(context, chunk), SURVEY_TIMEOUT.toNanos(), CLAIM_BACKOFF.toNanos());
     this.waiting =
         new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
-    restAfter(settings.idleAfter());
+    passivateAfter(settings.idleAfter());
   }
 
   static Behavior<OwnerMessage> create(
@@ -157,7 +158,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     return newReceiveBuilder()
         .onMessage(ChildReport.class, this::onChildReport)
         .onMessage(Request.class, this::onRequest)
-        .onMessage(LookAfter.class, this::onLookAfter)
+        .onMessage(Reconcile.class, this::onReconcile)
         .onMessage(LookedUp.class, this::onLookedUp)
         .onMessage(SurveyAnswered.class, this::onSurveyAnswered)
         .onMessage(Answered.class, this::onAnswered)
@@ -165,19 +166,19 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessageEquals(Idle.INSTANCE, this::onIdle)
         .onMessageEquals(Stop.INSTANCE, this::onStop)
-        .onSignal(PostStop.class, signal -> onEnded())
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
   private Behavior<OwnerMessage> onRequest(Request request) {
-    endIfGone();
+    closeIfRemoved();
     if (owned != null && owned.serves()) {
       serve(request);
     } else if (request instanceof CreateChunk create) {
       getContext()
           .pipeToSelf(
               catalog.refresh(create.info().domain()),
-              (sure, failure) -> new LookedUp(create, failure == null && sure));
+              (hasQuorum, failure) -> new LookedUp(create, failure == null && hasQuorum));
     } else {
       await(request);
     }
@@ -185,13 +186,13 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     return this;
   }
 
-  private Behavior<OwnerMessage> onLookAfter(LookAfter ask) {
-    endIfGone();
+  private Behavior<OwnerMessage> onReconcile(Reconcile ask) {
+    closeIfRemoved();
     if (owned != null && owned.serves()) {
-      owned.lookAfter(ask);
+      owned.reconcile(ask);
     }
     if (owned == null || !owned.serves()) {
-      waiting.lookAfter();
+      waiting.requestReconcile();
     }
     if (owned != null) {
       advance();
@@ -205,7 +206,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
     if (owned != null && owned.serves()) {
       owned.serve(message.create());
-    } else if (waiting.add(message.create(), message.sure())) {
+    } else if (waiting.add(message.create(), message.hasQuorum())) {
       surveyUnlessOwned();
     }
     tickSoon();
@@ -241,23 +242,23 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onSurveyAnswered(SurveyAnswered message) {
     if (owned == null) {
-      ReplicaHost.Answered answered = message.answered();
-      act(takeover.answered(answered.survey(), answered.answer()));
+      ReplicaHost.FindReplicaReply answered = message.answered();
+      act(takeover.onReply(answered.survey(), answered.answer()));
     }
     return this;
   }
 
   private void act(Takeover.Finding finding) {
-    if (finding instanceof Takeover.Claimable claimable && catalog.isGone(claimable.info())) {
-      // The chunk was deleted or has expired, but its copies are not dropped yet.
+    if (finding instanceof Takeover.Claimable claimable && catalog.isRemoved(claimable.info())) {
+      // The chunk was deleted or has expired, but its replicas are not dropped yet.
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
       passivate();
     } else if (finding instanceof Takeover.Claimable claimable) {
       owned =
           new OwnedChunk(
-              getContext(), claimable, settings, limits, lateClaims, () -> ++childrenStarted);
-    } else if (finding instanceof Takeover.Nowhere) {
-      waiting.refuseAsNowhere();
+              getContext(), claimable, settings, limits, slowClaims, () -> ++childrenStarted);
+    } else if (finding instanceof Takeover.NotFound) {
+      waiting.refuseAsNotFound();
       // Clients may ask for any number of names that do not exist.
       passivate();
     }
@@ -280,8 +281,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
               "Child {} of chunk {} terminated unexpectedly; claiming a new epoch",
               ReplicaChild.actorName(message.child()),
               owned.info().id());
-      waiting.lookAfter();
-      giveUp();
+      waiting.requestReconcile();
+      stepDown();
       tickSoon();
     }
     return this;
@@ -297,11 +298,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private void advance() {
-    if (isOver()) {
-      giveUp();
+    if (mustStepDown()) {
+      stepDown();
     } else if (owned.serves()) {
       owned.advance();
-      restAfter(owned.idleAfter());
+      passivateAfter(owned.idleAfter());
       if (waiting.hasRequests()) {
         catalog.publish(owned.info(), owned.info().chunksAtLeast());
         waiting.serve(owned.isReadyForPuts(), this::serve);
@@ -309,24 +310,24 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     }
   }
 
-  private void restAfter(Duration idle) {
+  private void passivateAfter(Duration idle) {
     if (!idle.equals(idleAfter)) {
       idleAfter = idle;
       getContext().setReceiveTimeout(idle, Idle.INSTANCE);
     }
   }
 
-  private boolean isOver() {
+  private boolean mustStepDown() {
     return takeover.forceIf(owned.ownership().needsForce())
         || owned.ownership().phase() == Ownership.Phase.LOST;
   }
 
   /**
-   * Ends the ownership: another owner claimed the chunk, or no majority of its copies answers.
+   * Ends the ownership: another owner claimed the chunk, or no majority of its replicas answers.
    * Waiting requests are tried again or time out.
    */
-  private void giveUp() {
-    lateClaims = owned.wasTooSlow() ? lateClaims + 1 : 0;
+  private void stepDown() {
+    slowClaims = owned.wasTooSlow() ? slowClaims + 1 : 0;
     owned.close();
     takeover.claimAbove(owned.lostTo());
     owned = null;
@@ -335,8 +336,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     }
   }
 
-  private void endIfGone() {
-    if (owned != null && catalog.isGone(owned.info())) {
+  private void closeIfRemoved() {
+    if (owned != null && catalog.isRemoved(owned.info())) {
       owned.close();
       owned = null;
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
@@ -344,12 +345,12 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private Behavior<OwnerMessage> onTick() {
-    endIfGone();
+    closeIfRemoved();
     waiting.refuseOld();
     if (owned != null) {
       owned.tick();
-      if (isOver() || owned.isStuck()) {
-        giveUp();
+      if (mustStepDown() || owned.isStuck()) {
+        stepDown();
       } else if (owned.serves()) {
         owned.advance();
       }
@@ -368,7 +369,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (owned == null || owned.isIdle()) {
       passivate();
     } else {
-      // Lets go of idempotency keys that have expired.
+      // Releases expired idempotency keys.
       tickSoon();
     }
     return this;
@@ -378,14 +379,14 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
   }
 
-  private Behavior<OwnerMessage> onEnded() {
+  private Behavior<OwnerMessage> onPostStop() {
     if (owned != null) {
       owned.close();
     }
     return this;
   }
 
-  /** Refuses waiting requests, so that their clients ask the next owner at once. */
+  /** Refuses waiting requests, so that their clients ask the next owner immediately. */
   private Behavior<OwnerMessage> onStop() {
     waiting.refuseAll(ReadStatus.UNAVAILABLE);
     return Behaviors.stopped();

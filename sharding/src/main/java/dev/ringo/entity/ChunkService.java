@@ -2,7 +2,7 @@ package dev.ringo.entity;
 
 import dev.ringo.replica.OwnerMessage.Request;
 
-/** The service of an owned chunk for its clients: a domain's chunk or a table's partition. */
+/** Serves client requests for an owned chunk: a domain's chunk or a table's partition. */
 interface ChunkService {
 
   /** Starts the service: the ownership serves from now on. */
@@ -14,16 +14,16 @@ interface ChunkService {
   /** Serves a request; returns false if this kind of chunk does not support it. */
   boolean serve(Request request);
 
-  /** Takes the next step to end a full chunk. Must be called while the owner serves. */
+  /** Takes the next step to close a full chunk. Must be called while the owner serves. */
   default void advance() {}
 
-  /** Ends a domain's chunk even if it is not full. */
-  default void end() {}
+  /** Seals a domain's chunk even if it is not full. */
+  default void seal() {}
 
-  /** Whether clients wait for the copies, or the service waits for something else. */
+  /** Whether clients wait for the replicas, or the service waits for something else. */
   boolean isWaiting();
 
-  /** Reacts to a higher committed index, or a higher index held by all copies. */
+  /** Reacts to a higher committed index, or a higher index held by all replicas. */
   void committed();
 
   /** Reacts to the confirmation of the ownership in a round, and in all earlier ones. */
@@ -33,12 +33,15 @@ interface ChunkService {
   void tick();
 
   /**
-   * Handles a node's report that its copy is out of date, or in no list any more.
+   * Handles a node's report that its replica is out of date, or no longer in the replica set.
    *
-   * @return whether the copy may be dropped
+   * @return whether the replica may be dropped
    */
-  boolean mayDrop(ChunkOwner.LookAfter ask);
+  boolean mayDrop(ChunkOwner.Reconcile ask);
 
-  /** Ends the service. Waiting clients get no answer, as the fate of their entries is unknown. */
+  /**
+   * Stops the service. Waiting clients get no reply, because the outcome of their writes is
+   * unknown.
+   */
   default void close() {}
 }

@@ -1,8 +1,8 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
@@ -31,12 +31,12 @@ public record CreateChunk(long request, ChunkInfo info, ActorRef<CreateReply> re
   }
 
   /**
-   * The answer to a create.
+   * The reply to a create.
    *
-   * @param copies number of copies in force; 0 unless the chunk was created
+   * @param replicas size of the current replica set; 0 unless the chunk was created
    * @param existing the existing chunk, if another request created it
    */
   public record CreateReply(
-      long request, CreateStatus status, NodeName owner, int copies, Optional<ChunkInfo> existing)
+      long request, CreateStatus status, NodeName owner, int replicas, Optional<ChunkInfo> existing)
       implements ControlMessage, Reply {}
 }

@@ -4,13 +4,13 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.IdempotencyKey;
-import dev.ringo.storage.log.StoredLog.Identity;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.IdentitiesRequest.Identified;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.KnownKeys;
+import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.StoredLog.Identity;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,9 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The reader of the idempotency keys of earlier chunks that have not expired: a put may be resent
- * after its chunk was sealed. Reads from the newest chunk backwards, and more and more of them
- * ahead. The node keeps what was read for the owners of the next chunks.
+ * Loads the unexpired idempotency keys of earlier chunks, because a put may be resent after its
+ * chunk was sealed. Reads backwards from the newest chunk, with increasing read-ahead. The node
+ * caches the result for the owners of later chunks.
  */
 final class EarlierIdempotencyKeys {
 
@@ -35,18 +35,18 @@ final class EarlierIdempotencyKeys {
    *
    * @param isRecent whether the chunk before it may have keys that have not expired, too
    */
-  record Sealed(KnownKeys keys, boolean isRecent) {}
+  record Sealed(IdempotencyKeyIndex keys, boolean isRecent) {}
 
-  private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
 
-  /** The longest wait for an answer: a copy may have to read 100 MB for it. */
-  private static final long MOST_MILLIS = 2_000;
+  /** Maximum reply timeout: a replica may have to read 100 MB for it. */
+  private static final long MAX_TIMEOUT_MILLIS = 2_000;
 
-  private static final int MOST_AT_ONCE = 8;
+  private static final int MAX_PARALLELISM = 8;
 
   /**
-   * The attempts after which the owner of an old chunk does without an earlier one. It asks first:
-   * after a start, entries that were restored or handed in make a new chunk look old.
+   * Number of attempts after which the owner of an old chunk skips an earlier chunk. It still tries
+   * first, because after a restart, restored or merged entries make a new chunk look old.
    */
   private static final int ATTEMPTS_IF_OLD = 4;
 
@@ -54,9 +54,9 @@ final class EarlierIdempotencyKeys {
   private final ClusterView view;
   private final ClusterClock clock;
   private final Catalog catalog;
-  private final long keptSeconds;
-  private final long began = KnownEntriesLoader.elapsedSeconds();
-  private final List<KnownKeys> keys = new ArrayList<>();
+  private final long retentionSeconds;
+  private final long startSeconds = DeduplicationWindowLoader.elapsedSeconds();
+  private final List<IdempotencyKeyIndex> keys = new ArrayList<>();
 
   /** The chunks that are being read, from the newest to the oldest. */
   private final Queue<CompletionStage<Sealed>> reading = new ArrayDeque<>();
@@ -64,7 +64,7 @@ final class EarlierIdempotencyKeys {
   /** The number of the chunk to read after these. */
   private long next;
 
-  private int atOnce = 1;
+  private int parallelism = 1;
   private volatile boolean isStopped;
 
   /** Creates the reader for an owned chunk. */
@@ -74,7 +74,8 @@ final class EarlierIdempotencyKeys {
     this.view = chunk.view();
     this.clock = ClusterClock.get(chunk.actor().getSystem());
     this.catalog = Catalog.get(chunk.actor().getSystem());
-    this.keptSeconds = KnownEntriesLoader.keptSeconds(chunk.settings().known());
+    this.retentionSeconds =
+        DeduplicationWindowLoader.retentionSeconds(chunk.settings().deduplication());
   }
 
   void stop() {
@@ -82,21 +83,22 @@ final class EarlierIdempotencyKeys {
   }
 
   /** Whether the keys that were not read have expired by now, or are not needed any more. */
-  private boolean isOver() {
-    return isStopped || KnownEntriesLoader.elapsedSeconds() - began > keptSeconds;
+  private boolean isObsolete() {
+    return isStopped
+        || DeduplicationWindowLoader.elapsedSeconds() - startSeconds > retentionSeconds;
   }
 
-  /** Returns the keys of each chunk. Waits while the node has no room for keys. */
-  CompletionStage<List<KnownKeys>> read() {
-    boolean hasRoom = chunk.limits().keys().get() < chunk.settings().known().keys();
-    return hasRoom || isOver() ? readNext() : view.after(ASK_AGAIN, this::read);
+  /** Returns the keys of each chunk. Waits while the node has no capacity for keys. */
+  CompletionStage<List<IdempotencyKeyIndex>> read() {
+    boolean hasCapacity = chunk.limits().keys().get() < chunk.settings().deduplication().keys();
+    return hasCapacity || isObsolete() ? readNext() : view.after(RETRY_BACKOFF, this::read);
   }
 
-  private CompletionStage<List<KnownKeys>> readNext() {
-    for (; next >= 0 && reading.size() < atOnce; next--) {
+  private CompletionStage<List<IdempotencyKeyIndex>> readNext() {
+    for (; next >= 0 && reading.size() < parallelism; next--) {
       reading.add(keysOf(chunk.info().at(next)));
     }
-    atOnce = Math.min(2 * atOnce, MOST_AT_ONCE);
+    parallelism = Math.min(2 * parallelism, MAX_PARALLELISM);
     return reading
         .remove()
         .thenComposeAsync(
@@ -111,24 +113,24 @@ final class EarlierIdempotencyKeys {
   }
 
   private CompletionStage<Sealed> keysOf(ChunkInfo earlier) {
-    SoftReference<Sealed> kept = chunk.limits().sealedKeys().get(earlier);
-    Sealed known = kept == null ? null : kept.get();
+    SoftReference<Sealed> cached = chunk.limits().sealedKeys().get(earlier);
+    Sealed known = cached == null ? null : cached.get();
     return known == null ? new Pages(earlier).read() : CompletableFuture.completedFuture(known);
   }
 
-  private Sealed keep(ChunkInfo earlier, Sealed read) {
-    // The delayed step must not hold this object, and with it the memory of an owner that ended.
-    Map<ChunkInfo, SoftReference<Sealed>> kept = chunk.limits().sealedKeys();
-    kept.put(earlier, new SoftReference<>(read));
-    CompletableFuture.delayedExecutor(keptSeconds, TimeUnit.SECONDS)
-        .execute(() -> kept.remove(earlier));
+  private Sealed cache(ChunkInfo earlier, Sealed read) {
+    // The delayed step must not hold this object, and with it the memory of a stopped owner.
+    Map<ChunkInfo, SoftReference<Sealed>> cached = chunk.limits().sealedKeys();
+    cached.put(earlier, new SoftReference<>(read));
+    CompletableFuture.delayedExecutor(retentionSeconds, TimeUnit.SECONDS)
+        .execute(() -> cached.remove(earlier));
     return read;
   }
 
   /** The pages with the keys of one chunk. */
   private final class Pages {
     private final ChunkInfo earlier;
-    private final KnownKeys found = new KnownKeys();
+    private final IdempotencyKeyIndex found = new IdempotencyKeyIndex();
 
     /** The next index to read; 0 at the beginning. */
     private long from;
@@ -136,7 +138,7 @@ final class EarlierIdempotencyKeys {
     /** The number of failed attempts. Each attempt asks another node. */
     private int failed;
 
-    /** The wait for an answer. It is short at first if the copies may not be closed yet. */
+    /** The reply timeout. It is short at first if the replicas may not be closed yet. */
     private long millis;
 
     Pages(ChunkInfo earlier) {
@@ -145,8 +147,8 @@ final class EarlierIdempotencyKeys {
     }
 
     CompletionStage<Sealed> read() {
-      boolean givesUp = failed >= ATTEMPTS_IF_OLD && chunk.known().isOld();
-      if (givesUp || isOver() || catalog.rules(earlier.domain()).isExpired(earlier.number())) {
+      boolean givesUp = failed >= ATTEMPTS_IF_OLD && chunk.deduplication().isOld();
+      if (givesUp || isObsolete() || catalog.policy(earlier.domain()).isExpired(earlier.number())) {
         return CompletableFuture.completedFuture(new Sealed(found, false));
       }
       return ask()
@@ -156,26 +158,26 @@ final class EarlierIdempotencyKeys {
                   return add(page.get());
                 }
                 failed++;
-                millis = Math.min(4 * millis, MOST_MILLIS);
-                return view.after(ASK_AGAIN, this::read);
+                millis = Math.min(4 * millis, MAX_TIMEOUT_MILLIS);
+                return view.after(RETRY_BACKOFF, this::read);
               });
     }
 
-    /** Asks a closed copy, so that no owner has to wake up. */
+    /** Asks a closed replica, so that no owner has to wake up. */
     private CompletionStage<Optional<Identified>> ask() {
       List<NodeId> nodes = view.membership().nearest(earlier.id());
       return nodes.isEmpty()
           ? CompletableFuture.completedFuture(Optional.empty())
-          : view.<CopyReader.Command, Identified>ask(
+          : view.<ReplicaReader.Command, Identified>ask(
               nodes.get(failed % nodes.size()),
-              CopyReader.NAME,
+              ReplicaReader.NAME,
               replyTo ->
                   new IdentitiesRequest(
                       Optional.empty(),
                       earlier.id(),
                       from,
                       0,
-                      keptSeconds,
+                      retentionSeconds,
                       0,
                       false,
                       earlier.number(),
@@ -192,15 +194,15 @@ final class EarlierIdempotencyKeys {
         return read();
       }
       boolean isRecent = page.keysFrom() <= 1 || page.newestBefore() == 0;
-      return CompletableFuture.completedFuture(keep(earlier, new Sealed(found, isRecent)));
+      return CompletableFuture.completedFuture(cache(earlier, new Sealed(found, isRecent)));
     }
 
     private void add(IdempotencyKey key, Identity identity) {
       found.add(
           key,
-          KnownEntriesLoader.known(identity),
-          KnownEntriesLoader.elapsedSeconds(),
-          KnownEntriesLoader.likely(identity, clock));
+          DeduplicationWindowLoader.known(identity),
+          DeduplicationWindowLoader.elapsedSeconds(),
+          DeduplicationWindowLoader.estimatePutSecond(identity, clock));
     }
   }
 }

@@ -12,8 +12,8 @@ import com.typesafe.config.ConfigException;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.replica.BackgroundTask;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hand-over of a node that leaves: it announces that, serves until other nodes have its copies,
- * and only then leaves the cluster. The first phase of the coordinated shutdown.
+ * Decommissions a node: it announces that it is leaving, serves until other nodes have its
+ * replicas, and only then leaves the cluster. The first phase of the coordinated shutdown.
  */
 public final class HandOver implements Extension {
 
@@ -38,7 +38,10 @@ public final class HandOver implements Extension {
   private static final Duration REPORT = Duration.ofSeconds(5);
   private static final ExtensionId<HandOver> ID = new OnePerSystem<>(HandOver::new);
 
-  /** Time to see that no copy is left: a closed gateway may also have given up or died. */
+  /**
+   * Time for a watcher to see that no replica is left. A closed gateway alone could also mean a
+   * timeout or a crash.
+   */
   private static final Duration LAST_REQUEST = Duration.ofSeconds(4);
 
   private static final int MAX_NAMED = 5;
@@ -46,16 +49,16 @@ public final class HandOver implements Extension {
 
   private final ActorSystem<?> system;
   private final ClusterView view;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final Duration limit;
 
-  /** Whether someone has been told of copies, and may wait to hear that none is left. */
+  /** Whether a client has polled the progress, and may be waiting for completion. */
   private volatile boolean isWatched;
 
   private HandOver(ActorSystem<?> system) {
     this.system = system;
     this.view = ClusterView.get(system);
-    this.local = LocalCopies.get(system);
+    this.local = LocalReplicaInventory.get(system);
     this.limit = system.settings().config().getDuration("ringo.leave.timeout");
   }
 
@@ -82,7 +85,7 @@ public final class HandOver implements Extension {
   }
 
   private CompletionStage<Done> begin() {
-    // The others have gone on without a downed node, and take over nothing from it.
+    // The others have continued without a downed node, and take over nothing from it.
     boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
     boolean comesBack =
         !isReason(CoordinatedShutdown.clusterLeavingReason())
@@ -101,7 +104,7 @@ public final class HandOver implements Extension {
     return CoordinatedShutdown.get(system).getShutdownReason().filter(reason::equals).isPresent();
   }
 
-  /** Waits until other nodes have all copies, or {@code limit} has passed. */
+  /** Waits until other nodes have all replicas, or {@code limit} has passed. */
   private Done handOver() {
     long started = System.nanoTime();
     long reported = started;
@@ -126,20 +129,20 @@ public final class HandOver implements Extension {
     return Done.done();
   }
 
-  /** Returns the number of chunks that are to be handed over, for someone who watches. */
-  public int reportCopies() {
-    int copies = chunks().size();
-    if (copies > 0) {
+  /** Reports to a watcher how many chunks remain to be handed over. */
+  public int reportReplicas() {
+    int replicas = chunks().size();
+    if (replicas > 0) {
       isWatched = true;
     }
-    return copies;
+    return replicas;
   }
 
-  /** Returns the chunks that this node has a copy of, readable or not, or owns. */
+  /** Returns the chunks that this node has a replica of, readable or not, or owns. */
   private Set<ChunkId> chunks() {
     Set<ChunkId> chunks = new TreeSet<>(local.owned().chunks());
-    local.after(Optional.empty()).forEach(copy -> chunks.add(copy.info().id()));
-    chunks.addAll(StoreHealth.get(system).unread(chunk -> local.copyOf(chunk).isPresent()));
+    local.after(Optional.empty()).forEach(replica -> chunks.add(replica.info().id()));
+    chunks.addAll(StoreHealth.get(system).unread(chunk -> local.replicaOf(chunk).isPresent()));
     return chunks;
   }
 
@@ -150,14 +153,20 @@ public final class HandOver implements Extension {
         .map(
             chunk ->
                 local
-                    .copyOf(chunk)
+                    .replicaOf(chunk)
                     .map(HandOver::name)
                     .orElse("the owner or an unread replica of " + chunk))
         .toList();
   }
 
-  private static String name(PublishedCopy copy) {
-    ChunkId chunk = copy.info().id();
-    return "chunk " + copy.info().number() + " of " + copy.info().domain() + " (" + chunk + ")";
+  private static String name(PublishedReplica replica) {
+    ChunkId chunk = replica.info().id();
+    return "chunk "
+        + replica.info().number()
+        + " of "
+        + replica.info().domain()
+        + " ("
+        + chunk
+        + ")";
   }
 }

@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
-import dev.ringo.monitoring.RateLimit;
 import dev.ringo.entity.EarlierIdempotencyKeys.Sealed;
+import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.NodeId;
 import java.lang.ref.SoftReference;
@@ -14,18 +14,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * The limits that all owners on a node share, and the idempotency keys that they have read.
  *
  * @param uncommitted bytes that all owners have appended and not committed yet
- * @param moves a permit for each chunk that moves a copy although none is missing
- * @param fills by the node that gets the copies
+ * @param moves a permit for each chunk that moves a replica although none is missing
+ * @param catchUpPermits catch-up permits by target node
  * @param keys idempotency keys that are kept for open chunks
- * @param sealedKeys idempotency keys of sealed chunks, for the owners of the next ones. They may
- *     vanish when memory is short
+ * @param sealedKeys idempotency keys of sealed chunks, for the owners of the next ones. They may be
+ *     evicted under memory pressure
  */
 record NodeLimits(
     long maxUncommitted,
     AtomicLong uncommitted,
     RateLimit catchUp,
     Semaphore moves,
-    Map<NodeId, FillTurns> fills,
+    Map<NodeId, CatchUpPermits> catchUpPermits,
     AtomicLong keys,
     Map<ChunkInfo, SoftReference<Sealed>> sealedKeys) {
 
@@ -34,13 +34,13 @@ record NodeLimits(
         settings.maxUncommittedBytesOfNode(),
         new AtomicLong(),
         new RateLimit(settings.catchUpBytesPerSecond()),
-        new Semaphore(settings.movesAtOnce()),
+        new Semaphore(settings.maxConcurrentMoves()),
         new ConcurrentHashMap<>(),
         new AtomicLong(),
         new ConcurrentHashMap<>());
   }
 
-  boolean hasRoomFor(long bytes) {
+  boolean hasCapacityFor(long bytes) {
     return uncommitted.get() + bytes <= maxUncommitted;
   }
 }

@@ -5,19 +5,19 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.monitoring.LoadMeter;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.CopiesAt;
-import dev.ringo.replication.CopyFeeds;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.replication.Replicators;
 import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -28,28 +28,28 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
 /**
- * The effects of an {@link Ownership}, which has the rules: the links to the copies, and the {@link
- * ChunkService} that serves the chunk's clients.
+ * Carries out the decisions of an {@link Ownership}. Holds the links to the replicas, and the
+ * {@link ChunkService} that serves the chunk's clients.
  */
-final class OwnedChunk extends CopyFeeds {
+final class OwnedChunk extends Replicators {
 
   /** The idle time after which the owner of a closed chunk stops. */
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration CLOSED_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The number of owners of an open chunk after which one more stays twice as long when idle. */
-  private static final int FEW_OWNERS = 10;
+  /** Number of previous owners of an open chunk at which the idle timeout doubles. */
+  private static final int OWNERS_TO_DOUBLE_TIMEOUT = 10;
 
-  /** The longest idle time of an owner. Akka's timers take no more than 248 days. */
-  private static final Duration LONGEST = Duration.ofDays(100);
+  /** Maximum idle timeout. Akka's timers are limited to 248 days. */
+  private static final Duration MAX_IDLE_TIMEOUT = Duration.ofDays(100);
 
-  /** How often the time for a takeover doubles at most. */
-  private static final int MOST_DOUBLINGS = 3;
+  /** Maximum number of times that the takeover timeout doubles. */
+  private static final int MAX_DOUBLINGS = 3;
 
   private final ChunkInfo info;
   private final ChunkId id;
   private final Ownership ownership;
   private final ChunkContext chunk;
-  private final CopyPlacement placement;
+  private final ReplicaPlacement placement;
   private final ChunkService service;
   private final LongSupplier childIncarnations;
 
@@ -67,7 +67,7 @@ final class OwnedChunk extends CopyFeeds {
   /**
    * Claims a chunk, with all copies that were found.
    *
-   * @param lateClaims the number of claims before it that were {@link #wasTooSlow too slow}
+   * @param slowClaims the number of claims before it that were {@link #wasTooSlow too slow}
    * @param childIncarnations numbers the replica children across all ownerships of the entity
    */
   OwnedChunk(
@@ -75,18 +75,18 @@ final class OwnedChunk extends CopyFeeds {
       Takeover.Claimable found,
       OwnerSettings settings,
       NodeLimits limits,
-      int lateClaims,
+      int slowClaims,
       LongSupplier childIncarnations) {
     this.childIncarnations = childIncarnations;
     this.info = found.info();
     this.id = info.id();
-    this.ownership = new Ownership(found.epoch(), info, found.copies(), this);
+    this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
-    this.placement = new CopyPlacement(chunk);
+    this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
     // Two entities that compete for a chunk need different timeouts.
     Duration timeout =
-        settings.takeoverTimeout().multipliedBy(1L << Math.min(lateClaims, MOST_DOUBLINGS));
+        settings.takeoverTimeout().multipliedBy(1L << Math.min(slowClaims, MAX_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
     ownership.start(found.others(), found.mayForce());
@@ -104,7 +104,7 @@ final class OwnedChunk extends CopyFeeds {
 
   boolean serves() {
     return ownership.phase() == Ownership.Phase.SERVING
-        && (chunk.known().isLoaded() || ownership.isSealed());
+        && (chunk.deduplication().isLoaded() || ownership.isSealed());
   }
 
   /** Whether puts can be accepted or refused now, rather than wait. */
@@ -114,16 +114,18 @@ final class OwnedChunk extends CopyFeeds {
 
   /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
   boolean isStuck() {
-    return isLate() && !ownership.waitsForRoom();
+    return isLate() && !ownership.waitsForCapacity();
   }
 
-  /** Whether the time to start has run out although most copies can be reached. */
+  /** Whether the takeover timed out although a majority of the replicas is reachable. */
   boolean wasTooSlow() {
     Set<NodeId> reachable = chunk.view().membership().reachable();
     return ownership.phase() != Ownership.Phase.LOST
         && !serves()
         && isLate()
-        && ownership.copies().reachedByMajority(copy -> reachable.contains(copy.node()) ? 1 : 0)
+        && ownership
+                .replicas()
+                .reachedByMajority(replica -> reachable.contains(replica.node()) ? 1 : 0)
             > 0;
   }
 
@@ -134,30 +136,33 @@ final class OwnedChunk extends CopyFeeds {
           && now - progressNanos > chunk.settings().stalledAfter().toNanos();
     }
     boolean isReading = ownership.phase() == Ownership.Phase.SERVING;
-    long since = isReading ? chunk.known().waitsSinceNanos() : startedNanos;
+    long since = isReading ? chunk.deduplication().waitsSinceNanos() : startedNanos;
     return now - since > takeoverTimeout.toNanos();
   }
 
   /**
    * Returns the idle time after which the owner stops. Each owner leaves a run in the chunk's log,
-   * which all copies keep in memory: an open chunk that is used now and then gets an owner that
+   * which all replicas keep in memory: an open chunk that is used now and then gets an owner that
    * stays.
    */
   Duration idleAfter() {
-    long usual = chunk.settings().idleAfter().toMillis();
-    long longer = usual * (FEW_OWNERS + ownership.log().runs().size()) / FEW_OWNERS;
+    long base = chunk.settings().idleAfter().toMillis();
+    long longer =
+        base
+            * (OWNERS_TO_DOUBLE_TIMEOUT + ownership.log().runs().size())
+            / OWNERS_TO_DOUBLE_TIMEOUT;
     return Duration.ofMillis(
         ownership.isClosed()
-            ? Math.min(usual, SOON.toMillis())
-            : Math.min(longer, LONGEST.toMillis()));
+            ? Math.min(base, CLOSED_IDLE_TIMEOUT.toMillis())
+            : Math.min(longer, MAX_IDLE_TIMEOUT.toMillis()));
   }
 
-  /** Whether nothing is under way, and no client has read the chunk since the last call. */
+  /** Whether nothing is in flight, and no client has read the chunk since the last call. */
   boolean isIdle() {
     return !isWaiting() && !chunk.local().owned().wasRead(id);
   }
 
-  /** Whether clients wait for the owner, or the owner waits for copies. */
+  /** Whether clients wait for the owner, or the owner waits for replicas. */
   boolean isWaiting() {
     return !serves()
         || ownership.uncommittedBytes() > 0
@@ -179,7 +184,7 @@ final class OwnedChunk extends CopyFeeds {
     uncommitted = now;
   }
 
-  /** Takes the steps to end a full chunk that are possible now. */
+  /** Takes the steps to close a full chunk that are possible now. */
   void advance() {
     step(service::advance);
   }
@@ -187,19 +192,19 @@ final class OwnedChunk extends CopyFeeds {
   void tick() {
     service.tick();
     if (ownership.phase() == Ownership.Phase.SERVING) {
-      chunk.known().resume(chunk.holders(chunk.known().last()));
+      chunk.deduplication().resume(chunk.holders(chunk.deduplication().last()));
     }
     step(placement::tick);
   }
 
-  /** Handles a node's report that its copy is out of date or superfluous. */
-  void lookAfter(ChunkOwner.LookAfter ask) {
+  /** Handles a node's report that its replica is out of date or superfluous. */
+  void reconcile(ChunkOwner.Reconcile ask) {
     if (service.mayDrop(ask)) {
       drop(ask.replica());
     }
-    // The copy may follow another owner.
+    // The replica may follow another owner.
     if (ask.mustClose() && serves()) {
-      step(service::end);
+      step(service::seal);
     }
     step(placement::tick);
   }
@@ -210,18 +215,19 @@ final class OwnedChunk extends CopyFeeds {
         () -> {
           if (request instanceof CreateChunk create) {
             answer(create);
-          } else if (request instanceof AskForTable ask) {
+          } else if (request instanceof GetTableInfo ask) {
             ask.replyTo()
                 .tell(
-                    new AskForTable.TableFound(ask.request(), Optional.empty(), Optional.of(info)));
+                    new GetTableInfo.TableFound(
+                        ask.request(), Optional.empty(), Optional.of(info)));
           } else if (!service.serve(request)) {
             request.refuse(ReadStatus.NO_SUCH_DOMAIN, chunk.self());
           }
         });
   }
 
-  private int copies() {
-    return ownership.copies().members().size();
+  private int replicaCount() {
+    return ownership.replicas().members().size();
   }
 
   private void answer(CreateChunk create) {
@@ -231,22 +237,24 @@ final class OwnedChunk extends CopyFeeds {
             create.request(),
             same ? CreateStatus.CREATED : CreateStatus.EXISTS,
             chunk.self(),
-            copies(),
+            replicaCount(),
             same ? Optional.empty() : Optional.of(info));
     Catalog.get(chunk.actor().getSystem())
         .publishAndAwait(info, info.chunksAtLeast())
         .thenAccept(published -> create.replyTo().tell(reply));
   }
 
-  /** Closes the links. Waiting clients get no answer, as the fate of their entries is unknown. */
+  /**
+   * Closes the links. Waiting clients get no reply, because the outcome of their writes is unknown.
+   */
   void close() {
-    if (isWaiting() && chunk.local().copyOf(id).isPresent()) {
-      // An excused copy may lag without knowing it, so the periodic check has to wake the next
+    if (isWaiting() && chunk.local().replicaOf(id).isPresent()) {
+      // An excused replica may lag without knowing it, so the periodic check has to wake the next
       // owner.
-      chunk.local().doubted().add(id);
+      chunk.local().suspect().add(id);
     }
-    chunk.local().owned().hide(id);
-    placement.movesEnd();
+    chunk.local().owned().unpublish(id);
+    placement.onMovesFinished();
     stopChildren();
     service.close();
     countUncommitted(0);
@@ -254,46 +262,49 @@ final class OwnedChunk extends CopyFeeds {
 
   @Override
   protected Link startChild(Claim claim) {
-    ChildId child = new ChildId(claim.epoch(), claim.copy(), childIncarnations.getAsLong());
+    ChildId child = new ChildId(claim.epoch(), claim.replica(), childIncarnations.getAsLong());
     return new ReplicaLink(child, chunk, claim);
   }
 
   @Override
-  public void drop(ReplicaId copy) {
+  public void drop(ReplicaId replica) {
     chunk
         .view()
-        .tell(copy.node(), ReplicaHost.NAME, new ReplicaHost.DropCopy(copy, id, ownership.epoch()));
+        .tell(
+            replica.node(),
+            ReplicaHost.NAME,
+            new ReplicaHost.DropReplica(replica, id, ownership.epoch()));
   }
 
   @Override
   public void serving() {
     LoadMeter.get(chunk.actor().getSystem()).totals().takeovers().increment();
     if (!ownership.isSealed()) {
-      chunk.readKnown();
+      chunk.loadWindow();
     }
     service.serving();
     chunk
         .actor()
         .getLog()
         .debug("{} of {} is served, epoch {}", id, info.domain(), ownership.epoch());
-    CopiesAt list = ownership.copiesAt();
+    ReplicaSetAt list = ownership.replicaSetAt();
     if (list.forced().equals(list.position())) {
       chunk
           .actor()
           .getLog()
           .warn(
               "Forced recovery of chunk {} of {} ({}) from the {} remaining replicas: a"
-            + " majority was lost",
+                  + " majority was lost",
               info.number(),
               info.domain(),
               id,
-              copies());
+              replicaCount());
     }
   }
 
   @Override
-  public void show(OwnedLog log) {
-    chunk.local().owned().show(id, log);
+  public void publish(OwnedLog log) {
+    chunk.local().owned().publish(id, log);
   }
 
   @Override

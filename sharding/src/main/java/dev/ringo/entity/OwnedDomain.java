@@ -1,20 +1,20 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.entity.Acknowledgements.Goal;
+import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.entity.Acknowledgements.Goal;
-import dev.ringo.entity.AskForNodes.CopiesOn;
-import dev.ringo.replica.CopyReader;
-import dev.ringo.replica.CopyReader.Read;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.Read;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.KnownEntries;
+import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The service of a domain's chunk. A put waits until the copies have its entries. A get waits until
- * the copies have confirmed the ownership, and is then answered by one of them.
+ * The service of a domain's chunk. A put waits until the replicas have its entries. A get waits
+ * until the replicas have confirmed the ownership, and is then answered by one of them.
  */
 final class OwnedDomain implements ChunkService, Appender.Chunk {
 
@@ -37,7 +37,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final Acknowledgements reads;
   private final Sealing sealing;
   private final Appender appender;
-  private final ReturnedCopies returned;
+  private final ReturnedReplicas returned;
   private final ErasedKeys erasedKeys;
   private final EarlierIdempotencyKeys earlierKeys;
 
@@ -52,20 +52,22 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     this.reads = new Acknowledgements(chunk);
     this.sealing = new Sealing(chunk);
     this.appender =
-        new Appender(ownership, info.number() == 0, chunk.settings().known().keySeconds(), this);
-    this.returned = new ReturnedCopies(chunk, appender);
+        new Appender(
+            ownership, info.number() == 0, chunk.settings().deduplication().keySeconds(), this);
+    this.returned = new ReturnedReplicas(chunk, appender);
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
     this.earlierKeys = new EarlierIdempotencyKeys(chunk);
   }
 
   @Override
   public void serving() {
-    // After a start, a copy does not know yet what is committed.
+    // After a start, a replica does not know yet what is committed.
     chunk
         .local()
-        .copyOf(info.id())
+        .replicaOf(info.id())
         .ifPresent(
-            copy -> copy.stored().sortKeys(Math.min(ownership.committed(), copy.log().last())));
+            replica ->
+                replica.stored().sortKeys(Math.min(ownership.committed(), replica.log().last())));
     if (info.number() > 0 && !ownership.isSealed()) {
       ActorRef<OwnerMessage> self = chunk.actor().getSelf();
       earlierKeys
@@ -76,7 +78,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean isReadyForPuts() {
-    return chunk.isKnown() && !sealing.awaitsNext();
+    return chunk.ensureWindowLoaded() && !sealing.awaitsNext();
   }
 
   @Override
@@ -87,7 +89,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       read(get, get.upTo());
     } else if (request instanceof Read get) {
       reads.addRead(get, () -> read(get, ownership.committed()));
-    } else if (request instanceof AskForNodes ask) {
+    } else if (request instanceof GetReplicaNodes ask) {
       ask.replyTo().tell(nodes(ask));
     } else {
       return false;
@@ -134,49 +136,49 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   private void read(Read get, long upTo) {
-    // An answer that ends before the seal does not report later chunks.
+    // A reply that ends before the seal does not report later chunks.
     long chunks = ownership.isAllUpTo(upTo) ? sealing.chunks() : info.number() + 1;
-    List<ReplicaId> inReach = chunk.holders(upTo);
-    Optional<PublishedCopy> here =
+    List<ReplicaId> reachable = chunk.holders(upTo);
+    Optional<PublishedReplica> local =
         chunk
             .local()
             .inMemory(info.id())
-            .filter(copy -> !get.isOfKeys() && inReach.contains(copy.replica()));
-    if (here.isPresent()) {
-      Read read = get.by(here.get().replica(), upTo, chunks);
-      chunk.transport().tell(get.replyTo(), CopyReader.answer(here.get(), read, erasedKeys));
-    } else if (inReach.isEmpty()) {
+            .filter(replica -> !get.isKeyListing() && reachable.contains(replica.replica()));
+    if (local.isPresent()) {
+      Read read = get.by(local.get().replica(), upTo, chunks);
+      chunk.transport().tell(get.replyTo(), ReplicaReader.answer(local.get(), read, erasedKeys));
+    } else if (reachable.isEmpty()) {
       get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
     } else {
-      Optional<ReplicaId> intactHere =
+      Optional<ReplicaId> intactLocal =
           chunk
               .local()
-              .copyOf(info.id())
-              .filter(copy -> copy.entries().damagedPlaces() == 0)
-              .map(PublishedCopy::replica);
-      ReplicaId best = nearest(inReach, intactHere);
+              .replicaOf(info.id())
+              .filter(replica -> replica.entries().damageCount() == 0)
+              .map(PublishedReplica::replica);
+      ReplicaId best = nearest(reachable, intactLocal);
       chunk.ask(best, get.by(best, upTo, chunks));
     }
   }
 
   /**
-   * Returns the copy on this node if it is intact, otherwise a random one: the requested entry may
-   * be damaged in any of them.
+   * Returns the replica on this node if it is intact, otherwise a random one: the requested entry
+   * may be damaged in any of them.
    */
-  static ReplicaId nearest(List<ReplicaId> holders, Optional<ReplicaId> intactHere) {
-    return intactHere
+  static ReplicaId nearest(List<ReplicaId> holders, Optional<ReplicaId> intactLocal) {
+    return intactLocal
         .filter(holders::contains)
         .orElseGet(() -> holders.get(ThreadLocalRandom.current().nextInt(holders.size())));
   }
 
   @Override
-  public KnownEntries known() {
-    return chunk.known().get();
+  public DeduplicationWindow deduplicationWindow() {
+    return chunk.deduplication().get();
   }
 
   @Override
-  public PutStatus room(int bytes) {
-    if (!ownership.hasRoom()) {
+  public PutStatus admission(int bytes) {
+    if (!ownership.hasCapacity()) {
       return PutStatus.FULL;
     }
     return chunk.isBusy(bytes, puts.size()) ? PutStatus.BUSY : PutStatus.STORED;
@@ -189,7 +191,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public long now() {
-    return KnownEntriesLoader.elapsedSeconds();
+    return DeduplicationWindowLoader.elapsedSeconds();
   }
 
   @Override
@@ -202,12 +204,12 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return returned.isStored(entry);
   }
 
-  /** Returns the nodes of the copies in force, or a refusal while no chunk takes puts. */
-  private CopiesOn nodes(AskForNodes ask) {
-    List<NodeId> nodes = ownership.copies().members().stream().map(ReplicaId::node).toList();
+  /** Returns the nodes of the current replica set, or a refusal while no chunk accepts puts. */
+  private ReplicaNodes nodes(GetReplicaNodes ask) {
+    List<NodeId> nodes = ownership.replicas().members().stream().map(ReplicaId::node).toList();
     return sealing.awaitsNext()
-        ? new CopiesOn(ask.request(), Optional.of(PutStatus.UNAVAILABLE), List.of(), 0)
-        : new CopiesOn(ask.request(), Optional.empty(), nodes, sealing.chunks());
+        ? new ReplicaNodes(ask.request(), Optional.of(PutStatus.UNAVAILABLE), List.of(), 0)
+        : new ReplicaNodes(ask.request(), Optional.empty(), nodes, sealing.chunks());
   }
 
   @Override
@@ -216,7 +218,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public void end() {
+  public void seal() {
     ownership.seal();
     sealing.advance();
   }
@@ -238,15 +240,15 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public void tick() {
-    puts.forgetOld();
-    reads.forgetOld();
-    if (chunk.known().isLoaded()) {
+    puts.expireOld();
+    reads.expireOld();
+    if (chunk.deduplication().isLoaded()) {
       countKeys(appender.keys());
     }
   }
 
   @Override
-  public boolean mayDrop(ChunkOwner.LookAfter ask) {
+  public boolean mayDrop(ChunkOwner.Reconcile ask) {
     return returned.mayDrop(ask);
   }
 

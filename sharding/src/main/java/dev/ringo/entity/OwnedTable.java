@@ -1,23 +1,23 @@
 package dev.ringo.entity;
 
 import dev.ringo.entity.Acknowledgements.Goal;
-import dev.ringo.replica.CopyReader;
-import dev.ringo.replica.CopyReader.Read;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaHost.QuarantineReplica;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.Read;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableRequest;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.ReplicaHost.PutAside;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The service of a table's partition. A read waits until the copies have confirmed the ownership,
+ * The service of a table's partition. A read waits until the replicas have confirmed the ownership,
  * and is then answered by one of them.
  */
 final class OwnedTable implements ChunkService {
@@ -54,20 +54,23 @@ final class OwnedTable implements ChunkService {
       watch(watch);
     } else if (request instanceof TableRequest read) {
       reads.addRead(read, () -> answer(read));
-    } else if (request instanceof Read keys && keys.isOfKeys()) {
-      reads.addRead(keys, () -> pass(keys, (copy, upTo) -> keys.by(copy, upTo, 0)));
+    } else if (request instanceof Read keys && keys.isKeyListing()) {
+      reads.addRead(keys, () -> forward(keys, (replica, upTo) -> keys.by(replica, upTo, 0)));
     } else {
       return false;
     }
     return true;
   }
 
-  /** Waits for news. Without room, the request is dropped; the watcher will ask again. */
+  /**
+   * Waits for changes. If too many watchers are waiting, the request is dropped and the watcher
+   * retries.
+   */
   private void watch(TableWatchRequest watch) {
-    watchers.forgetOld();
+    watchers.expireOld();
     if (watchers.size() < chunk.settings().maxPending()) {
-      Goal news = new Goal(watch.from().nextNews(), false, 0);
-      watchers.add(watch.replyTo(), watch.request(), news, () -> pass(watch));
+      Goal nextChange = new Goal(watch.from().nextChangeIndex(), false, 0);
+      watchers.add(watch.replyTo(), watch.request(), nextChange, () -> forward(watch));
     }
   }
 
@@ -85,53 +88,59 @@ final class OwnedTable implements ChunkService {
 
   @Override
   public void tick() {
-    reads.forgetOld();
+    reads.expireOld();
     appender.tick();
   }
 
   /**
-   * Hands in nothing: two parts of a table that both went on alone cannot be merged. A copy of the
-   * other part is put aside, so that no takeover elects it and its node can take a copy of this
-   * log.
+   * Divergent logs of a table cannot be merged. A replica from the other side is quarantined, so
+   * that no takeover elects it and its node can hold a replica of this log.
    */
   @Override
-  public boolean mayDrop(ChunkOwner.LookAfter ask) {
-    ReplicaId copy = ask.replica();
-    boolean mayDrop = ownership.mayDrop(copy, ask.promised(), ask.log(), ask.forced(), () -> false);
-    if (ownership.isRival(copy, ask.log())) {
-      PutAside.Rival rival = new PutAside.Rival(copy, chunk.info(), ownership.epoch());
+  public boolean mayDrop(ChunkOwner.Reconcile ask) {
+    ReplicaId replica = ask.replica();
+    boolean mayDrop =
+        ownership.mayDrop(replica, ask.promised(), ask.log(), ask.forced(), () -> false);
+    if (ownership.isConflictingCreation(replica, ask.log())) {
+      QuarantineReplica.Conflict rival =
+          new QuarantineReplica.Conflict(replica, chunk.info(), ownership.epoch());
       chunk
           .view()
-          .tell(copy.node(), ReplicaHost.NAME, new PutAside(ask.chunk(), Optional.of(rival)));
+          .tell(
+              replica.node(),
+              ReplicaHost.NAME,
+              new QuarantineReplica(ask.chunk(), Optional.of(rival)));
     }
     return mayDrop;
   }
 
-  /** Answers a read: at once from a copy on this node, as the values of keys are in memory. */
+  /**
+   * Answers a read: immediately from a replica on this node, as the values of keys are in memory.
+   */
   private void answer(TableRequest request) {
     long upTo = ownership.committed();
-    Optional<PublishedCopy> here = chunk.tableHere(upTo);
-    if (request instanceof TableReadRequest read && here.isPresent()) {
-      PublishedCopy copy = here.get();
-      chunk.transport().tell(read.replyTo(), read.by(copy.replica(), upTo).answer(copy));
+    Optional<PublishedReplica> local = chunk.localTable(upTo);
+    if (request instanceof TableReadRequest read && local.isPresent()) {
+      PublishedReplica replica = local.get();
+      chunk.transport().tell(read.replyTo(), read.by(replica.replica(), upTo).answer(replica));
     } else {
-      pass(request);
+      forward(request);
     }
   }
 
-  /** Passes a request to a copy with all committed entries, if possible the one on this node. */
-  private void pass(TableRequest request) {
-    pass(request, request::by);
+  /** Passes a request to a replica with all committed entries, if possible the one on this node. */
+  private void forward(TableRequest request) {
+    forward(request, request::by);
   }
 
-  private void pass(Request request, BiFunction<ReplicaId, Long, CopyReader.Command> by) {
+  private void forward(Request request, BiFunction<ReplicaId, Long, ReplicaReader.Command> by) {
     long upTo = ownership.committed();
     chunk
-        .tableHere(upTo)
-        .map(PublishedCopy::replica)
+        .localTable(upTo)
+        .map(PublishedReplica::replica)
         .or(() -> chunk.anyHolder(upTo))
         .ifPresentOrElse(
-            copy -> chunk.ask(copy, by.apply(copy, upTo)),
+            replica -> chunk.ask(replica, by.apply(replica, upTo)),
             () -> request.refuse(ReadStatus.UNAVAILABLE, chunk.self()));
   }
 }

@@ -3,9 +3,9 @@ package dev.ringo.entity;
 import com.typesafe.config.Config;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.CopyFeed;
-import dev.ringo.replication.KnownEntries;
-import dev.ringo.replication.KnownKeys;
+import dev.ringo.replication.DeduplicationWindow;
+import dev.ringo.replication.IdempotencyKeyIndex;
+import dev.ringo.replication.Replicator;
 import java.time.Duration;
 
 /**
@@ -19,25 +19,25 @@ public record OwnerSettings(
     long maxUncommittedBytesOfNode,
     int maxPending,
     Duration idleAfter,
-    KnownEntries.Limits known,
-    int knownOfTables,
-    CopyFeed.Limits feed,
+    DeduplicationWindow.Limits deduplication,
+    int tableWindowEntries,
+    Replicator.Limits replicator,
     Duration resendAfter,
     Duration takeoverTimeout,
     Duration stalledAfter,
-    Duration answerWithin,
-    Keeping keeping,
+    Duration replyTimeout,
+    Reconciliation reconciliation,
     long catchUpBytesPerSecond,
-    int movesAtOnce,
-    int lookAfterPerSecond,
-    int rebalanceAtOnce) {
+    int maxConcurrentMoves,
+    int reconcilesPerSecond,
+    int maxConcurrentRebalances) {
 
   /**
-   * The time limits of an owner for its copies.
+   * Timeouts for replica reconciliation.
    *
-   * @param onDisk whether copies outlive their processes
+   * @param onDisk whether replicas outlive their processes
    */
-  record Keeping(
+  record Reconciliation(
       Duration replaceAfter,
       Duration forcedRecoveryAfter,
       Duration stragglerAfter,
@@ -64,19 +64,19 @@ public record OwnerSettings(
         domain.getBytes("max-uncommitted-bytes-per-node"),
         domain.getInt("max-pending"),
         domain.getDuration("passivate-after"),
-        new KnownEntries.Limits(
+        new DeduplicationWindow.Limits(
             domain.getInt("deduplication-window"),
             (int) Math.min(domain.getInt("idempotency-keys"), keysInHeap()),
             domain.getDuration("idempotency-period").toSeconds()),
         section.atLeastOne("table.deduplication-window"),
-        new CopyFeed.Limits(
+        new Replicator.Limits(
             replication.getBytes("batch-bytes").intValue(),
             replication.getBytes("queue-bytes").intValue()),
         replication.getDuration("resend-after"),
         replication.getDuration("takeover-timeout"),
         replication.getDuration("stall-timeout"),
         replication.getDuration("owner-wait-timeout"),
-        new Keeping(
+        new Reconciliation(
             replication.getDuration("replace-after"),
             replication.getDuration("forced-recovery-after"),
             replication.getDuration("max-replica-lag"),
@@ -87,18 +87,19 @@ public record OwnerSettings(
         section.atLeastOne("domain.rebalance-parallelism"));
   }
 
-  /** Returns the number of idempotency keys for which a fifth of the heap has room. */
+  /** Returns the number of idempotency keys that fit into a fifth of the heap. */
   private static long keysInHeap() {
-    return Runtime.getRuntime().maxMemory() / 5 / KnownKeys.BYTES;
+    return Runtime.getRuntime().maxMemory() / 5 / IdempotencyKeyIndex.BYTES;
   }
 
   /**
-   * Returns the limits for the entries that an owner knows. All partitions of a table are open, so
-   * each of them knows fewer.
+   * Returns the limits of the deduplication window. All partitions of a table are open, so each has
+   * a smaller window.
    */
-  KnownEntries.Limits knownOf(ChunkInfo info) {
+  DeduplicationWindow.Limits deduplicationOf(ChunkInfo info) {
     return info.isTable()
-        ? new KnownEntries.Limits(knownOfTables, known.keys(), known.keySeconds())
-        : known;
+        ? new DeduplicationWindow.Limits(
+            tableWindowEntries, deduplication.keys(), deduplication.keySeconds())
+        : deduplication;
   }
 }

@@ -10,13 +10,13 @@ import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.replica.BackgroundTask;
+import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.ForChunk;
 import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.OwnerMessage;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.Ring;
 import dev.ringo.rpc.DataMessage;
@@ -24,15 +24,15 @@ import dev.ringo.rpc.DataTransport;
 import java.time.Duration;
 
 /**
- * The access to the sharded owners of the cluster. A node that stores copies also runs owners; any
- * other member only sends requests to them.
+ * Entry point to the sharded owners of the cluster. A node that stores replicas also runs owners;
+ * any other member only sends requests to them.
  */
 public final class Owners implements Extension {
 
   private static final ExtensionId<Owners> ID = new OnePerSystem<>(Owners::new);
 
-  /** The period of the checks; the {@link PeriodicCopyCheck}'s limit is for one second, too. */
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  /** The period of the checks; the {@link PeriodicReplicaCheck}'s limit is for one second, too. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   static final String REGION = "sharding/" + ChunkOwner.TYPE_KEY.name();
 
@@ -57,16 +57,17 @@ public final class Owners implements Extension {
             .withAllocationStrategy(
                 new RingAllocation(
                     view,
-                    Contact.get(system),
+                    Connectivity.get(system),
                     Cluster.get(system).selfMember().address(),
-                    settings.rebalanceAtOnce()));
+                    settings.maxConcurrentRebalances()));
     region = ClusterSharding.get(system).init(entity);
     transport = DataTransport.get(system);
     if (view.self().isPresent()) {
-      PeriodicCopyCheck check =
-          new PeriodicCopyCheck(system, settings.lookAfterPerSecond(), region::tell);
-      BackgroundTask.repeat(system, "ringo-copy-check", LOOK, check::look);
-      BackgroundTask.repeat(system, "ringo-start-check", LOOK, new StartCheck(system)::look);
+      PeriodicReplicaCheck check =
+          new PeriodicReplicaCheck(system, settings.reconcilesPerSecond(), region::tell);
+      BackgroundTask.repeat(system, "ringo-copy-check", CHECK_INTERVAL, check::check);
+      BackgroundTask.repeat(
+          system, "ringo-start-check", CHECK_INTERVAL, new StartCheck(system)::check);
     }
   }
 

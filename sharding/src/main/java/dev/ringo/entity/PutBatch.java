@@ -1,8 +1,8 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
@@ -11,8 +11,8 @@ import dev.ringo.rpc.DataMessage;
 /**
  * A request to append entries.
  *
- * @param all whether to answer only when all copies have the entries
- * @param entries whole entries, as frames
+ * @param all whether to reply only when all replicas have the entries
+ * @param entries complete entries, as frames
  */
 public record PutBatch(
     long request,

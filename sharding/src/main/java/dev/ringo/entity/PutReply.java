@@ -1,18 +1,18 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.Reply;
 
 /**
- * The answer to a {@link PutBatch}.
+ * The reply to a {@link PutBatch}.
  *
  * @param statuses of the entries in order; a single one stands for all
  * @param ids that the entries are stored under: where an idempotency key was known, the earlier id
  * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
- * @param chunks least number of chunks of the domain
+ * @param chunks lower bound on the domain's chunk count
  */
 public record PutReply(
     long request,
@@ -32,7 +32,7 @@ public record PutReply(
   static PutStatus refused(ReadStatus why) {
     return switch (why) {
       case BUSY -> PutStatus.BUSY;
-      case NO_COPY -> PutStatus.NO_COPY;
+      case NO_REPLICA -> PutStatus.NO_REPLICA;
       case NO_SUCH_DOMAIN -> PutStatus.NO_SUCH_DOMAIN;
       case UNAVAILABLE, OK, DAMAGED, UNSORTED -> PutStatus.UNAVAILABLE;
     };

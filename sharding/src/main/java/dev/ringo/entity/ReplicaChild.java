@@ -9,23 +9,23 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.Replica;
 import dev.ringo.entity.ChunkOwner.ChildReport;
-import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
-import dev.ringo.replication.CopyFeed;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Replicator;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.ReplicaHost;
 import dev.ringo.rpc.DataTransport;
 import java.time.Duration;
 
 /**
  * The child of a {@link ChunkOwner} for one replica and one epoch. It accepts the owner's immutable
  * appends, replicates them to the replica's node, retries lost requests and reports progress. Its
- * {@link CopyFeed} decides what to send. It shares no mutable state with its parent.
+ * {@link Replicator} decides what to send. It shares no mutable state with its parent.
  *
  * <p>A child that fails is stopped rather than restarted, because its queue cannot be rebuilt. The
  * parent watches it, and recovers by claiming a new epoch with new children.
@@ -42,9 +42,9 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   private record AppendReplied(Replica.AppendReply response) implements Message {}
 
-  private record ConfirmReplied(CopyReader.EpochConfirmed response) implements Message {}
+  private record ConfirmReplied(ReplicaReader.EpochConfirmed response) implements Message {}
 
-  private record FetchReplied(CopyReader.Fetched response) implements Message {}
+  private record FetchReplied(ReplicaReader.Fetched response) implements Message {}
 
   private record ReplicaTerminated() implements Message {}
 
@@ -58,15 +58,15 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private final ChildId id;
   private final ChunkId chunk;
   private final ActorRef<ChildReport> owner;
-  private final CopyFeed replicator;
+  private final Replicator replicator;
   private final TimerScheduler<Message> timers;
   private final Duration retryInterval;
   private final ClusterView view;
   private final DataTransport transport;
   private final ActorRef<Replica.ClaimReply> claimAdapter;
   private final ActorRef<Replica.AppendReply> appendAdapter;
-  private final ActorRef<CopyReader.EpochConfirmed> confirmAdapter;
-  private final ActorRef<CopyReader.Fetched> fetchAdapter;
+  private final ActorRef<ReplicaReader.EpochConfirmed> confirmAdapter;
+  private final ActorRef<ReplicaReader.Fetched> fetchAdapter;
 
   /** The persistent actor that stores the appends; null until the claim is granted. */
   private ActorRef<Replica.Append> replicaActor;
@@ -90,9 +90,10 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
     transport = DataTransport.get(context.getSystem());
     claimAdapter = context.messageAdapter(Replica.ClaimReply.class, ClaimReplied::new);
     appendAdapter = context.messageAdapter(Replica.AppendReply.class, AppendReplied::new);
-    confirmAdapter = context.messageAdapter(CopyReader.EpochConfirmed.class, ConfirmReplied::new);
-    fetchAdapter = context.messageAdapter(CopyReader.Fetched.class, FetchReplied::new);
-    replicator = new CopyFeed(claim, settings.feed(), this);
+    confirmAdapter =
+        context.messageAdapter(ReplicaReader.EpochConfirmed.class, ConfirmReplied::new);
+    fetchAdapter = context.messageAdapter(ReplicaReader.Fetched.class, FetchReplied::new);
+    replicator = new Replicator(claim, settings.replicator(), this);
   }
 
   static Behavior<Message> create(
@@ -211,7 +212,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   }
 
   @Override
-  public CopyFeed replicator() {
+  public Replicator replicator() {
     return replicator;
   }
 
@@ -223,7 +224,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   @Override
   public void claim(Protocol.Claim claim) {
     view.tell(
-        id.replica().node(), ReplicaHost.NAME, new ReplicaHost.ClaimCopy(claim, claimAdapter));
+        id.replica().node(), ReplicaHost.NAME, new ReplicaHost.ClaimReplica(claim, claimAdapter));
   }
 
   @Override
@@ -233,20 +234,20 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   @Override
   public void confirm(Protocol.Confirm confirm) {
-    CopyReader.Command request =
-        new CopyReader.ConfirmEpoch(id.replica(), chunk, confirm, confirmAdapter);
-    view.<CopyReader.Command>actorOn(id.replica().node(), CopyReader.NAME)
+    ReplicaReader.Command request =
+        new ReplicaReader.ConfirmEpoch(id.replica(), chunk, confirm, confirmAdapter);
+    view.<ReplicaReader.Command>actorOn(id.replica().node(), ReplicaReader.NAME)
         .ifPresent(reader -> transport.tell(reader, request));
   }
 
   @Override
   public void sendFetch(ChildProtocol.FetchEntries fetch) {
-    ReplicaId source = fetch.source().copy();
+    ReplicaId source = fetch.source().replica();
     long from = fetch.from();
     view.tell(
         source.node(),
-        CopyReader.NAME,
-        new CopyReader.Fetch(
+        ReplicaReader.NAME,
+        new ReplicaReader.Fetch(
             source, chunk, from, fetch.source().upTo(), fetch.liveUpTo(), from, fetchAdapter));
   }
 }

@@ -5,11 +5,11 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.OwnerMessage;
-import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.ChildProtocol;
-import dev.ringo.replication.CopyFeeds;
+import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol;
+import dev.ringo.replication.Replicators;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 
@@ -18,12 +18,12 @@ import java.time.Duration;
  * and throttles its catch-up traffic. A replica that puts are waiting for is exempt from the node's
  * rate limit. Confined to the owner's actor.
  */
-final class ReplicaLink extends CopyFeeds.Link {
+final class ReplicaLink extends Replicators.Link {
   private static final Duration THROTTLE = Duration.ofMillis(20);
-  private static final Duration AWAIT_TURN = Duration.ofMillis(200);
+  private static final Duration PERMIT_BACKOFF = Duration.ofMillis(200);
 
-  /** The part of a node's memory for copies that the fills from one other node may take: 1/8. */
-  private static final int FILLING_NODES = 8;
+  /** Catch-ups from one node may use 1/8 of the target node's replica memory. */
+  private static final int CATCH_UP_SOURCES = 8;
 
   private final ChunkContext chunk;
   private final ChunkId id;
@@ -34,11 +34,11 @@ final class ReplicaLink extends CopyFeeds.Link {
   /** The timer that repeats a throttled fetch. */
   private Cancellable fetchRetry = Cancellable.alreadyCancelled();
 
-  /** Whether the last fetch was outside the budget. */
-  private boolean isFree;
+  /** Whether the last fetch was exempt from the budget. */
+  private boolean isExempt;
 
-  /** The first entry of the last fetch, while the copy is filled in its turn; otherwise 0. */
-  private long fillsFrom;
+  /** The first entry of the last fetch, while the replica holds a catch-up permit; otherwise 0. */
+  private long catchUpFrom;
 
   ReplicaLink(ChildId childId, ChunkContext chunk, Protocol.Claim claim) {
     super(childId);
@@ -60,7 +60,7 @@ final class ReplicaLink extends CopyFeeds.Link {
 
   @Override
   protected void stopChild() {
-    endTurn();
+    releasePermit();
     fetchRetry.cancel();
     actor.unwatch(child);
     actor.stop(child);
@@ -69,10 +69,11 @@ final class ReplicaLink extends CopyFeeds.Link {
   @Override
   protected void onMatched(long index, boolean full) {
     if (index >= ownership.log().last()) {
-      endTurn();
-    } else if (fillsFrom > 0 && full) {
-      // The turn lasts while the copy waits for room, as further chunks would only wait too.
-      turns().advance(id, ownership.log().last(), System.nanoTime());
+      releasePermit();
+    } else if (catchUpFrom > 0 && full) {
+      // Keep the permit while the replica waits for capacity, as further chunks would only wait
+      // too.
+      permits().advance(id, ownership.log().last(), System.nanoTime());
     }
   }
 
@@ -82,16 +83,17 @@ final class ReplicaLink extends CopyFeeds.Link {
     RateLimit catchUp = chunk.limits().catchUp();
     long now = System.nanoTime();
     boolean isNeeded = ownership.isNeeded(replica());
-    boolean hasTurn = takeTurn(from, now);
-    if (!hasTurn || (!isNeeded && catchUp.pause(now) > 0)) {
+    boolean hasPermit = acquirePermit(from, now);
+    if (!hasPermit || (!isNeeded && catchUp.waitSeconds(now) > 0)) {
       OwnerMessage retry =
           new ChunkOwner.ChildReport(childId(), new ChildProtocol.EntriesMissing(from));
-      fetchRetry = actor.scheduleOnce(hasTurn ? THROTTLE : AWAIT_TURN, actor.getSelf(), retry);
+      fetchRetry =
+          actor.scheduleOnce(hasPermit ? THROTTLE : PERMIT_BACKOFF, actor.getSelf(), retry);
       return false;
     }
-    isFree = isNeeded;
-    if (!isFree) {
-      catchUp.use(chunk.settings().feed().batchBytes(), now);
+    isExempt = isNeeded;
+    if (!isExempt) {
+      catchUp.consume(chunk.settings().replicator().batchBytes(), now);
     }
     return true;
   }
@@ -99,37 +101,45 @@ final class ReplicaLink extends CopyFeeds.Link {
   /** Refunds the unused part of the bytes that were reserved for the fetch. */
   @Override
   protected void onFetched(long bytes) {
-    if (!isFree) {
-      chunk.limits().catchUp().use(bytes - chunk.settings().feed().batchBytes(), System.nanoTime());
+    if (!isExempt) {
+      chunk
+          .limits()
+          .catchUp()
+          .consume(bytes - chunk.settings().replicator().batchBytes(), System.nanoTime());
     }
   }
 
   /**
-   * Only new copies of closed chunks take turns: no client waits for them, and they come to an end.
+   * Only new replicas of closed chunks need a permit: no client waits for them, and their logs are
+   * finite.
    */
-  private boolean takeTurn(long from, long now) {
-    boolean isResent = from == fillsFrom;
+  private boolean acquirePermit(long from, long now) {
+    boolean isResent = from == catchUpFrom;
     if (isResent || !ownership.isClosed() || !ownership.learners().containsKey(replica())) {
       return true;
     }
     long entries = ownership.log().last();
     if (from > 1) {
-      turns().advance(id, entries, now);
-    } else if (!turns().begin(id, entries, chunk.local().mostEntries() / FILLING_NODES, now)) {
+      permits().advance(id, entries, now);
+    } else if (!permits()
+        .tryAcquire(id, entries, chunk.local().maxEntries() / CATCH_UP_SOURCES, now)) {
       return false;
     }
-    fillsFrom = from;
+    catchUpFrom = from;
     return true;
   }
 
-  private void endTurn() {
-    if (fillsFrom > 0) {
-      fillsFrom = 0;
-      turns().end(id);
+  private void releasePermit() {
+    if (catchUpFrom > 0) {
+      catchUpFrom = 0;
+      permits().release(id);
     }
   }
 
-  private FillTurns turns() {
-    return chunk.limits().fills().computeIfAbsent(replica().node(), node -> new FillTurns());
+  private CatchUpPermits permits() {
+    return chunk
+        .limits()
+        .catchUpPermits()
+        .computeIfAbsent(replica().node(), node -> new CatchUpPermits());
   }
 }

@@ -5,7 +5,7 @@ import akka.actor.Address;
 import akka.cluster.UniqueAddress;
 import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.Membership;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -23,30 +23,31 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The allocation of each shard to the node that owns it on the ring. When the ring changes, shards
- * move, a few at a time. Runs with the shard coordinator.
+ * Allocates each shard to the node that owns it on the ring. When the ring changes, shards move, a
+ * few at a time. Runs with the shard coordinator.
  */
 final class RingAllocation extends AbstractShardAllocationStrategy {
 
   /** The time in which all nodes must answer before a move: a slow node would delay it. */
-  static final Duration QUICK = Duration.ofMillis(500);
+  static final Duration MAX_PING_AGE = Duration.ofMillis(500);
 
   /** The time after which a shard without a new region does not count as moving any more. */
-  private static final Duration LOST = Duration.ofSeconds(5);
+  private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClusterView view;
-  private final Contact contact;
+  private final Connectivity connectivity;
   private final Address self;
-  private final int mostAtOnce;
+  private final int maxConcurrentMoves;
 
   /** The shards that are between two regions, and the time when they left the old one. */
   private final Map<String, Long> moving = new HashMap<>();
 
-  RingAllocation(ClusterView view, Contact contact, Address self, int mostAtOnce) {
+  RingAllocation(
+      ClusterView view, Connectivity connectivity, Address self, int maxConcurrentMoves) {
     this.view = view;
-    this.contact = contact;
+    this.connectivity = connectivity;
     this.self = self;
-    this.mostAtOnce = mostAtOnce;
+    this.maxConcurrentMoves = maxConcurrentMoves;
   }
 
   @Override
@@ -54,7 +55,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
     return Future.successful(
         wanted(shardId, view.membership(), byAddress(current.keySet()))
-            .orElseGet(() -> leastLoaded(current)));
+            .orElseGet(() -> minLoaded(current)));
   }
 
   private static Optional<ActorRef> wanted(
@@ -76,7 +77,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     return address.hasLocalScope() ? self : address;
   }
 
-  private static ActorRef leastLoaded(Map<ActorRef, IndexedSeq<String>> regions) {
+  private static ActorRef minLoaded(Map<ActorRef, IndexedSeq<String>> regions) {
     return regions.entrySet().stream()
         .min(Comparator.comparingInt(entry -> entry.getValue().size()))
         .orElseThrow()
@@ -87,9 +88,9 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
     forgetMoved(current);
-    Set<String> underWay = new HashSet<>(inProgress);
-    underWay.addAll(moving.keySet());
-    int free = mostAtOnce - underWay.size();
+    Set<String> inFlight = new HashSet<>(inProgress);
+    inFlight.addAll(moving.keySet());
+    int free = maxConcurrentMoves - inFlight.size();
     Membership membership = view.membership();
     Map<Address, ActorRef> regions = byAddress(current.keySet());
     if (free <= 0 || !membership.isStable() || !areAllOfMembers(regions.keySet(), membership)) {
@@ -100,7 +101,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
         .map(node -> regions.get(membership.addresses().get(node).address()))
         .filter(Objects::nonNull)
         .forEach(staying::add);
-    // Shards of nodes that leave move at once. Other shards wait until new nodes have settled.
+    // Shards of leaving nodes move immediately. Other shards wait until new nodes have settled.
     Set<String> moves =
         current.entrySet().stream()
             .sorted(Comparator.comparing(entry -> staying.contains(entry.getKey())))
@@ -108,7 +109,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
             .flatMap(
                 entry ->
                     CollectionConverters.asJava(entry.getValue()).stream()
-                        .filter(shard -> !underWay.contains(shard))
+                        .filter(shard -> !inFlight.contains(shard))
                         .filter(
                             shard ->
                                 wanted(shard, membership, regions)
@@ -116,7 +117,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
                                     .isPresent()))
             .limit(free)
             .collect(Collectors.toSet());
-    if (moves.isEmpty() || !contact.withAll(QUICK)) {
+    if (moves.isEmpty() || !connectivity.reachesAll(MAX_PING_AGE)) {
       return Future.successful(Set.of());
     }
     moves.forEach(shard -> moving.put(shard, System.nanoTime()));
@@ -125,7 +126,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
 
   /**
    * Forgets the shards that have arrived. The coordinator counts a shard as moved as soon as its
-   * old region has given it up, so by its count too many could be without a region at a time.
+   * old region has handed it off, so by its count too many could be without a region at a time.
    */
   private void forgetMoved(Map<ActorRef, IndexedSeq<String>> current) {
     Map<Address, ActorRef> regions = byAddress(current.keySet());
@@ -135,7 +136,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
         .entrySet()
         .removeIf(
             move ->
-                now - move.getValue() > LOST.toNanos()
+                now - move.getValue() > MOVE_TIMEOUT.toNanos()
                     || wanted(move.getKey(), membership, regions)
                         .filter(region -> current.get(region).contains(move.getKey()))
                         .isPresent());

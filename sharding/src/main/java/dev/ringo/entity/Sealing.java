@@ -11,19 +11,19 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The end of an owner's chunk: seals it when it is full, and has the next chunk created.
+ * Rolls over an owner's chunk: seals it when it is full, and has the next chunk created.
  *
  * <pre>
  *   open ──full──> sealed ──committed──> next chunk created ──recorded in the log──> closed
  * </pre>
  *
- * So a next chunk exists only if this one takes no more data, and writers are sent there only once
- * the log records it. An owner that finds the record never creates the next chunk again: its copies
- * may only be out of reach.
+ * So a next chunk exists only if this one accepts no more data, and writers are sent there only
+ * once the log records it. An owner that finds the record never creates the next chunk again: its
+ * replicas may only be unreachable.
  */
 final class Sealing {
 
-  private static final Duration ASK_AGAIN = Duration.ofMillis(300);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
 
   private final ChunkContext chunk;
   private final ChunkInfo info;
@@ -36,7 +36,7 @@ final class Sealing {
 
   private long askNanos = System.nanoTime();
 
-  /** A random number, so that answers to an earlier ownership of this entity are ignored. */
+  /** A random number, so that replies to an earlier ownership of this entity are ignored. */
   private final long request = ThreadLocalRandom.current().nextLong();
 
   Sealing(ChunkContext chunk) {
@@ -44,12 +44,13 @@ final class Sealing {
     this.info = chunk.info();
     this.ownership = chunk.ownership();
     this.catalog = Catalog.get(chunk.actor().getSystem());
-    this.onCreated = chunk.onAnswer(CreateReply.class, this::created);
+    this.onCreated = chunk.onReply(CreateReply.class, this::created);
   }
 
   void appended(long more) {
     appended += more;
-    // A next chunk exists, so this one was sealed: the seal was lost with most copies.
+    // A next chunk exists, so this one was sealed: the seal was lost with a majority of the
+    // replicas.
     if (!ownership.isSealed() && isListed()) {
       ownership.seal();
     }
@@ -58,15 +59,15 @@ final class Sealing {
 
   /** Takes the next step. Must be called after commits and periodically, while the owner serves. */
   void advance() {
-    long most = catalog.rules(info.domain()).chunkBytes(chunk.settings().chunkBytes());
-    if (!ownership.isSealed() && chunk.known().bytes() + appended >= most) {
+    long max = catalog.policy(info.domain()).chunkBytes(chunk.settings().chunkBytes());
+    if (!ownership.isSealed() && chunk.deduplication().bytes() + appended >= max) {
       ownership.seal();
     }
     if (ownership.isSealCommitted() && !ownership.hasNext()) {
       if (isListed()) {
         ownership.next();
       } else if (System.nanoTime() - askNanos >= 0) {
-        askNanos = System.nanoTime() + ASK_AGAIN.toNanos();
+        askNanos = System.nanoTime() + RETRY_BACKOFF.toNanos();
         chunk
             .actor()
             .getLog()
@@ -83,17 +84,17 @@ final class Sealing {
         .isPresent();
   }
 
-  /** Returns the next chunk, with the same creation number: a repeated request creates no other. */
+  /** Returns the next chunk. It has the same creation id, which makes the request idempotent. */
   private ChunkInfo next() {
     return info.at(info.number() + 1);
   }
 
-  /** Records that the next chunk exists. After any other answer, the request is repeated. */
+  /** Records that the next chunk exists. After any other reply, the request is retried. */
   private void created(CreateReply reply) {
     boolean isTable = reply.existing().filter(ChunkInfo::isTable).isPresent();
-    boolean isThere =
+    boolean exists =
         reply.request() == request && reply.status() != CreateStatus.UNAVAILABLE && !isTable;
-    if (isThere && ownership.isSealCommitted()) {
+    if (exists && ownership.isSealCommitted()) {
       ownership.next();
     }
   }
@@ -103,7 +104,7 @@ final class Sealing {
     return ownership.isSealed() && !ownership.isClosed();
   }
 
-  /** Returns the least number of chunks that the domain has. */
+  /** Returns a lower bound on the domain's chunk count. */
   long chunks() {
     if (!ownership.isClosed()) {
       return info.number() + 1;

@@ -2,12 +2,12 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.ReplicaHost.CopyList;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,38 +17,41 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The comparison of this node's copies with those of the other nodes, after a start. The node's
- * directory may come from a backup or a snapshot of its machine: then its copies lack entries that
- * they acknowledged, which no owner would notice. Or the others went on without this node, and its
- * copies may hold entries that no other copy has. In both cases, the {@link PeriodicCopyCheck}
- * wakes the owners. A node with longer copies is asked again until the copies here have reached
- * them: their last entries may never be committed, and then they are cut off.
+ * Compares this node's replicas with those of the other nodes at startup. The node's directory may
+ * come from a backup or a snapshot of its machine: then its replicas are missing entries that they
+ * acknowledged, which no owner would notice. Or the others continued without this node, and its
+ * replicas may hold entries that no other replica has. In both cases, the {@link
+ * PeriodicReplicaCheck} wakes the owners. A node with longer replicas is asked again until the
+ * local replicas have caught up: their last entries may never be committed, and then they are
+ * truncated.
  *
- * <p>One thread at a time, which is blocked until the other nodes have answered.
+ * <p>Not thread-safe. Blocks until the other nodes have replied.
  */
 final class StartCheck {
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The number of calls of {@link #look} after which nodes with longer copies are asked again. */
-  private static final int AGAIN_AFTER = 5;
+  /**
+   * The number of calls of {@link #check} after which nodes with longer replicas are asked again.
+   */
+  private static final int RECHECK_EVERY = 5;
 
   private final ClusterView view;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final Set<NodeId> checked = new HashSet<>();
 
-  /** Whether all copies of this node were read from the disk. */
+  /** Whether all replicas of this node were read from the disk. */
   private boolean isRead;
 
-  private long looks;
+  private long checks;
 
   StartCheck(ActorSystem<?> system) {
     view = ClusterView.get(system);
-    local = LocalCopies.get(system);
+    local = LocalReplicaInventory.get(system);
   }
 
   /** Asks the nodes that have not answered yet. Must be called periodically, as others may join. */
-  void look() {
+  void check() {
     NodeId self = view.self().orElseThrow().id();
     Set<NodeId> onRing = view.membership().ring().hosts().keySet();
     isRead = isRead || (onRing.contains(self) && areAllRead(self));
@@ -58,13 +61,13 @@ final class StartCheck {
               .filter(node -> !node.equals(self))
               .filter(view.membership().reachable()::contains)
               .toList();
-      if (++looks % AGAIN_AFTER == 0) {
-        doubtLonger(others);
+      if (++checks % RECHECK_EVERY == 0) {
+        recheckLonger(others);
       }
       others.stream()
           .filter(
               node ->
-                  !checked.contains(node) && isCompared(node, Optional.empty(), new HashMap<>()))
+                  !checked.contains(node) && compareWith(node, Optional.empty(), new HashMap<>()))
           .forEach(checked::add);
       if (checked.containsAll(others)) {
         local.newer().areAllCompared();
@@ -72,51 +75,58 @@ final class StartCheck {
     }
   }
 
-  /** Lets nodes with longer copies be asked again; forgets these copies while a node is away. */
-  private void doubtLonger(List<NodeId> reachable) {
+  /**
+   * Schedules another check of nodes with longer replicas, and forgets those of unreachable nodes.
+   */
+  private void recheckLonger(List<NodeId> reachable) {
     checked.removeIf(local.longer()::areOn);
-    local.longer().keepOnly(reachable);
+    local.longer().retainOnly(reachable);
   }
 
   private boolean areAllRead(NodeId self) {
     return view.<ReplicaHost.Command, Boolean>await(
-            self, ReplicaHost.NAME, ReplicaHost.AreAllRead::new, REPLY_TIMEOUT)
+            self, ReplicaHost.NAME, ReplicaHost.AreAllLoaded::new, REPLY_TIMEOUT)
         .orElse(false);
   }
 
   /**
-   * Compares the chunks after one with a node's copies. Returns false if the node is silent.
+   * Compares the chunks after the given one with a node's replicas. Returns false if the node does
+   * not respond.
    *
-   * @param longer collects the last indexes of the node's longer copies
+   * @param longer collects the last indexes of the node's longer replicas
    */
-  private boolean isCompared(NodeId node, Optional<ChunkId> after, Map<ChunkId, Long> longer) {
-    Optional<CopyList> page =
+  private boolean compareWith(NodeId node, Optional<ChunkId> after, Map<ChunkId, Long> longer) {
+    Optional<ReplicaList> page =
         view.await(
             node,
             ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.ListCopies(Optional.empty(), after, replyTo),
+            replyTo -> new ReplicaHost.ListReplicas(Optional.empty(), after, replyTo),
             REPLY_TIMEOUT);
     if (page.isEmpty()) {
       return false;
     }
-    List<CopyList.Copy> copies = page.get().copies();
-    copies.forEach(
-        other -> local.copyOf(other.info().id()).ifPresent(copy -> compare(copy, other, longer)));
+    List<ReplicaList.ReplicaStatus> replicas = page.get().replicas();
+    replicas.forEach(
+        other ->
+            local
+                .replicaOf(other.info().id())
+                .ifPresent(replica -> compare(replica, other, longer)));
     if (page.get().more()) {
-      return isCompared(node, Optional.of(copies.get(copies.size() - 1).info().id()), longer);
+      return compareWith(node, Optional.of(replicas.get(replicas.size() - 1).info().id()), longer);
     }
-    local.longer().note(node, longer);
+    local.longer().update(node, longer);
     return true;
   }
 
-  private void compare(PublishedCopy copy, CopyList.Copy other, Map<ChunkId, Long> longer) {
-    ChunkId chunk = copy.info().id();
-    boolean isShorter = copy.log().last() < other.last();
-    if (local.newer().isMissedBy(copy, other.list()) || isShorter) {
-      local.doubted().add(chunk);
+  private void compare(
+      PublishedReplica replica, ReplicaList.ReplicaStatus other, Map<ChunkId, Long> longer) {
+    ChunkId chunk = replica.info().id();
+    boolean isShorter = replica.log().last() < other.last();
+    if (local.newer().isMissedBy(replica, other.list()) || isShorter) {
+      local.suspect().add(chunk);
     }
-    // The last entries of a copy with an older list do not belong to the log any more.
-    if (isShorter && other.list().compareTo(copy.copiesAt()) >= 0) {
+    // The last entries of a replica with an older replica set do not belong to the log any more.
+    if (isShorter && other.list().compareTo(replica.replicaSetAt()) >= 0) {
       longer.put(chunk, other.last());
     }
   }

@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The members of the cluster, which the takeover of a chunk asks for their copies. */
+/** The members of the cluster, which the takeover of a chunk asks for their replicas. */
 final class SurveyedNodes implements Takeover.Nodes {
 
   private final ClusterView view;
   private final ChunkId chunk;
-  private final ActorRef<ReplicaHost.Answered> onAnswer;
+  private final ActorRef<ReplicaHost.FindReplicaReply> onAnswer;
 
   SurveyedNodes(ActorContext<OwnerMessage> context, ChunkId chunk) {
     this.view = ClusterView.get(context.getSystem());
     this.chunk = chunk;
     this.onAnswer =
-        context.messageAdapter(ReplicaHost.Answered.class, ChunkOwner.SurveyAnswered::new);
+        context.messageAdapter(ReplicaHost.FindReplicaReply.class, ChunkOwner.SurveyAnswered::new);
   }
 
   @Override
@@ -41,7 +41,7 @@ final class SurveyedNodes implements Takeover.Nodes {
 
   @Override
   public void ask(NodeId node, long survey, Optional<Epoch> epoch) {
-    view.tell(node, ReplicaHost.NAME, new ReplicaHost.AskForCopy(chunk, survey, epoch, onAnswer));
+    view.tell(node, ReplicaHost.NAME, new ReplicaHost.FindReplica(chunk, survey, epoch, onAnswer));
   }
 
   @Override

@@ -1,19 +1,19 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.entity.Acknowledgements.Goal;
+import dev.ringo.entity.TableConditionCheck.Newest;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.TableKey;
-import dev.ringo.entity.Acknowledgements.Goal;
-import dev.ringo.entity.TableConditionCheck.Newest;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableValues;
-import dev.ringo.replication.KnownEntries;
+import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.WrittenEntry;
+import dev.ringo.storage.log.TableKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,17 +26,17 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
- * The handling of writes to a table's partition: recognises resent entries, has their conditions
- * checked, and appends the entries that pass.
+ * Handles writes to a table's partition: recognises resent entries, has their conditions checked,
+ * and appends the entries that pass.
  *
  * <pre>
- *   write ──this node's copy is up to date──> checked ──> appended ──committed──> answered
- *     └──else──> ask a copy for the versions ──^
+ *   write ──this node's replica is up to date──> checked ──> appended ──committed──> answered
+ *     └──else──> ask a replica for the versions ──^
  * </pre>
  */
 final class TableAppender {
 
-  private static final Duration KEEP = Duration.ofSeconds(5);
+  private static final Duration PARKED_TTL = Duration.ofSeconds(5);
 
   /** A write that waits for the versions of its keys. After some time, its client resends it. */
   private record Parked(TableWrite write, List<Item> items, long upTo, long sinceNanos) {}
@@ -47,7 +47,7 @@ final class TableAppender {
     final long condition;
     TableStatus status = TableStatus.STORED;
 
-    /** The version in the answer. */
+    /** The version in the reply. */
     long version;
 
     Item(EntryScan scan, long condition) {
@@ -71,14 +71,14 @@ final class TableAppender {
   private final TableConditionCheck conditions = new TableConditionCheck();
   private final Map<Long, Parked> parked = new LinkedHashMap<>();
 
-  /** Starts at random, so that answers to an earlier ownership of this entity are ignored. */
+  /** Starts at random, so that replies to an earlier ownership of this entity are ignored. */
   private long lastRequest = ThreadLocalRandom.current().nextLong();
 
   TableAppender(ChunkContext chunk) {
     this.chunk = chunk;
     this.ownership = chunk.ownership();
     this.pending = new Acknowledgements(chunk);
-    this.onVersions = chunk.onAnswer(TableValues.class, this::versionsRead);
+    this.onVersions = chunk.onReply(TableValues.class, this::versionsRead);
   }
 
   boolean isWaiting() {
@@ -92,14 +92,15 @@ final class TableAppender {
       return;
     }
     long upTo = ownership.committed();
-    Optional<PublishedCopy> here = chunk.tableHere(upTo);
+    Optional<PublishedReplica> local = chunk.localTable(upTo);
     boolean isConditional = items.stream().anyMatch(item -> item.condition != TableWrite.ALWAYS);
-    if (here.isPresent() || !isConditional) {
-      judge(
+    if (local.isPresent() || !isConditional) {
+      evaluate(
           write,
           items,
           key ->
-              here.flatMap(copy -> copy.table().get(key, upTo))
+              local
+                  .flatMap(replica -> replica.table().get(key, upTo))
                   .map(entry -> new Newest(entry.version(), entry.isTombstone()))
                   .orElse(Newest.NONE));
     } else if (parked.size() >= chunk.settings().maxPending()) {
@@ -115,11 +116,11 @@ final class TableAppender {
     chunk
         .anyHolder(upTo)
         .ifPresent(
-            copy ->
+            replica ->
                 chunk.ask(
-                    copy,
+                    replica,
                     new TableReadRequest(
-                        Optional.of(copy),
+                        Optional.of(replica),
                         chunk.info().id(),
                         keys,
                         0,
@@ -158,21 +159,21 @@ final class TableAppender {
       long version = values.values().get(i).version();
       versions.put(waiting.items().get(i).key, new Newest(version, version == 0));
     }
-    judge(waiting.write(), waiting.items(), key -> versions.getOrDefault(key, Newest.NONE));
+    evaluate(waiting.write(), waiting.items(), key -> versions.getOrDefault(key, Newest.NONE));
     forgetSettled();
   }
 
-  private void judge(TableWrite write, List<Item> items, Function<TableKey, Newest> committed) {
-    TableStatus room = room(write.entries().length);
+  private void evaluate(TableWrite write, List<Item> items, Function<TableKey, Newest> committed) {
+    TableStatus admission = admission(write.entries().length);
     long next = ownership.log().last() + 1;
     long reached = 0;
     boolean hasConflict = false;
     for (Item item : items) {
-      judge(item, room, committed);
+      evaluate(item, admission, committed);
       if (item.isNew) {
         item.index = next++;
         item.version = item.index;
-        chunk.known().get().add(item.id, item.contentHash, item.index);
+        chunk.deduplication().get().add(item.id, item.contentHash, item.index);
         conditions.appended(item.key, new Newest(item.index, item.isDelete));
       }
       hasConflict |= item.status == TableStatus.CONFLICT;
@@ -182,17 +183,18 @@ final class TableAppender {
     answer(write, items, reached, hasConflict);
   }
 
-  private void judge(Item item, TableStatus room, Function<TableKey, Newest> committed) {
-    long index = chunk.known().get().indexOf(item.id, item.contentHash);
+  private void evaluate(Item item, TableStatus admission, Function<TableKey, Newest> committed) {
+    long index = chunk.deduplication().get().indexOf(item.id, item.contentHash);
     if (index > 0) {
       item.index = index;
       item.version = index;
-    } else if (index == KnownEntries.TAKEN) {
+    } else if (index == DeduplicationWindow.TAKEN) {
       item.status = TableStatus.ID_TAKEN;
-    } else if (index == KnownEntries.FORGOTTEN) {
+    } else if (index == DeduplicationWindow.FORGOTTEN) {
       item.status = TableStatus.FORGOTTEN;
-    } else if (room != TableStatus.STORED && !(room == TableStatus.FULL && item.isDelete)) {
-      item.status = room;
+    } else if (admission != TableStatus.STORED
+        && !(admission == TableStatus.FULL && item.isDelete)) {
+      item.status = admission;
     } else {
       Optional<Newest> conflict = conditions.conflict(item.key, item.condition, committed);
       item.isNew = conflict.isEmpty();
@@ -204,8 +206,8 @@ final class TableAppender {
     }
   }
 
-  private TableStatus room(int bytes) {
-    if (!ownership.hasRoom()) {
+  private TableStatus admission(int bytes) {
+    if (!ownership.hasCapacity()) {
       return TableStatus.FULL;
     }
     return chunk.isBusy(bytes, pending.size()) ? TableStatus.BUSY : TableStatus.STORED;
@@ -227,7 +229,7 @@ final class TableAppender {
             statuses,
             versions,
             duplicates,
-            chunk.known().get().horizonSeconds());
+            chunk.deduplication().get().horizonSeconds());
     if (reached == 0 && !hasConflict) {
       write.replyTo().tell(reply);
       return;
@@ -245,7 +247,7 @@ final class TableAppender {
     forgetSettled();
   }
 
-  /** Forgets entries that every copy that may be asked has committed. */
+  /** Forgets entries that every replica that may be asked has committed. */
   private void forgetSettled() {
     long settled =
         parked.values().stream().mapToLong(Parked::upTo).reduce(ownership.committed(), Math::min);
@@ -258,8 +260,8 @@ final class TableAppender {
 
   void tick() {
     long now = System.nanoTime();
-    pending.forgetOld();
-    parked.values().removeIf(waiting -> now - waiting.sinceNanos() > KEEP.toNanos());
+    pending.expireOld();
+    parked.values().removeIf(waiting -> now - waiting.sinceNanos() > PARKED_TTL.toNanos());
     forgetSettled();
   }
 }

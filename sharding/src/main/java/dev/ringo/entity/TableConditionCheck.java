@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The check of a write's condition against the newest entry of its key, which may not be committed
- * yet. Pure; one thread at a time.
+ * Checks a write's condition against the newest entry of its key, which may not be committed yet.
+ * Pure and not thread-safe.
  */
 final class TableConditionCheck {
   /** The newest entry of a key: its index, and whether it deletes the key. */
@@ -22,8 +22,8 @@ final class TableConditionCheck {
   }
 
   /**
-   * The newest entry of each key that this ownership appended, unless every copy that may be asked
-   * has it. The oldest entry comes first.
+   * The newest entry of each key that this ownership appended, unless every replica that may be
+   * asked has it. The oldest entry comes first.
    */
   private final Map<TableKey, Newest> own = new LinkedHashMap<>();
 
@@ -46,7 +46,7 @@ final class TableConditionCheck {
     own.put(key, entry);
   }
 
-  /** Forgets the entries up to an index that every copy that may be asked has committed. */
+  /** Forgets the entries up to an index that every replica that may be asked has committed. */
   void forgetUpTo(long index) {
     Iterator<Newest> oldest = own.values().iterator();
     while (oldest.hasNext() && oldest.next().index() <= index) {

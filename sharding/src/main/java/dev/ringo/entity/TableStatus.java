@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
 import dev.ringo.format.CodecTag;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 
 /**
  * The outcome of an entry of a table. With any status but {@link #STORED}, this request has not
@@ -28,15 +28,15 @@ public enum TableStatus {
   DAMAGED,
   @CodecTag(8)
   UNAVAILABLE,
-  /** The table exists, but no node has a copy of the partition. */
+  /** The table exists, but no node has a replica of the partition. */
   @CodecTag(9)
-  NO_COPY;
+  NO_REPLICA;
 
   /** Returns the status of entries whose owner does not serve. */
   static TableStatus of(ReadStatus refusal) {
     return switch (refusal) {
       case BUSY -> BUSY;
-      case NO_COPY -> NO_COPY;
+      case NO_REPLICA -> NO_REPLICA;
       case NO_SUCH_DOMAIN -> NO_SUCH_TABLE;
       case UNAVAILABLE, OK, DAMAGED, UNSORTED -> UNAVAILABLE;
     };

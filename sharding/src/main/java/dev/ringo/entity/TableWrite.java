@@ -1,8 +1,8 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
@@ -10,7 +10,7 @@ import dev.ringo.rpc.DataMessage;
 /**
  * A request to set and delete keys of a table's partition.
  *
- * @param entries whole entries, as frames; a tombstone deletes its key
+ * @param entries complete entries, as frames; a tombstone deletes its key
  * @param conditions for each entry {@link #ALWAYS}, {@link #ABSENT} or the version that the key
  *     must have
  */

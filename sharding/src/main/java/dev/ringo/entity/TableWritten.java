@@ -15,12 +15,18 @@ import java.util.Arrays;
  * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
  */
 public record TableWritten(
-    long request, NodeName owner, TableStatus[] statuses, long[] versions, long[] duplicates, long horizonSeconds)
+    long request,
+    NodeName owner,
+    TableStatus[] statuses,
+    long[] versions,
+    long[] duplicates,
+    long horizonSeconds)
     implements DataMessage, Reply {
 
   /** Creates a reply with one status for all entries. */
   static TableWritten of(TableWrite write, NodeName owner, TableStatus status) {
-    return new TableWritten(write.request(), owner, new TableStatus[] {status}, new long[0], new long[0], 0);
+    return new TableWritten(
+        write.request(), owner, new TableStatus[] {status}, new long[0], new long[0], 0);
   }
 
   /** Whether the log had an entry before the write arrived. Takes its position in the write. */

@@ -5,8 +5,8 @@ import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
@@ -19,17 +19,17 @@ import java.util.function.Consumer;
 
 /**
  * The demand for a chunk that is not served yet: waiting requests, and reports of nodes that its
- * copies need attention. Requests are limited in number, in time, and to 8 MiB in all.
+ * replicas need reconciling. Requests are limited in number, in time, and to 8 MiB in total.
  */
 final class WaitingRequests {
 
   private static final long MAX_BYTES = 8 * 1024 * 1024;
 
   /** The time for which a report makes the owner try to serve the chunk. */
-  private static final Duration CARE = Duration.ofSeconds(10);
+  private static final Duration RECONCILE_WINDOW = Duration.ofSeconds(10);
 
   /** The time within which a client repeats a refused request. */
-  private static final Duration REPEATED_WITHIN = Duration.ofSeconds(1);
+  private static final Duration RETRY_WINDOW = Duration.ofSeconds(1);
 
   private record Waiting(Request request, long sinceNanos) {}
 
@@ -42,7 +42,7 @@ final class WaitingRequests {
   private long bytes;
 
   /** The time until which the owner tries to serve the chunk even without requests. */
-  private long careUntilNanos = System.nanoTime();
+  private long neededUntilNanos = System.nanoTime();
 
   WaitingRequests(ChunkId chunk, ClusterView view, Catalog catalog, OwnerSettings settings) {
     this.chunk = chunk;
@@ -54,24 +54,24 @@ final class WaitingRequests {
 
   /** Whether requests, recently refused requests or a recent report need the chunk. */
   boolean needsChunk() {
-    return hasRequests() || System.nanoTime() - careUntilNanos < 0;
+    return hasRequests() || System.nanoTime() - neededUntilNanos < 0;
   }
 
   boolean hasRequests() {
     return !queue.isEmpty();
   }
 
-  /** Takes a node's report that the copies need attention. */
-  void lookAfter() {
-    careFor(CARE);
+  /** Records a node's report that the replicas need reconciling. */
+  void requestReconcile() {
+    keepNeededFor(RECONCILE_WINDOW);
   }
 
-  private void careFor(Duration time) {
+  private void keepNeededFor(Duration time) {
     long now = System.nanoTime();
-    careUntilNanos = now + Math.max(careUntilNanos - now, time.toNanos());
+    neededUntilNanos = now + Math.max(neededUntilNanos - now, time.toNanos());
   }
 
-  /** Queues a request; refuses it and returns false if there is no room. */
+  /** Queues a request; refuses it and returns false if the queue is full. */
   boolean add(Request request) {
     if (queue.size() >= settings.maxPending() || bytes + request.bytes() > MAX_BYTES) {
       request.refuse(ReadStatus.BUSY, self);
@@ -84,17 +84,17 @@ final class WaitingRequests {
 
   /**
    * Queues a create; returns false if it was answered instead. An existing domain is never created
-   * again, even if no node has a copy of it, or if absent nodes may have all copies.
+   * again, even if no node has a replica of it, or if absent nodes may have all replicas.
    *
-   * @param sure whether a majority of the catalog has answered
+   * @param hasQuorum whether a majority of the catalog has answered
    */
-  boolean add(CreateChunk create, boolean sure) {
+  boolean add(CreateChunk create, boolean hasQuorum) {
     if (catalog.isDeleted(create.info().domain())) {
       create.refuse(ReadStatus.UNAVAILABLE, self);
       return false;
     }
     Optional<CatalogEntry> listed = catalog.find(create.info().domain());
-    if (catalog.isGone(create.info())
+    if (catalog.isRemoved(create.info())
         || listed.filter(entry -> isAnother(entry, create.info())).isPresent()) {
       Optional<ChunkInfo> existing = listed.map(CatalogEntry::firstChunk);
       create
@@ -102,9 +102,10 @@ final class WaitingRequests {
           .tell(new CreateReply(create.request(), CreateStatus.EXISTS, self, 0, existing));
       return false;
     }
-    // The values of a domain on absent nodes would seem not to exist beside a new one.
-    boolean mayExist = listed.isEmpty() && view.mayLackDomains(create.info().replicationFactor());
-    if (!sure || mayExist) {
+    // A new domain would hide the values of an existing one on absent nodes.
+    boolean mayExist =
+        listed.isEmpty() && view.mayBeMissingDomains(create.info().replicationFactor());
+    if (!hasQuorum || mayExist) {
       create.refuse(ReadStatus.UNAVAILABLE, self);
       return false;
     }
@@ -112,8 +113,9 @@ final class WaitingRequests {
   }
 
   /**
-   * Whether a domain or table exists beside the one whose chunk is to be created. The next chunk of
-   * a domain belongs to it even if the domain was created twice, in two parts of the cluster.
+   * Whether a domain or table exists other than the one whose chunk is to be created. The next
+   * chunk of a domain belongs to it even if the domain was created twice, on both sides of a
+   * network partition.
    */
   private static boolean isAnother(CatalogEntry listed, ChunkInfo created) {
     boolean isNext = created.number() > 0 && !created.isTable() && !listed.table();
@@ -152,19 +154,19 @@ final class WaitingRequests {
    * slow survey would never end if it began again for each attempt.
    */
   void refuseOld() {
-    long limit = settings.answerWithin().toNanos();
+    long limit = settings.replyTimeout().toNanos();
     while (!queue.isEmpty() && System.nanoTime() - queue.getFirst().sinceNanos() > limit) {
       removeFirst().refuse(ReadStatus.UNAVAILABLE, self);
-      careFor(REPEATED_WITHIN);
+      keepNeededFor(RETRY_WINDOW);
     }
   }
 
-  /** Refuses all requests, as no member of the cluster has a copy. */
-  void refuseAsNowhere() {
+  /** Refuses all requests, as no member of the cluster has a replica. */
+  void refuseAsNotFound() {
     // Missing nodes can have created a table on all nodes only if they are at least half of them.
     int fewest = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
-    boolean mayExist = catalog.findByChunk(chunk).isPresent() || view.mayLackDomains(fewest);
-    refuseAll(mayExist ? ReadStatus.NO_COPY : ReadStatus.NO_SUCH_DOMAIN);
+    boolean mayExist = catalog.findByChunk(chunk).isPresent() || view.mayBeMissingDomains(fewest);
+    refuseAll(mayExist ? ReadStatus.NO_REPLICA : ReadStatus.NO_SUCH_DOMAIN);
   }
 
   private boolean isBuiltIn() {

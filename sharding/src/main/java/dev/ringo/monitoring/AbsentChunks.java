@@ -7,10 +7,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The known chunks of which a node has no copy, as a bitmap of hashes. A bit that all nodes set
- * stands for a lost chunk, however many copies are moving. A lost chunk is overlooked if it shares
- * its bit with a chunk that has a copy: one in 130 is among 1,000 chunks, and half are among
- * 90,000.
+ * The known chunks of which a node has no replica, as a bitmap of hashes. A bit that all nodes set
+ * stands for a lost chunk, however many replicas are moving. A lost chunk is overlooked if it
+ * shares its bit with a chunk that has a replica: the probability is 1 in 130 with 1,000 chunks,
+ * and 1 in 2 with 90,000.
  *
  * @param words the bitmap as {@link BitSet#toLongArray} gives it, at most 16 KiB
  */
@@ -34,7 +34,7 @@ public record AbsentChunks(List<Long> words) {
     return new AbsentChunks(Arrays.stream(bits.toLongArray()).boxed().toList());
   }
 
-  /** Returns the least number of chunks that are absent on all of these nodes. */
+  /** Returns a lower bound on the number of chunks that are absent on all of these nodes. */
   static int onAll(List<AbsentChunks> nodes) {
     List<BitSet> bitmaps = nodes.stream().map(AbsentChunks::bits).toList();
     BitSet common = bitmaps.isEmpty() ? new BitSet() : bitmaps.get(0);

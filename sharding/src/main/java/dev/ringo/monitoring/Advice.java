@@ -38,18 +38,17 @@ public record Advice(String works, String todo, String command, String page) {
   static Advice moreNodes(ClusterHealth health) {
     return new Advice(
         health.nodes() == 0 ? NOTHING : ALL,
-        "Add nodes until there are " + Math.max(1, health.copiesWanted()) + ".",
+        "Add nodes until there are " + Math.max(1, health.replicasWanted()) + ".",
         start(health, "") + " --join HOST:PORT",
         "run/add-and-remove-nodes");
   }
 
-  static Advice room(ClusterHealth health) {
+  static Advice freeSpace(ClusterHealth health) {
     return new Advice(
-        "Everything can be read. Values can be put where enough other nodes have free"
-            + " space.",
+        "Everything can be read. Values can be put where enough other nodes have free" + " space.",
         health.onDisk()
             ? "Free up space on the node's disk, or add nodes. If the disk is broken, replace"
-            + " it."
+                + " it."
             : "Add nodes, or raise ringo.memory.max-bytes.",
         "./ringo ring",
         "run/disk-full");
@@ -66,9 +65,9 @@ public record Advice(String works, String todo, String command, String page) {
         ALL,
         isOne
             ? "Restart the node. If its disk is lost, first create an empty directory with the"
-            + " same name."
+                + " same name."
             : "Restart the missing nodes. If a disk is lost, first create an empty directory"
-            + " with the same name.",
+                + " with the same name.",
         start(health, directory) + " --join HOST:PORT",
         "run/replace-a-machine");
   }
@@ -85,7 +84,7 @@ public record Advice(String works, String todo, String command, String page) {
     return new Advice(
         working == 0
             ? "Nothing can be written. A get with read=any returns the data on the reachable"
-            + " nodes."
+                + " nodes."
             : "All other domains can be read and written.",
         "Restart the missing nodes to recover without data loss. Continue without them"
             + " only if their disks are permanently lost: this command shows what would be"

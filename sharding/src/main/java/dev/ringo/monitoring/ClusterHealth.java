@@ -1,7 +1,7 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.monitoring.NodeHealth.Filling;
+import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,42 +14,42 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The state of the cluster as a word, a sentence, and sums over the nodes that answered, which
- * {@link NodeHealth} explains.
+ * The cluster's health: a state, a summary, and totals over the nodes that responded. See {@link
+ * NodeHealth} for the counters.
  *
- * @param copiesWanted the most copies that a chunk should have
- * @param nodes on the ring
- * @param away members that cannot be reached or did not answer
- * @param chunks with a reachable copy
- * @param missing chunks without a reachable copy, as far as is known
- * @param troubles nodes that take no values
- * @param doubtful chunks that continued from less than half of their copies, while a node is
- *     missing that may have other values
- * @param moving the incomplete copies that lack most entries, the worst first
- * @param missingNodes nodes that are gone without having left properly, members or not
- * @param onDisk whether a node that answered has a disk
- * @param badSince when each bad state began, on the first node that was in it
+ * @param replicasWanted the highest replication factor of any chunk
+ * @param nodes number of nodes on the ring
+ * @param unreachable members that are unreachable or did not respond
+ * @param chunks number of chunks with a reachable replica
+ * @param missing number of chunks known to have no reachable replica
+ * @param readOnlyNodes nodes that reject writes
+ * @param forceRecovered number of chunks that underwent forced recovery, while a node that may have
+ *     other values is missing
+ * @param moving the replicas with the highest lag, worst first
+ * @param missingNodes current or former members that are gone without having left gracefully
+ * @param onDisk whether any responding node has a disk
+ * @param badSince when each unhealthy state was first entered on any node
  */
 public record ClusterHealth(
-    int copiesWanted,
+    int replicasWanted,
     int nodes,
-    List<NodeName> away,
+    List<NodeName> unreachable,
     int joining,
     int leavingNodes,
     long chunks,
     long missing,
     long incomplete,
     long unavailable,
-    long doubtful,
-    long filling,
+    long forceRecovered,
+    long catchingUp,
     long leaving,
-    long ownersElsewhere,
+    long misplacedOwners,
     long behind,
     long damaged,
-    long mended,
+    long repaired,
     long differing,
     long quarantined,
-    List<Trouble> troubles,
+    List<ReadOnlyNode> readOnlyNodes,
     List<Moving> moving,
     List<MissingNode> missingNodes,
     boolean onDisk,
@@ -57,12 +57,12 @@ public record ClusterHealth(
 
   /** The states, from good to bad. */
   public enum State {
-    /** All acknowledged entries have all copies. Some copies may be moving. */
+    /** All acknowledged entries are fully replicated. Some replicas may be moving. */
     OK("ok"),
-    /** All data can be read and written, but copies are missing or damaged. */
-    COPIES_MISSING("under-replicated"),
-    /** All data can be read, but some nodes take no values. */
-    READS_ONLY("read-only"),
+    /** All data can be read and written, but replicas are missing or damaged. */
+    UNDER_REPLICATED("under-replicated"),
+    /** All data can be read, but some nodes reject writes. */
+    READ_ONLY("read-only"),
     /** Some domains cannot be read or written. */
     SOME_UNAVAILABLE("some domains unavailable"),
     /** No domain can be read or written. */
@@ -79,62 +79,62 @@ public record ClusterHealth(
     }
   }
 
-  /** The state of a member, without its health if it did not answer in time. */
-  public record Answer(
+  /** The state of a member, without its health if it did not respond in time. */
+  public record MemberReport(
       NodeName node,
       boolean onRing,
       boolean joining,
       boolean reachable,
       Optional<NodeHealth> health) {}
 
-  /** The reason why a node takes no values. */
-  public record Trouble(NodeName node, String why) {
+  /** The reason why a node rejects writes. */
+  public record ReadOnlyNode(NodeName node, String reason) {
 
     @Override
     public String toString() {
-      return node + " (" + why + ")";
+      return node + " (" + reason + ")";
     }
   }
 
-  /** An incomplete copy on a node. */
-  public record Moving(NodeName node, Filling copy) {}
+  /** An incomplete replica on a node. */
+  public record Moving(NodeName node, CatchUpProgress replica) {}
 
-  /** Combines the answers of the members and the nodes that the asking member misses. */
-  public static ClusterHealth of(List<Answer> members, List<MissingNode> missedHere) {
-    List<NodeHealth> answers = members.stream().flatMap(m -> m.health().stream()).toList();
-    List<MissingNode> missingNodes = missingNodes(members, answers, missedHere);
-    List<NodeName> away =
+  /** Combines the members' reports with the nodes that the calling member considers missing. */
+  public static ClusterHealth of(List<MemberReport> members, List<MissingNode> missedHere) {
+    List<NodeHealth> reports = members.stream().flatMap(m -> m.health().stream()).toList();
+    List<MissingNode> missingNodes = missingNodes(members, reports, missedHere);
+    List<NodeName> unreachable =
         members.stream()
             .filter(m -> m.onRing() && (!m.reachable() || m.health().isEmpty()))
-            .map(Answer::node)
+            .map(MemberReport::node)
             .toList();
-    int nodes = (int) members.stream().filter(Answer::onRing).count();
-    int joining = (int) members.stream().filter(Answer::joining).count();
-    long doubtful = missingNodes.isEmpty() ? 0 : sum(answers, NodeHealth::forced);
+    int nodes = (int) members.stream().filter(MemberReport::onRing).count();
+    int joining = (int) members.stream().filter(MemberReport::joining).count();
+    long forceRecovered = missingNodes.isEmpty() ? 0 : sum(reports, NodeHealth::forced);
     return new ClusterHealth(
-        answers.stream().mapToInt(NodeHealth::copiesWanted).max().orElse(0),
+        reports.stream().mapToInt(NodeHealth::replicasWanted).max().orElse(0),
         nodes,
-        away,
+        unreachable,
         joining,
         members.size() - nodes - joining,
-        sum(answers, NodeHealth::chunks),
-        missing(members, answers),
-        Math.max(incomplete(answers), doubtful),
-        sum(answers, NodeHealth::unavailable),
-        doubtful,
-        sum(answers, NodeHealth::filling),
-        sum(answers, NodeHealth::leaving),
-        sum(answers, NodeHealth::ownersElsewhere),
-        sum(answers, NodeHealth::behind),
-        sum(answers, answer -> answer.disk().damaged()),
-        sum(answers, answer -> answer.disk().mended()),
-        sum(answers, answer -> answer.disk().differing()),
-        sum(answers, answer -> answer.disk().quarantined()),
-        troubles(members),
+        sum(reports, NodeHealth::chunks),
+        missing(members, reports),
+        Math.max(incomplete(reports), forceRecovered),
+        sum(reports, NodeHealth::unavailable),
+        forceRecovered,
+        sum(reports, NodeHealth::catchingUp),
+        sum(reports, NodeHealth::leaving),
+        sum(reports, NodeHealth::misplacedOwners),
+        sum(reports, NodeHealth::behind),
+        sum(reports, report -> report.disk().damaged()),
+        sum(reports, report -> report.disk().repaired()),
+        sum(reports, report -> report.disk().differing()),
+        sum(reports, report -> report.disk().quarantined()),
+        readOnlyNodes(members),
         moving(members),
         missingNodes,
-        answers.stream().anyMatch(answer -> answer.disk().totalBytes() > 0),
-        badSince(answers));
+        reports.stream().anyMatch(report -> report.disk().totalBytes() > 0),
+        badSince(reports));
   }
 
   public State state() {
@@ -142,11 +142,11 @@ public record ClusterHealth(
   }
 
   /** Returns a sentence that explains the state. */
-  public String sentence() {
-    return Verdict.on(this).sentence();
+  public String summary() {
+    return Verdict.on(this).summary();
   }
 
-  /** Returns the remedy, and the requests that still succeed; empty if nothing is to do. */
+  /** Returns the remedy, and the requests that still succeed; empty if no action is needed. */
   public Optional<Advice> advice() {
     return Verdict.on(this).advice();
   }
@@ -161,11 +161,11 @@ public record ClusterHealth(
         : Optional.ofNullable(badSince.get(state)).or(() -> lastLoss);
   }
 
-  private static Map<State, Instant> badSince(List<NodeHealth> answers) {
+  private static Map<State, Instant> badSince(List<NodeHealth> reports) {
     Map<State, Instant> first = new EnumMap<>(State.class);
-    answers.forEach(
-        answer ->
-            answer
+    reports.forEach(
+        report ->
+            report
                 .badSince()
                 .forEach((state, since) -> first.merge(state, since, ClusterHealth::earlier)));
     return first;
@@ -175,11 +175,11 @@ public record ClusterHealth(
     return one.isBefore(other) ? one : other;
   }
 
-  /** Returns the nodes that any member misses, without those that answered. */
+  /** Returns the nodes that any member reports as missing, except those that responded. */
   private static List<MissingNode> missingNodes(
-      List<Answer> members, List<NodeHealth> answers, List<MissingNode> missedHere) {
+      List<MemberReport> members, List<NodeHealth> reports, List<MissingNode> missedHere) {
     Map<String, MissingNode> missing = new TreeMap<>();
-    Stream.concat(missedHere.stream(), answers.stream().flatMap(one -> one.missingNodes().stream()))
+    Stream.concat(missedHere.stream(), reports.stream().flatMap(one -> one.missingNodes().stream()))
         .forEach(
             node ->
                 missing.merge(node.name(), node, (a, b) -> a.since().isBefore(b.since()) ? a : b));
@@ -189,54 +189,54 @@ public record ClusterHealth(
     return List.copyOf(missing.values());
   }
 
-  private static long sum(List<NodeHealth> answers, ToLongFunction<NodeHealth> number) {
-    return answers.stream().mapToLong(number).sum();
+  private static long sum(List<NodeHealth> reports, ToLongFunction<NodeHealth> number) {
+    return reports.stream().mapToLong(number).sum();
   }
 
-  /** Several copies may report the same chunk, so the sum is limited to the number of chunks. */
-  private static long incomplete(List<NodeHealth> answers) {
-    long known = answers.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);
-    long chunks = Math.max(known, sum(answers, NodeHealth::chunks));
-    return Math.min(sum(answers, NodeHealth::incomplete), chunks);
+  /** Several replicas may report the same chunk, so the sum is limited to the number of chunks. */
+  private static long incomplete(List<NodeHealth> reports) {
+    long known = reports.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);
+    long chunks = Math.max(known, sum(reports, NodeHealth::chunks));
+    return Math.min(sum(reports, NodeHealth::incomplete), chunks);
   }
 
   /**
-   * Counts lost chunks in two ways, each of which may give too few: those that are absent on all
-   * nodes, and those that no copy speaks for. The second way subtracts moving copies, because
-   * another copy may speak for their chunk between two answers. A reachable member that did not
-   * answer may have any chunk, but copies on a joining member cannot be read yet.
+   * Counts lost chunks in two ways, each of which may undercount: those that are absent on all
+   * nodes, and those that no replica represents. The second way subtracts moving replicas, because
+   * another replica may represent their chunk between two reports. A reachable member that did not
+   * respond may have any chunk, but replicas on a joining member cannot be read yet.
    */
-  private static long missing(List<Answer> members, List<NodeHealth> answers) {
-    List<Answer> silent =
+  private static long missing(List<MemberReport> members, List<NodeHealth> reports) {
+    List<MemberReport> unresponsive =
         members.stream().filter(m -> m.reachable() && m.health().isEmpty()).toList();
-    if (!silent.stream().allMatch(Answer::joining)) {
+    if (!unresponsive.stream().allMatch(MemberReport::joining)) {
       return 0;
     }
-    long known = answers.stream().mapToLong(NodeHealth::known).min().orElse(0);
-    long moving = sum(answers, NodeHealth::filling) + sum(answers, NodeHealth::leaving);
+    long known = reports.stream().mapToLong(NodeHealth::known).min().orElse(0);
+    long moving = sum(reports, NodeHealth::catchingUp) + sum(reports, NodeHealth::leaving);
     return Math.max(
-        AbsentChunks.onAll(answers.stream().map(NodeHealth::absent).toList()),
-        silent.isEmpty() ? known - sum(answers, NodeHealth::chunks) - moving : 0);
+        AbsentChunks.onAll(reports.stream().map(NodeHealth::absent).toList()),
+        unresponsive.isEmpty() ? known - sum(reports, NodeHealth::chunks) - moving : 0);
   }
 
-  private static List<Trouble> troubles(List<Answer> members) {
+  private static List<ReadOnlyNode> readOnlyNodes(List<MemberReport> members) {
     return members.stream()
         .flatMap(
             member ->
                 member.health().flatMap(health -> health.disk().trouble()).stream()
-                    .map(why -> new Trouble(member.node(), why)))
+                    .map(reason -> new ReadOnlyNode(member.node(), reason)))
         .toList();
   }
 
-  private static List<Moving> moving(List<Answer> members) {
+  private static List<Moving> moving(List<MemberReport> members) {
     return members.stream()
         .flatMap(
             member ->
                 member.health().stream()
                     .flatMap(health -> health.moving().stream())
-                    .map(copy -> new Moving(member.node(), copy)))
-        .sorted(Comparator.comparingLong((Moving one) -> one.copy().behind()).reversed())
-        .limit(NodeHealth.MOST_MOVING)
+                    .map(replica -> new Moving(member.node(), replica)))
+        .sorted(Comparator.comparingLong((Moving one) -> one.replica().behind()).reversed())
+        .limit(NodeHealth.MAX_MOVING)
         .toList();
   }
 }

@@ -1,6 +1,6 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.ring.DomainName;
 
 /**
@@ -11,9 +11,9 @@ import dev.ringo.ring.DomainName;
  */
 public record DomainSize(DomainName domain, long entries, long bytes, long chunks) {
 
-  static DomainSize of(PublishedCopy copy) {
+  static DomainSize of(PublishedReplica replica) {
     return new DomainSize(
-        copy.info().domain(), copy.entries().entries(), copy.entries().entryBytes(), 1);
+        replica.info().domain(), replica.entries().entries(), replica.entries().entryBytes(), 1);
   }
 
   /** Adds other chunks of the same domain. */

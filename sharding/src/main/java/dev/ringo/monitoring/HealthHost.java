@@ -8,13 +8,13 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.StoreHealth;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.StoreHealth;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Instant;
 import java.util.BitSet;
@@ -29,39 +29,38 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The actor that reports the state of this node's copies. It reuses a report for at least 250 ms,
- * and so long that computing reports takes less than a twentieth of a core, unless a client needs a
- * new one.
+ * The actor that reports the state of this node's replicas. It caches a report for at least 250 ms,
+ * and long enough that computing reports takes less than 5% of a core, unless a client needs a new
+ * one.
  */
 public final class HealthHost {
 
   public static final String NAME = "ringo-health";
 
-  /** A question to a node about its copies. */
+  /** A request to a node about its replicas. */
   public sealed interface HealthRequest extends ControlMessage {
     void answer(HealthHost host);
   }
 
   /**
-   * Asks for the state of all copies on a node.
+   * Asks for the state of all replicas on a node.
    *
-   * @param anew whether a report of some seconds ago would not do
+   * @param fresh whether a cached report from a few seconds ago is too old
    */
-  public record AskForHealth(boolean anew, ActorRef<NodeHealth> replyTo) implements HealthRequest {
+  public record GetHealth(boolean fresh, ActorRef<NodeHealth> replyTo) implements HealthRequest {
     @Override
     public void answer(HealthHost host) {
-      replyTo.tell(host.health.get(anew));
+      replyTo.tell(host.health.get(fresh));
     }
   }
 
   /**
-   * Asks for the sizes of domains, as far as copies on this node speak for their chunks.
+   * Asks for the sizes of domains, counting the chunks that this node's replicas represent.
    *
    * @param after the last domain to omit, in the order of names; empty to omit none before {@code
    *     last}
    */
-  public record AskForSizes(
-      Optional<DomainName> after, DomainName last, ActorRef<DomainSizes> replyTo)
+  public record GetSizes(Optional<DomainName> after, DomainName last, ActorRef<DomainSizes> replyTo)
       implements HealthRequest {
 
     private boolean covers(DomainName domain) {
@@ -78,43 +77,43 @@ public final class HealthHost {
     }
   }
 
-  /** Asks for the size of a domain's chunks from {@code first} on, as {@link AskForSizes} does. */
-  public record AskForSize(DomainName kept, long first, ActorRef<DomainSizes> replyTo)
+  /** Asks for the size of a domain's chunks from {@code first} on, as {@link GetSizes} does. */
+  public record GetSize(DomainName internalName, long first, ActorRef<DomainSizes> replyTo)
       implements HealthRequest {
     @Override
     public void answer(HealthHost host) {
-      long chunks = host.catalog.find(kept).map(CatalogEntry::chunks).orElse(0L);
-      Stream<PublishedCopy> copies =
+      long chunks = host.catalog.find(internalName).map(CatalogEntry::chunks).orElse(0L);
+      Stream<PublishedReplica> replicas =
           LongStream.range(first, chunks)
-              .mapToObj(number -> host.local.copyOf(ChunkId.of(number, kept)))
+              .mapToObj(number -> host.local.replicaOf(ChunkId.of(number, internalName)))
               .flatMap(Optional::stream);
-      replyTo.tell(new DomainSizes(host.sizesOf(copies)));
+      replyTo.tell(new DomainSizes(host.sizesOf(replicas)));
     }
   }
 
   public record DomainSizes(List<DomainSize> domains) implements ControlMessage {}
 
-  private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-  private static final int REST = 20;
+  private static final long MIN_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final int CACHE_TIME_FACTOR = 20;
 
-  /** Time within which a client takes its second look at missing chunks. */
-  private static final long SECOND_LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** Time within which a client rechecks missing chunks. */
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ClusterView view;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final StoreHealth store;
   private final NodeId self;
-  private final LateCopies late = new LateCopies();
+  private final LaggingReplicas late = new LaggingReplicas();
   private final BadStateTimes badSince = new BadStateTimes();
-  private final Reused<NodeHealth> health = new Reused<>(this::sum);
-  private final Reused<List<DomainSize>> sizes = new Reused<>(this::sumSizes);
+  private final Cached<NodeHealth> health = new Cached<>(this::sum);
+  private final Cached<List<DomainSize>> sizes = new Cached<>(this::sumSizes);
   private BitSet heldBefore = new BitSet();
   private long heldNanos;
 
   private HealthHost(ActorSystem<?> system) {
     view = ClusterView.get(system);
-    local = LocalCopies.get(system);
+    local = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     store = StoreHealth.get(system);
     self = view.self().orElseThrow().id();
@@ -132,24 +131,24 @@ public final class HealthHost {
         });
   }
 
-  /** A sum over all copies, computed again on demand if it is too old. */
-  static final class Reused<T> {
+  /** A sum over all replicas, computed again on demand if it is too old. */
+  static final class Cached<T> {
 
     private final Supplier<T> sum;
     private T latest;
     private long summedNanos;
-    private long reusedNanos;
+    private long ttlNanos;
 
-    Reused(Supplier<T> sum) {
+    Cached(Supplier<T> sum) {
       this.sum = sum;
     }
 
-    T get(boolean anew) {
-      long began = System.nanoTime();
-      if (latest == null || began - summedNanos >= (anew ? SHORTEST_NANOS : reusedNanos)) {
+    T get(boolean fresh) {
+      long startNanos = System.nanoTime();
+      if (latest == null || startNanos - summedNanos >= (fresh ? MIN_CACHE_NANOS : ttlNanos)) {
         latest = sum.get();
         summedNanos = System.nanoTime();
-        reusedNanos = Math.max(SHORTEST_NANOS, REST * (summedNanos - began));
+        ttlNanos = Math.max(MIN_CACHE_NANOS, CACHE_TIME_FACTOR * (summedNanos - startNanos));
       }
       return latest;
     }
@@ -157,57 +156,66 @@ public final class HealthHost {
 
   private NodeHealth sum() {
     Membership membership = view.membership();
-    late.keepOnly(chunk -> local.copyOf(chunk).isPresent());
-    CopySum sum =
-        new CopySum(
+    late.retainOnly(chunk -> local.replicaOf(chunk).isPresent());
+    HealthAggregator sum =
+        new HealthAggregator(
             self,
             membership.ring(),
             catalog.chunks(),
-            member -> isThere(membership, member),
+            member -> isReachable(membership, member),
             local.owned().chunks(),
-            copy -> late.isLate(copy, System.nanoTime()) || local.longer().areAheadOf(copy),
+            replica ->
+                late.isLagging(replica, System.nanoTime()) || local.longer().areAheadOf(replica),
             local.newer()::mayBeMissedBy);
     local.after(Optional.empty()).stream()
-        // Copies of expired chunks count until all nodes know that these have expired.
-        .filter(copy -> !catalog.isDeleted(copy.info().domain()))
+        // Replicas of expired chunks count until all nodes know that these have expired.
+        .filter(replica -> !catalog.isDeleted(replica.info().domain()))
         .forEach(sum::add);
-    Set<ChunkId> unread = store.unread(chunk -> local.copyOf(chunk).isPresent());
+    Set<ChunkId> unread = store.unread(chunk -> local.replicaOf(chunk).isPresent());
     sum.addUnread(unread);
-    if (System.nanoTime() - heldNanos < SECOND_LOOK_NANOS) {
+    if (System.nanoTime() - heldNanos < RECHECK_NANOS) {
       sum.addHeldBefore(heldBefore);
     }
     heldBefore = sum.held();
     heldNanos = System.nanoTime();
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
-    NodeHealth now = sum.toHealth(view.missingNodes(), disk.orTrouble(local.fullness()));
-    return now.with(badSince.note(now.badStates(), Instant.now()), outdated(unread.size()));
+    NodeHealth now = sum.toHealth(view.missingNodes(), disk.orTrouble(local.fullReason()));
+    return now.with(badSince.update(now.badStates(), Instant.now()), outdated(unread.size()));
   }
 
-  /** A copy that cannot be read may be outdated, and of any domain. */
-  private OutdatedCopies outdated(int unread) {
+  /** A replica that cannot be read may be outdated, and of any domain. */
+  private OutdatedReplicas outdated(int unread) {
     return local.newer().isComplete() && unread == 0
-        ? OutdatedCopies.of(
+        ? OutdatedReplicas.of(
             local.ofDomains().values().stream()
-                .filter(copy -> local.newer().isMissedBy(copy) && !catalog.isGone(copy.info()))
-                .map(copy -> copy.info().domain()))
-        : OutdatedCopies.UNKNOWN;
+                .filter(
+                    replica ->
+                        local.newer().isMissedBy(replica) && !catalog.isRemoved(replica.info()))
+                .map(replica -> replica.info().domain()))
+        : OutdatedReplicas.UNKNOWN;
   }
 
   private List<DomainSize> sumSizes() {
     return sizesOf(
-        local.after(Optional.empty()).stream().filter(copy -> !catalog.isGone(copy.info())));
+        local.after(Optional.empty()).stream()
+            .filter(replica -> !catalog.isRemoved(replica.info())));
   }
 
-  private List<DomainSize> sizesOf(Stream<PublishedCopy> copies) {
+  private List<DomainSize> sizesOf(Stream<PublishedReplica> replicas) {
     Membership membership = view.membership();
     Map<DomainName, DomainSize> sums = new HashMap<>();
-    copies
-        .filter(copy -> CopySum.speaks(copy, member -> isThere(membership, member)))
-        .forEach(copy -> sums.merge(copy.info().domain(), DomainSize.of(copy), DomainSize::plus));
+    replicas
+        .filter(
+            replica ->
+                HealthAggregator.representsChunk(
+                    replica, member -> isReachable(membership, member)))
+        .forEach(
+            replica ->
+                sums.merge(replica.info().domain(), DomainSize.of(replica), DomainSize::plus));
     return List.copyOf(sums.values());
   }
 
-  private static boolean isThere(Membership membership, ReplicaId member) {
+  private static boolean isReachable(Membership membership, ReplicaId member) {
     return Long.valueOf(member.store()).equals(membership.stores().get(member.node()))
         && membership.reachable().contains(member.node());
   }

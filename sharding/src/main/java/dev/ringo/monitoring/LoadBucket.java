@@ -4,19 +4,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.AtomicHistogram;
 
-/** The counts of requests in one span of time. Thread-safe. */
+/** Request counts of one time interval. Thread-safe. */
 final class LoadBucket {
 
-  /** Longest duration in microseconds. Longer ones count as this one. */
-  private static final long LONGEST = TimeUnit.MINUTES.toMicros(1);
+  /** Maximum recorded latency in microseconds. Higher values are clamped. */
+  private static final long MAX_LATENCY_MICROS = TimeUnit.MINUTES.toMicros(1);
 
-  /** The number of the span, counted from 1970. */
+  /** The interval number since the epoch. */
   final long number;
 
   /** Durations in microseconds, with one significant digit. */
-  final AtomicHistogram puts = new AtomicHistogram(LONGEST, 1);
+  final AtomicHistogram puts = new AtomicHistogram(MAX_LATENCY_MICROS, 1);
 
-  final AtomicHistogram gets = new AtomicHistogram(LONGEST, 1);
+  final AtomicHistogram gets = new AtomicHistogram(MAX_LATENCY_MICROS, 1);
   final LongAdder errors = new LongAdder();
   final LongAdder bytesIn = new LongAdder();
   final LongAdder bytesOut = new LongAdder();
@@ -27,6 +27,6 @@ final class LoadBucket {
 
   static void count(AtomicHistogram durations, long nanos) {
     long micros = TimeUnit.NANOSECONDS.toMicros(nanos);
-    durations.recordValue(Math.max(0, Math.min(LONGEST, micros)));
+    durations.recordValue(Math.max(0, Math.min(MAX_LATENCY_MICROS, micros)));
   }
 }

@@ -3,7 +3,7 @@ package dev.ringo.monitoring;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** The counts of requests in the last spans of one length. Thread-safe, and never blocks. */
+/** Request counts of the most recent intervals of one length. Thread-safe and non-blocking. */
 final class LoadHistory {
 
   private final LoadSpan span;
@@ -13,7 +13,7 @@ final class LoadHistory {
 
   LoadHistory(LoadSpan span) {
     this.span = span;
-    this.buckets = new AtomicReferenceArray<>(span.most() + 2);
+    this.buckets = new AtomicReferenceArray<>(span.retained() + 2);
   }
 
   private long numberAt(long millis) {

@@ -14,17 +14,17 @@ public final class LoadHost {
   /**
    * Asks for the last completed spans of one length.
    *
-   * @param spans number of spans; cut off at {@link LoadSpan#most}
+   * @param spans number of spans; capped at {@link LoadSpan#retained}
    */
-  public record AskForLoad(LoadSpan span, int spans, ActorRef<LoadReport> replyTo)
+  public record GetLoad(LoadSpan span, int spans, ActorRef<LoadReport> replyTo)
       implements ControlMessage {}
 
   private LoadHost() {}
 
-  static Behavior<AskForLoad> create(LoadMeter meter) {
+  static Behavior<GetLoad> create(LoadMeter meter) {
     return Behaviors.receiveMessage(
         ask -> {
-          int spans = Math.max(1, Math.min(ask.spans(), ask.span().most()));
+          int spans = Math.max(1, Math.min(ask.spans(), ask.span().retained()));
           ask.replyTo().tell(meter.report(ask.span(), spans));
           return Behaviors.same();
         });

@@ -4,14 +4,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
-import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.extension.PermanentActor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The counts of puts and gets that this node took from clients in the last hour, in both lengths of
- * {@link LoadSpan}. Never blocks; the counts take 1.1 MiB at most.
+ * Counts the puts and gets that this node received from clients in the last hour, at both
+ * resolutions of {@link LoadSpan}. Never blocks; the counts take 1.1 MiB at most.
  */
 public final class LoadMeter implements Extension {
 
@@ -33,7 +33,7 @@ public final class LoadMeter implements Extension {
 
   private static LoadMeter start(ActorSystem<?> system) {
     LoadMeter meter = new LoadMeter(System::currentTimeMillis);
-    LastingActor.start(system, LoadHost.create(meter), LoadHost.NAME, Props.empty());
+    PermanentActor.start(system, LoadHost.create(meter), LoadHost.NAME, Props.empty());
     return meter;
   }
 
@@ -48,7 +48,7 @@ public final class LoadMeter implements Extension {
   /**
    * Counts a value that was stored.
    *
-   * @param nanos that it took
+   * @param nanos the latency
    * @param bytes of key and value
    */
   public void put(long nanos, long bytes) {
@@ -64,7 +64,7 @@ public final class LoadMeter implements Extension {
   /**
    * Counts a get whose first values were found, or whose key has none.
    *
-   * @param nanos that it took
+   * @param nanos the latency
    * @param bytes of these values
    */
   public void get(long nanos, long bytes) {
@@ -98,7 +98,7 @@ public final class LoadMeter implements Extension {
   /**
    * Returns the last completed spans, the oldest first.
    *
-   * @param spans from 1 to {@link LoadSpan#most}
+   * @param spans from 1 to {@link LoadSpan#retained}
    */
   LoadReport report(LoadSpan span, int spans) {
     return (span == LoadSpan.SHORT ? recent : hour).report(spans, millis.getAsLong());

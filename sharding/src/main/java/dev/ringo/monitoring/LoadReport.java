@@ -3,8 +3,8 @@ package dev.ringo.monitoring;
 import dev.ringo.rpc.ControlMessage;
 
 /**
- * The load that one node took from clients. All arrays have one number for each {@link LoadSpan},
- * the oldest first.
+ * The load that one node received from clients. All arrays have one number for each {@link
+ * LoadSpan}, the oldest first.
  *
  * @param end of the last span, in seconds since 1970
  * @param puts values that were stored
@@ -12,10 +12,10 @@ import dev.ringo.rpc.ControlMessage;
  * @param errors valid puts and gets that failed
  * @param bytesIn of the keys and values that were stored
  * @param bytesOut of the values that were found
- * @param putP50 microseconds within which half of the puts were answered, 0 if there were none
- * @param putP99 the same for 99 of 100
- * @param getP50 the same for gets, until their first values were found
- * @param getP99 the same for 99 of 100
+ * @param putP50 median put latency in microseconds, 0 if there were none
+ * @param putP99 p99 put latency in microseconds
+ * @param getP50 median get latency (to the first page) in microseconds
+ * @param getP99 p99 get latency in microseconds
  */
 public record LoadReport(
     long end,
@@ -30,8 +30,8 @@ public record LoadReport(
     long[] getP99)
     implements ControlMessage {
 
-  private static final double HALF = 50;
-  private static final double MOST = 99;
+  private static final double P50 = 50;
+  private static final double P99 = 99;
 
   static LoadReport ofZeros(long end, int spans) {
     return new LoadReport(
@@ -53,9 +53,9 @@ public record LoadReport(
     errors[i] = bucket.errors.sum();
     bytesIn[i] = bucket.bytesIn.sum();
     bytesOut[i] = bucket.bytesOut.sum();
-    putP50[i] = bucket.puts.getValueAtPercentile(HALF);
-    putP99[i] = bucket.puts.getValueAtPercentile(MOST);
-    getP50[i] = bucket.gets.getValueAtPercentile(HALF);
-    getP99[i] = bucket.gets.getValueAtPercentile(MOST);
+    putP50[i] = bucket.puts.getValueAtPercentile(P50);
+    putP99[i] = bucket.puts.getValueAtPercentile(P99);
+    getP50[i] = bucket.gets.getValueAtPercentile(P50);
+    getP99[i] = bucket.gets.getValueAtPercentile(P99);
   }
 }

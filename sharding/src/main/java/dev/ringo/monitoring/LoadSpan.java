@@ -1,6 +1,6 @@
 package dev.ringo.monitoring;
 
-/** The spans of time in which requests are counted. */
+/** The resolutions at which requests are counted. */
 public enum LoadSpan {
   /** Spans of 5 seconds, for the last 5 minutes. */
   SHORT(5, 60),
@@ -8,19 +8,19 @@ public enum LoadSpan {
   LONG(30, 120);
 
   private final int seconds;
-  private final int most;
+  private final int retained;
 
-  LoadSpan(int seconds, int most) {
+  LoadSpan(int seconds, int retained) {
     this.seconds = seconds;
-    this.most = most;
+    this.retained = retained;
   }
 
   public int seconds() {
     return seconds;
   }
 
-  /** Returns the number of past spans that are known. */
-  public int most() {
-    return most;
+  /** Returns the number of past spans that are retained. */
+  public int retained() {
+    return retained;
   }
 }

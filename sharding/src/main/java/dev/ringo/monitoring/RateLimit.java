@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A limit for the requests or bytes of a caller in a second. The caller may use up one second's
- * amount at once, and has to wait for the time that any excess takes. Thread-safe, without locks.
+ * A lock-free rate limiter for requests or bytes per second. Allows a burst of one second's quota;
+ * the caller must wait out any excess. Thread-safe.
  */
 public final class RateLimit {
 
@@ -26,13 +26,13 @@ public final class RateLimit {
   }
 
   /** Returns the seconds for which the caller has to wait, or 0. */
-  public long pause(long now) {
+  public long waitSeconds(long now) {
     long ahead = perSecond == 0 ? 0 : paidUntil.get() - now - SECOND;
     return ahead < 0 || perSecond == 0 ? 0 : 1 + ahead / SECOND;
   }
 
-  /** Counts an amount. A negative one gives back what was counted and not needed. */
-  public void use(long amount, long now) {
+  /** Consumes quota. A negative amount refunds unused quota. */
+  public void consume(long amount, long now) {
     if (perSecond > 0) {
       long cost = (long) ((double) amount / perSecond * SECOND);
       paidUntil.updateAndGet(paid -> Math.max(paid - now, 0) + now + cost);

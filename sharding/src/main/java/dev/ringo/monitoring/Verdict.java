@@ -7,132 +7,128 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The state of the cluster, the advice on it, and a sentence that explains it. */
-record Verdict(State state, Optional<Advice> advice, String sentence) {
+record Verdict(State state, Optional<Advice> advice, String summary) {
 
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_NAMED = 3;
 
-  private Verdict(State state, Advice advice, String sentence) {
-    this(state, Optional.of(advice), sentence);
+  private Verdict(State state, Advice advice, String summary) {
+    this(state, Optional.of(advice), summary);
   }
 
-  static Verdict on(ClusterHealth numbers) {
-    Verdict verdict = worst(numbers);
-    if (numbers.missingNodes().isEmpty()) {
+  static Verdict on(ClusterHealth health) {
+    Verdict verdict = worst(health);
+    if (health.missingNodes().isEmpty()) {
       return verdict;
     }
     return new Verdict(
         verdict.state(),
-        verdict.advice().orElseGet(() -> Advice.restart(numbers)),
-        verdict.sentence() + " Missing: " + names(numbers.missingNodes()));
+        verdict.advice().orElseGet(() -> Advice.restart(health)),
+        verdict.summary() + " Missing: " + names(health.missingNodes()));
   }
 
   private static String names(List<?> nodes) {
-    int more = nodes.size() - MOST_NAMED;
+    int more = nodes.size() - MAX_NAMED;
     return nodes.stream()
-        .limit(MOST_NAMED)
+        .limit(MAX_NAMED)
         .map(Object::toString)
         .collect(Collectors.joining(", ", "", more > 0 ? " and " + more + " more." : "."));
   }
 
-  private static Verdict worst(ClusterHealth numbers) {
-    boolean isAll = numbers.unavailable() == numbers.chunks();
+  private static Verdict worst(ClusterHealth health) {
+    boolean isAll = health.unavailable() == health.chunks();
     State lost = isAll ? State.UNAVAILABLE : State.SOME_UNAVAILABLE;
-    if (numbers.nodes() == 0) {
+    if (health.nodes() == 0) {
       return new Verdict(
-          State.UNAVAILABLE, Advice.moreNodes(numbers), "The cluster has no storage nodes.");
-    } else if (numbers.unavailable() > 0) {
+          State.UNAVAILABLE, Advice.moreNodes(health), "The cluster has no storage nodes.");
+    } else if (health.unavailable() > 0) {
       return new Verdict(
           lost,
-          Advice.restartOrForget(numbers),
-          count(numbers.unavailable(), "chunk rejects", "chunks reject")
+          Advice.restartOrForget(health),
+          count(health.unavailable(), "chunk rejects", "chunks reject")
               + " writes: a majority of the replicas is unreachable.");
-    } else if (numbers.missing() > 0) {
+    } else if (health.missing() > 0) {
       return new Verdict(
           lost,
-          Advice.restartOrForget(numbers),
-          count(numbers.missing(), "chunk has", "chunks have")
+          Advice.restartOrForget(health),
+          count(health.missing(), "chunk has", "chunks have")
               + " no replica on any reachable node.");
-    } else if (!numbers.troubles().isEmpty()) {
+    } else if (!health.readOnlyNodes().isEmpty()) {
       return new Verdict(
-          State.READS_ONLY,
-          Advice.room(numbers),
-          count(numbers.troubles().size(), "node rejects", "nodes reject")
+          State.READ_ONLY,
+          Advice.freeSpace(health),
+          count(health.readOnlyNodes().size(), "node rejects", "nodes reject")
               + " writes: "
-              + names(numbers.troubles()));
+              + names(health.readOnlyNodes()));
     }
-    return tooFew(numbers);
+    return replicationVerdict(health);
   }
 
-  private static Verdict tooFew(ClusterHealth numbers) {
-    String few =
-        count(numbers.incomplete(), "chunk is", "chunks are") + " under-replicated";
-    if (!numbers.away().isEmpty()) {
+  private static Verdict replicationVerdict(ClusterHealth health) {
+    String few = count(health.incomplete(), "chunk is", "chunks are") + " under-replicated";
+    if (!health.unreachable().isEmpty()) {
       String away =
           "%s of %s %s not answer"
               .formatted(
-                  numbers.away().size(),
-                  count(numbers.nodes(), "node", "nodes"),
-                  numbers.away().size() == 1 ? "does" : "do");
+                  health.unreachable().size(),
+                  count(health.nodes(), "node", "nodes"),
+                  health.unreachable().size() == 1 ? "does" : "do");
       return new Verdict(
-          State.COPIES_MISSING,
-          Advice.restart(numbers),
-          away + (numbers.incomplete() > 0 ? "; " + few + "." : "."));
-    } else if (numbers.incomplete() > 0) {
+          State.UNDER_REPLICATED,
+          Advice.restart(health),
+          away + (health.incomplete() > 0 ? "; " + few + "." : "."));
+    } else if (health.incomplete() > 0) {
       String why =
-          numbers.nodes() < numbers.copiesWanted()
+          health.nodes() < health.replicasWanted()
               ? ": %s nodes are required, and there %s."
-                  .formatted(numbers.copiesWanted(), are(numbers.nodes()))
-              : numbers.filling() > 0
-                  ? "; " + count(numbers.filling(), "is", "are") + " catching up."
+                  .formatted(health.replicasWanted(), are(health.nodes()))
+              : health.catchingUp() > 0
+                  ? "; " + count(health.catchingUp(), "is", "are") + " catching up."
                   : ".";
-      return new Verdict(State.COPIES_MISSING, adviceOnTooFew(numbers), few + why);
-    } else if (numbers.damaged() > 0) {
+      return new Verdict(State.UNDER_REPLICATED, underReplicationAdvice(health), few + why);
+    } else if (health.damaged() > 0) {
       return new Verdict(
-          State.COPIES_MISSING,
+          State.UNDER_REPLICATED,
           Advice.SCRUB,
-          count(numbers.damaged(), "damaged range is", "damaged ranges are") + " not repaired yet.");
-    } else if (numbers.differing() > 0) {
+          count(health.damaged(), "damaged range is", "damaged ranges are") + " not repaired yet.");
+    } else if (health.differing() > 0) {
       return new Verdict(
-          State.COPIES_MISSING,
+          State.UNDER_REPLICATED,
           Advice.REPORT,
-          count(numbers.differing(), "entry is", "entries are")
+          count(health.differing(), "entry is", "entries are")
               + " intact but different on two replicas: see the logs.");
     }
-    return new Verdict(State.OK, Optional.empty(), inOrder(numbers));
+    return new Verdict(State.OK, Optional.empty(), healthySummary(health));
   }
 
-  private static Advice adviceOnTooFew(ClusterHealth numbers) {
-    if (!numbers.missingNodes().isEmpty()) {
-      return Advice.restart(numbers);
+  private static Advice underReplicationAdvice(ClusterHealth health) {
+    if (!health.missingNodes().isEmpty()) {
+      return Advice.restart(health);
     }
-    return numbers.nodes() < numbers.copiesWanted() ? Advice.moreNodes(numbers) : Advice.WAIT;
+    return health.nodes() < health.replicasWanted() ? Advice.moreNodes(health) : Advice.WAIT;
   }
 
-  /** Returns a sentence on the present activity if nothing is wrong. */
-  private static String inOrder(ClusterHealth numbers) {
-    String entries = "with " + count(numbers.behind(), "entry", "entries") + " to go.";
-    if (numbers.leaving() + numbers.ownersElsewhere() > 0) {
+  /** Describes the current activity of a healthy cluster. */
+  private static String healthySummary(ClusterHealth health) {
+    String entries = "with " + count(health.behind(), "entry", "entries") + " to go.";
+    if (health.leaving() + health.misplacedOwners() > 0) {
       return "Data is moving: %s and %s are on their way to other nodes%s"
           .formatted(
-              count(numbers.leaving(), "replica", "replicas"),
-              count(numbers.ownersElsewhere(), "owner", "owners"),
-              numbers.behind() > 0 ? ", " + entries : ".");
-    } else if (numbers.filling() > 0) {
-      String filling = count(numbers.filling(), "replica is", "replicas are");
-      return "Data is moving: " + filling + " catching up, " + entries;
-    } else if (numbers.joining() + numbers.leavingNodes() > 0) {
-      return count(numbers.joining(), "node joins", "nodes join")
+              count(health.leaving(), "replica", "replicas"),
+              count(health.misplacedOwners(), "owner", "owners"),
+              health.behind() > 0 ? ", " + entries : ".");
+    } else if (health.catchingUp() > 0) {
+      String catchingUp = count(health.catchingUp(), "replica is", "replicas are");
+      return "Data is moving: " + catchingUp + " catching up, " + entries;
+    } else if (health.joining() + health.leavingNodes() > 0) {
+      return count(health.joining(), "node joins", "nodes join")
           + " and "
-          + count(numbers.leavingNodes(), "leaves.", "leave.");
+          + count(health.leavingNodes(), "leaves.", "leave.");
     }
     String up =
-        numbers.nodes() == 1 ? "The only node is up" : "All " + numbers.nodes() + " nodes are up";
-    return numbers.chunks() == 0
+        health.nodes() == 1 ? "The only node is up" : "All " + health.nodes() + " nodes are up";
+    return health.chunks() == 0
         ? up + "; there are no domains yet."
-        : up
-            + ", and "
-            + count(numbers.chunks(), "chunk is", "chunks are")
-            + " fully replicated.";
+        : up + ", and " + count(health.chunks(), "chunk is", "chunks are") + " fully replicated.";
   }
 
   private static String are(int nodes) {

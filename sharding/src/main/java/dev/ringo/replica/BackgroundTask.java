@@ -7,31 +7,31 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A task that a node repeats in a thread of its own, which it may block. */
+/** Runs blocking background tasks on dedicated threads. */
 public final class BackgroundTask {
 
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
 
   private BackgroundTask() {}
 
-  /** Repeats a task until the actor system ends, with a pause before each time. */
-  public static void repeat(ActorSystem<?> system, String name, Duration pause, Runnable task) {
+  /** Repeats a task with a fixed delay until the actor system terminates. */
+  public static void repeat(ActorSystem<?> system, String name, Duration delay, Runnable task) {
     start(
         name,
         () -> {
-          LockSupport.parkNanos(pause.toNanos());
+          LockSupport.parkNanos(delay.toNanos());
           while (!system.whenTerminated().isCompleted()) {
             try {
               task.run();
             } catch (RuntimeException e) {
-              // An actor system that ends answers no more requests.
+              // Requests are expected to fail during shutdown.
               if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
                 LOG.warn("{} failed and will be retried", name, e);
               } else {
                 LOG.debug("{} failed during shutdown", name, e);
               }
             }
-            LockSupport.parkNanos(pause.toNanos());
+            LockSupport.parkNanos(delay.toNanos());
           }
         });
   }

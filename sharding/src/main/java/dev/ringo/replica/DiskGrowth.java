@@ -13,27 +13,27 @@ import java.util.Optional;
 final class DiskGrowth {
 
   private static final Duration DAY = Duration.ofDays(1);
-  private static final Duration LEAST = Duration.ofHours(1);
-  private static final Duration BETWEEN = Duration.ofMinutes(10);
+  private static final Duration MIN_WINDOW = Duration.ofHours(1);
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMinutes(10);
 
-  private record Look(Instant at, long used) {}
+  private record Sample(Instant at, long used) {}
 
-  private final Deque<Look> looks = new ArrayDeque<>();
+  private final Deque<Sample> samples = new ArrayDeque<>();
 
-  /** Notes the used bytes, every ten minutes at most. */
-  synchronized void look(Instant now, long usedBytes) {
-    if (looks.isEmpty() || !now.isBefore(looks.getLast().at().plus(BETWEEN))) {
-      looks.addLast(new Look(now, usedBytes));
+  /** Samples the used bytes, at most every ten minutes. */
+  synchronized void sample(Instant now, long usedBytes) {
+    if (samples.isEmpty() || !now.isBefore(samples.getLast().at().plus(SAMPLE_INTERVAL))) {
+      samples.addLast(new Sample(now, usedBytes));
     }
-    while (looks.getFirst().at().isBefore(now.minus(DAY))) {
-      looks.removeFirst();
+    while (samples.getFirst().at().isBefore(now.minus(DAY))) {
+      samples.removeFirst();
     }
   }
 
   /** Returns the growth in bytes a day, negative if it shrinks; empty in the first hour. */
-  synchronized Optional<Long> bytesADay(Instant now, long usedBytes) {
-    Look first = looks.peekFirst();
-    if (first == null || now.isBefore(first.at().plus(LEAST))) {
+  synchronized Optional<Long> bytesPerDay(Instant now, long usedBytes) {
+    Sample first = samples.peekFirst();
+    if (first == null || now.isBefore(first.at().plus(MIN_WINDOW))) {
       return Optional.empty();
     }
     double days = (double) Duration.between(first.at(), now).toSeconds() / DAY.toSeconds();

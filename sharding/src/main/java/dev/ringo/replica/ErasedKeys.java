@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The erasures that this node knows. Its copies store only the remains of an erased entry,
+ * The erasures that this node knows. Its replicas store only a placeholder for an erased entry,
  * whichever node sends it. Keys are known by their hashes alone. The file {@code erased} lists the
- * erasures that are complete in all copies of the node. Thread-safe.
+ * erasures that are complete in all replicas of the node. Thread-safe.
  */
 public final class ErasedKeys extends ErasureList implements Extension {
 
@@ -34,10 +34,10 @@ public final class ErasedKeys extends ErasureList implements Extension {
 
   private static final ExtensionId<ErasedKeys> ID = new OnePerSystem<>(ErasedKeys::new);
 
-  /** The node's directory; empty if the node stores its copies in memory. */
+  /** The node's directory; empty if the node stores its replicas in memory. */
   private final Optional<Path> node;
 
-  /** Versions do not tell which these are: two parts of a cluster may have used the same ones. */
+  /** Versions cannot identify these: two sides of a partition may have used the same ones. */
   private final Set<Erasure> unfinished = new HashSet<>();
 
   private volatile long newest;
@@ -48,7 +48,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
     node = isOnDisk ? Optional.of(FileJournal.directory(system)) : Optional.empty();
     try {
       if (node.isPresent()) {
-        addThoseOf(node.get());
+        loadFrom(node.get());
       }
     } catch (IOException e) {
       LOG.warn("Repeating all erasures: {}", e.toString());
@@ -83,27 +83,27 @@ public final class ErasedKeys extends ErasureList implements Extension {
     return newest;
   }
 
-  /** Notes the newest version of the table, which is lower if another table has replaced it. */
+  /** Records the newest version of the table, which is lower if another table has replaced it. */
   public synchronized void readUpTo(long version) {
     newest = version;
   }
 
-  /** Returns the version up to which the erasures are complete in all copies of this node. */
+  /** Returns the version up to which the erasures are complete in all replicas of this node. */
   public synchronized long done() {
     return unfinished.stream().mapToLong(open -> open.version() - 1).reduce(newest, Math::min);
   }
 
-  /** Returns the erasures whose entries may still be in copies of this node. */
+  /** Returns the erasures whose entries may still be in replicas of this node. */
   public synchronized Set<Erasure> unfinished() {
     return new HashSet<>(unfinished);
   }
 
   /**
-   * Notes, for later starts too, that erasures are complete on this node.
+   * Durably records that erasures are complete on this node.
    *
    * @param known the result of {@link #all} before {@link #unfinished} returned {@code completed}
    */
-  public void finished(List<Erasure> known, Set<Erasure> completed) throws IOException {
+  public void markFinished(List<Erasure> known, Set<Erasure> completed) throws IOException {
     if (node.isPresent()) {
       String lines = known.stream().map(Erasure::line).collect(Collectors.joining());
       CheckedFile.replace(node.get().resolve(FILE), lines);
@@ -113,7 +113,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
     }
   }
 
-  /** Returns batches of a chunk, with erased entries reduced to their remains. */
+  /** Returns batches of a chunk, with erased entries replaced by placeholders. */
   public List<Batch> without(ChunkInfo chunk, List<Batch> batches) {
     return has(chunk.domain())
         ? batches.stream().map(batch -> without(chunk, batch)).toList()
@@ -121,17 +121,17 @@ public final class ErasedKeys extends ErasureList implements Extension {
   }
 
   /**
-   * Returns entries of users without the erased ones.
+   * Filters erased entries out of user entries.
    *
-   * @param hasPlaces whether empty bytes take the place of an erased entry
+   * @param keepPositions whether to keep an empty array in place of each erased entry
    */
-  public List<byte[]> without(ChunkInfo chunk, List<byte[]> entries, boolean hasPlaces) {
+  public List<byte[]> without(ChunkInfo chunk, List<byte[]> entries, boolean keepPositions) {
     if (!has(chunk.domain())) {
       return entries;
     }
     Stream<byte[]> left =
         entries.stream().map(entry -> isErased(chunk, entry) ? new byte[0] : entry);
-    return (hasPlaces ? left : left.filter(entry -> entry.length > 0)).toList();
+    return (keepPositions ? left : left.filter(entry -> entry.length > 0)).toList();
   }
 
   private boolean isErased(ChunkInfo chunk, byte[] entry) {

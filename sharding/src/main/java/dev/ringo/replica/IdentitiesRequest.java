@@ -2,12 +2,12 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.storage.log.StoredLog;
-import dev.ringo.storage.log.StoredLog.Identity;
-import dev.ringo.storage.log.TableLog;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataMessage;
+import dev.ringo.storage.log.StoredLog;
+import dev.ringo.storage.log.StoredLog.Identity;
+import dev.ringo.storage.log.TableLog;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 /**
  * A request to one replica for the identities of the entries in its log.
  *
- * @param replica the replica that is asked. If empty, any closed copy on the node answers, with the
- *     entries that have an idempotency key
+ * @param replica the replica that is asked. If empty, any closed replica on the node answers, with
+ *     the entries that have an idempotency key
  * @param from the first index; 0 for the first one that matters
  * @param allFrom index before which only entries with an idempotency key are wanted
- * @param keySeconds age in seconds after which an idempotency key does not count any more
- * @param evenSome whether to answer even if some of the entries are damaged
- * @param request returned with the answer
+ * @param keySeconds age in seconds after which an idempotency key expires
+ * @param allowPartial whether to answer even if some of the entries are damaged
+ * @param request returned with the reply
  */
 public record IdentitiesRequest(
     Optional<ReplicaId> replica,
@@ -32,17 +32,17 @@ public record IdentitiesRequest(
     long allFrom,
     long keySeconds,
     long upTo,
-    boolean evenSome,
+    boolean allowPartial,
     long request,
     ActorRef<Identified> replyTo)
-    implements CopyReader.Command {
+    implements ReplicaReader.Command {
 
   private static final Logger LOG = LoggerFactory.getLogger(IdentitiesRequest.class);
   private static final int MAX_IDENTITIES = 16_000;
 
   private IdentitiesRequest ofAll(long last) {
     return new IdentitiesRequest(
-        replica, chunk, from, last + 1, keySeconds, last, evenSome, request, replyTo);
+        replica, chunk, from, last + 1, keySeconds, last, allowPartial, request, replyTo);
   }
 
   /**
@@ -66,26 +66,26 @@ public record IdentitiesRequest(
       boolean isComplete)
       implements DataMessage {}
 
-  /** Answers if the copy is the one that is asked. Otherwise the owner tries another copy. */
-  void answer(PublishedCopy copy, Instant now) {
-    if (replica.isEmpty() && copy.isClosed()) {
-      answer(copy, ofAll(copy.committed()), now);
-    } else if (replica.equals(Optional.of(copy.replica())) && upTo <= copy.log().last()) {
-      answer(copy, this, now);
+  /** Answers if the replica is the one that is asked. Otherwise the owner tries another replica. */
+  void answer(PublishedReplica target, Instant now) {
+    if (replica.isEmpty() && target.isClosed()) {
+      answer(target, ofAll(target.committed()), now);
+    } else if (replica.equals(Optional.of(target.replica())) && upTo <= target.log().last()) {
+      answer(target, this, now);
     }
   }
 
-  private void answer(PublishedCopy copy, IdentitiesRequest entries, Instant now) {
+  private void answer(PublishedReplica target, IdentitiesRequest entries, Instant now) {
     try {
       Identified answer =
-          copy.info().isTable()
-              ? identify(copy.table(), entries)
-              : identify(copy.stored(), entries, now);
-      if (answer.isComplete() || evenSome) {
+          target.info().isTable()
+              ? identify(target.table(), entries)
+              : identify(target.stored(), entries, now);
+      if (answer.isComplete() || allowPartial) {
         replyTo.tell(answer);
       }
     } catch (DamagedEntryException e) {
-      LOG.debug("{} of {} is damaged: {}", copy.replica(), chunk, e.getMessage());
+      LOG.debug("{} of {} is damaged: {}", target.replica(), chunk, e.getMessage());
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.ringo.replica;
 
 import dev.ringo.format.Frame;
+import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.storage.index.MergedKeys;
-import dev.ringo.replica.CopyReader.ReadReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
     keys = List.copyOf(keys);
   }
 
-  /** Returns the keys in an answer. Fails if the answer was damaged on its way. */
+  /** Returns the keys in a reply. Fails if the reply was corrupted in transit. */
   public static KeyPage of(ReadReply reply) {
     return new KeyPage(
         reply.frames().stream().map(frame -> Frame.at(frame, 0).key()).toList(), reply.next() > 0);
@@ -30,15 +30,15 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
    * Joins the first keys of several chunks. Ends after the last known key of a chunk that has more,
    * as these may come before the next keys of the others.
    *
-   * @param most largest number of keys in the page
+   * @param max maximum number of keys in the page
    */
-  public static KeyPage merged(List<KeyPage> pages, int most) {
+  public static KeyPage merged(List<KeyPage> pages, int max) {
     byte[] end = firstToEnd(pages).map(KeyPage::last).orElse(null);
     MergedKeys all = new MergedKeys(pages.stream().map(page -> page.keys().iterator()).toList());
     List<byte[]> keys = new ArrayList<>();
     while (all.hasNext()) {
       byte[] key = all.next();
-      if (keys.size() == most || (end != null && Arrays.compareUnsigned(key, end) > 0)) {
+      if (keys.size() == max || (end != null && Arrays.compareUnsigned(key, end) > 0)) {
         return new KeyPage(keys, true);
       }
       keys.add(key);

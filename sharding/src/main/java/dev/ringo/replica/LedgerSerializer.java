@@ -1,10 +1,10 @@
 package dev.ringo.replica;
 
 import akka.serialization.SerializerWithStringManifest;
+import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.replica.memory.Promises.Gone;
 import dev.ringo.replica.memory.Promises.Made;
 import dev.ringo.replica.memory.Promises.Reserved;
-import dev.ringo.format.codec.Form;
 import java.io.NotSerializableException;
 import java.util.Map;
 
@@ -41,7 +41,7 @@ public final class LedgerSerializer extends SerializerWithStringManifest {
   }
 
   private static <T> byte[] encode(Class<T> type, Object value) {
-    return Form.of(type).written(type.cast(value));
+    return BinaryCodec.of(type).encode(type.cast(value));
   }
 
   @Override
@@ -50,6 +50,6 @@ public final class LedgerSerializer extends SerializerWithStringManifest {
     if (type == null) {
       throw new NotSerializableException("unknown ledger manifest: " + manifest);
     }
-    return Form.of(type).read(bytes);
+    return BinaryCodec.of(type).read(bytes);
   }
 }

@@ -13,7 +13,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.storage.log.IndexKeeper;
+import dev.ringo.storage.log.SealedIndexStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class LocalReplicas {
 
   private final ActorContext<ReplicaHost.Command> context;
   private final NodeResources node;
-  private final PromiseKeeper keeper;
+  private final PromiseStore keeper;
   private final Set<ChunkId> doubted;
   private final Predicate<ChunkInfo> hasEnded;
   private final ActorRef<Replica.Recovered> onRecovered;
@@ -54,13 +54,13 @@ final class LocalReplicas {
   private CompletionStage<Void> erasures = CompletableFuture.completedFuture(null);
 
   /**
-   * @param doubted receives the chunks whose copy here is lost
+   * @param doubted receives the chunks whose replica here is lost
    * @param hasEnded see {@link ReplicaHost#create}
    */
   LocalReplicas(
       ActorContext<ReplicaHost.Command> context,
       NodeResources node,
-      PromiseKeeper keeper,
+      PromiseStore keeper,
       Set<ChunkId> doubted,
       Predicate<ChunkInfo> hasEnded) {
     this.context = context;
@@ -93,7 +93,7 @@ final class LocalReplicas {
     return inventory.state(chunk);
   }
 
-  /** Withholds all replies about a chunk until {@link #make} is called. */
+  /** Withholds all replies about a chunk until {@link #create} is called. */
   void beginCreation(ChunkId chunk) {
     inventory.transition(chunk, ReplicaLifecycle.CREATING);
   }
@@ -117,7 +117,7 @@ final class LocalReplicas {
   }
 
   /** Starts a new replica whose creation is durable in the ledger. */
-  void make(ChunkInfo info) {
+  void create(ChunkInfo info) {
     inventory.transition(info.id(), ReplicaLifecycle.RUNNING);
     inventory.row(info.id()).isTable = info.isTable();
     start(info.id());
@@ -128,22 +128,22 @@ final class LocalReplicas {
     inventory.transition(chunk, ReplicaLifecycle.RECOVERING);
     inventory.row(chunk).isTable = isTable;
     restart(chunk);
-    endIfEmpty(chunk);
+    stopIfEmpty(chunk);
   }
 
-  /** Ends a replica that has no events once it has handled all earlier messages. */
-  void endIfEmpty(ChunkId chunk) {
+  /** Stops a replica that has no events once it has handled all earlier messages. */
+  void stopIfEmpty(ChunkId chunk) {
     tell(chunk, new Replica.AwaitRecovery(onRecovered));
   }
 
-  /** Makes a replica read its file again, if it has published a copy. */
+  /** Makes a replica reread its file, if it has published its state. */
   void reload(ChunkId chunk) {
     if (hasPublished(chunk)) {
       tell(chunk, Replica.Reload.INSTANCE);
     }
   }
 
-  /** Starts a replica whose copy does not count before it is read. */
+  /** Starts a replica whose replica does not count before it is read. */
   private void restart(ChunkId chunk) {
     health.unread(chunk, true);
     start(chunk);
@@ -220,24 +220,26 @@ final class LocalReplicas {
         (done, failure) -> new Step(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
   }
 
-  /** Drops a replica that its owner has in no list of copies any more. */
-  void drop(ReplicaHost.DropCopy command) {
-    PublishedCopy copy = node.published().get(command.chunk());
-    if (copy != null && copy.replica().equals(command.replica())) {
+  /** Drops a replica that its owner has removed from all replica sets. */
+  void drop(ReplicaHost.DropReplica command) {
+    PublishedReplica replica = node.published().get(command.chunk());
+    if (replica != null && replica.replica().equals(command.replica())) {
       tell(command.chunk(), new Replica.Drop(command.epoch(), false, onDropping));
     }
   }
 
-  /** Drops a replica again if the node ended before it had erased the replica's files. */
+  /** Drops a replica again if the node stopped before it had erased the replica's files. */
   void dropIfGone(ChunkId chunk) {
-    PublishedCopy copy = node.published().get(chunk);
-    if (keeper.remembers() && copy != null && keeper.promises().isGone(chunk, copy.replica())) {
-      tell(chunk, new Replica.Drop(copy.promised(), false, onDropping));
+    PublishedReplica replica = node.published().get(chunk);
+    if (keeper.isLoaded()
+        && replica != null
+        && keeper.promises().isGone(chunk, replica.replica())) {
+      tell(chunk, new Replica.Drop(replica.promised(), false, onDropping));
     }
   }
 
-  /** Puts a readable copy aside, unless it follows a higher epoch. */
-  void putRivalAside(ChunkId chunk, Epoch epoch) {
+  /** Quarantines a readable replica, unless it follows a higher epoch. */
+  void quarantineConflicting(ChunkId chunk, Epoch epoch) {
     tell(chunk, new Replica.Drop(epoch, true, onDropping));
   }
 
@@ -245,7 +247,7 @@ final class LocalReplicas {
     ChunkId chunk = dropping.chunk().id();
     node.published().remove(chunk);
     if (dropping.keepsFiles()) {
-      putAside(chunk);
+      quarantine(chunk);
       return;
     }
     Promises.Gone gone = new Promises.Gone(chunk, dropping.replica(), dropping.promised());
@@ -280,7 +282,7 @@ final class LocalReplicas {
     context.pipeToSelf(erasures, (done, failure) -> new Step(() -> erased(info, failure)));
   }
 
-  /** Tries again if the disk failed or is full: no other copy can be made before. */
+  /** Tries again if the disk failed or is full: no other replica can be made before. */
   private void erased(ChunkInfo info, Throwable failure) {
     ChunkId chunk = info.id();
     if (failure == null) {
@@ -299,14 +301,14 @@ final class LocalReplicas {
     health.unread(chunk, true);
     if (!isDamaged
         || !node.store().onDisk()
-        || !keeper.remembers()
+        || !keeper.isLoaded()
         || ++inventory.row(chunk).corruptRecoveries % GIVES_UP_AFTER != 0) {
       return;
     }
-    Optional<ReplicaId> made = keeper.promises().madeFor(chunk);
-    if (made.isEmpty() && keeper.promises().hadCopy(chunk)) {
-      // The file is left of a dropped copy, so it has nothing that others have to vouch for.
-      putAside(chunk);
+    Optional<ReplicaId> made = keeper.promises().createdFor(chunk);
+    if (made.isEmpty() && keeper.promises().hadReplica(chunk)) {
+      // The file is left of a dropped replica, so it has nothing that others have to vouch for.
+      quarantine(chunk);
     } else if (made.isPresent() && context.getChild(QUARANTINE + chunk).isEmpty()) {
       context.spawn(
           Quarantine.create(chunk, made.get(), isTable(chunk), context.getSelf()),
@@ -315,18 +317,20 @@ final class LocalReplicas {
     }
   }
 
-  /** Stops a replica that has no published copy, and then puts its files aside. */
-  void putAside(ChunkId chunk) {
-    if (!hasPublished(chunk) && state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
+  /** Stops a replica that has no published state, then quarantines its files. */
+  void quarantine(ChunkId chunk) {
+    if (!hasPublished(chunk)
+        && state(chunk).canTransitionTo(ReplicaLifecycle.QUARANTINE_STOPPING)) {
       inventory.transition(chunk, ReplicaLifecycle.QUARANTINE_STOPPING);
       context.stop(inventory.row(chunk).actor);
     }
   }
 
   private void rename(ChunkId chunk) {
-    String name = FileJournal.ASIDE + chunk + "." + System.currentTimeMillis();
+    String name = FileJournal.QUARANTINE_PREFIX + chunk + "." + System.currentTimeMillis();
     context.pipeToSelf(
-        FileJournal.putAside(context.getSystem(), persistenceIdOf(chunk), name, IndexKeeper.FILES),
+        FileJournal.quarantine(
+            context.getSystem(), persistenceIdOf(chunk), name, SealedIndexStore.FILES),
         (done, failure) -> new Step(() -> renamed(chunk, name, failure)));
   }
 
@@ -341,12 +345,14 @@ final class LocalReplicas {
     inventory.transition(chunk, ReplicaLifecycle.ABSENT);
     health.quarantined();
     context.getLog().error("The copy of {} is put aside as {}, its long values stay", chunk, name);
-    loseIfMade(chunk);
+    markLostIfCreated(chunk);
   }
 
-  /** Gives up a copy that was made here and not dropped, as its files are gone. */
-  void loseIfMade(ChunkId chunk) {
-    Optional<ReplicaId> made = keeper.promises().madeFor(chunk);
+  /**
+   * Marks as lost a replica that was created here and never dropped, because its files are gone.
+   */
+  void markLostIfCreated(ChunkId chunk) {
+    Optional<ReplicaId> made = keeper.promises().createdFor(chunk);
     // While leftover files are being deleted, the loss is left to the owner's next retry.
     if (made.isEmpty() || state(chunk).isPendingDeletion()) {
       return;

@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * The directory of a node that stores its copies on disk. Its name is the node's id. Its file
+ * The directory of a node that stores its replicas on disk. Its name is the node's id. Its file
  * {@code node} has that id and the store id, as in {@code docs/disk-format.md}.
  *
  * @param store the store id, a random number. An emptied directory gets a new one
@@ -67,7 +67,8 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       List<Path> found = files.filter(NodeDirectory::isNamedByNode).toList();
       if (found.size() > 1) {
         throw new IOException(
-            "%s contains the directories of %d nodes: specify one of them".formatted(path, found.size()));
+            "%s contains the directories of %d nodes: specify one of them"
+                .formatted(path, found.size()));
       }
       return found.stream().findFirst();
     }
@@ -103,7 +104,8 @@ public record NodeDirectory(Path path, NodeId node, long store) {
   /** Opens a directory as {@link #open} does, but writes nothing, and fails if it is empty. */
   public static NodeDirectory read(Path path) throws IOException {
     if (!Files.isDirectory(path) || !Files.exists(path.resolve(FILE))) {
-      throw new IOException(path + " is not a node directory: create one with './ringo create-node'");
+      throw new IOException(
+          path + " is not a node directory: create one with './ringo create-node'");
     }
     Contents contents = contentsOf(path.resolve(FILE));
     NodeId node = NodeId.parse(contents.node());
@@ -120,7 +122,8 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       List<Path> found = files.filter(file -> !file.endsWith(FILE + ".new")).toList();
       if (!found.isEmpty()) {
         throw new IOException(
-            path + " is not empty and is not a node directory: create one with './ringo create-node'");
+            path
+                + " is not empty and is not a node directory: create one with './ringo create-node'");
       }
     }
     try {

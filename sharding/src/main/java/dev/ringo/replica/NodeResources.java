@@ -8,20 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The resources that the copies of a node share.
+ * The resources that the replicas of a node share.
  *
- * @param store the store of the copies' events
- * @param published the published states of the copies; thread-safe
- * @param limit the limit of the node's stored bytes, to which each copy adds its own
- * @param values the large values, which have files of their own; empty if the node has no disk
+ * @param store the store of the replicas' events
+ * @param published the published states of the replicas; thread-safe
+ * @param limit the limit of the node's stored bytes, to which each replica adds its own
+ * @param values the blob store; empty if the node has no disk
  */
-public record NodeResources(
+record NodeResources(
     NodeStore store,
-    NavigableMap<ChunkId, PublishedCopy> published,
+    NavigableMap<ChunkId, PublishedReplica> published,
     StorageLimit limit,
-    Optional<LocalValues> values) {
+    Optional<LocalBlobs> values) {
 
-  /** Deletes what is left of a copy that was erased before this start. */
+  /** Deletes what is left of a replica that was erased before this start. */
   public CompletionStage<Void> eraseLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
     return eraseValues(system, chunk, TableReplica.chunkOf(id).isPresent())
         .thenCompose(done -> store.deleteEmpty(system, id));

@@ -1,18 +1,18 @@
 package dev.ringo.replica;
 
-import dev.ringo.replica.memory.MemoryJournal;
-import dev.ringo.replica.memory.MemorySnapshots;
-import dev.ringo.replica.memory.NodeMemory;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
+import dev.ringo.replica.memory.MemoryJournal;
+import dev.ringo.replica.memory.MemorySnapshots;
+import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.EntryStore;
 import dev.ringo.storage.log.FileEntries;
-import dev.ringo.storage.log.IndexKeeper;
 import dev.ringo.storage.log.MemoryEntries;
-import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -20,13 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The store of a node's copies. A store that loses its contents gets a new id.
+ * The store of a node's replicas. A store that loses its contents gets a new id.
  *
- * @param onDisk whether the copies are in the journal's directory, and not in memory
+ * @param onDisk whether the replicas are in the journal's directory, and not in memory
  */
-public record NodeStore(NodeId node, long id, boolean onDisk) {
+record NodeStore(NodeId node, long id, boolean onDisk) {
 
-  /** The threads that delete files of copies. */
+  /** The threads that delete files of replicas. */
   public static final DispatcherSelector VALUE_THREADS =
       DispatcherSelector.fromConfig("ringo.value.dispatcher");
 
@@ -48,9 +48,9 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
   }
 
   /**
-   * Deletes all events and snapshots of a copy that was dropped and has stopped. The rest must be
-   * readable after a crash: a domain's copy loses its index first, as no snapshot counts without
-   * it; a table's copy loses its snapshot last, as its events need it.
+   * Deletes all events and snapshots of a replica that was dropped and has stopped. The rest must
+   * be readable after a crash: a domain's replica loses its index first, as no snapshot is used
+   * without it; a table's replica loses its snapshot last, as its events need it.
    */
   public CompletionStage<Void> erase(ActorSystem<?> system, String persistenceId, boolean isTable) {
     if (!onDisk) {
@@ -65,9 +65,11 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
         .thenCompose(done -> FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE));
   }
 
-  /** Deletes what is left of a copy without events. At a start, as nobody reads it then. */
+  /**
+   * Deletes what is left of a replica without events. Called at startup, when there are no readers.
+   */
   public CompletionStage<Void> deleteEmpty(ActorSystem<?> system, String persistenceId) {
-    // An index may have been written after its copy was erased.
+    // An index may have been written after its replica was erased.
     return onDisk
         ? deleteIndex(system, persistenceId)
             .thenCompose(done -> FileJournal.deleteEmpty(system, persistenceId))
@@ -78,7 +80,7 @@ public record NodeStore(NodeId node, long id, boolean onDisk) {
     return CompletableFuture.runAsync(
         () -> {
           try (EntryFile data = EntryFile.of(system, persistenceId)) {
-            IndexKeeper.delete(data);
+            SealedIndexStore.delete(data);
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

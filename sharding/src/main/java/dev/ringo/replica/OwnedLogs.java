@@ -14,29 +14,29 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class OwnedLogs {
 
-  private final Map<ChunkId, OwnedLog> shown = new ConcurrentHashMap<>();
+  private final Map<ChunkId, OwnedLog> published = new ConcurrentHashMap<>();
   private final Set<ChunkId> read = ConcurrentHashMap.newKeySet();
 
   public OwnedLogs() {}
 
   public Set<ChunkId> chunks() {
-    return Collections.unmodifiableSet(shown.keySet());
+    return Collections.unmodifiableSet(published.keySet());
   }
 
   /** Publishes the state of an owner's log. To be called before each acknowledgement. */
-  public void show(ChunkId chunk, OwnedLog log) {
-    shown.put(chunk, log);
+  public void publish(ChunkId chunk, OwnedLog log) {
+    published.put(chunk, log);
   }
 
   /** Removes a chunk that its owner does not serve any more. */
-  public void hide(ChunkId chunk) {
-    shown.remove(chunk);
+  public void unpublish(ChunkId chunk) {
+    published.remove(chunk);
     read.remove(chunk);
   }
 
   /** Returns the log of a chunk for a read; empty if no owner on the node serves the chunk. */
   Optional<OwnedLog> read(ChunkId chunk) {
-    Optional<OwnedLog> log = Optional.ofNullable(shown.get(chunk));
+    Optional<OwnedLog> log = Optional.ofNullable(published.get(chunk));
     if (log.isPresent()) {
       read.add(chunk);
     }

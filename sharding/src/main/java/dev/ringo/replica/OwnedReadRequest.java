@@ -2,15 +2,15 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.storage.log.CopyLog;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.replica.CopyReader.Read;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replication.ConfirmedRead.Standing;
+import dev.ringo.replica.ReplicaReader.Read;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replication.ConfirmedRead.ReadBasis;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataMessage;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ import java.util.OptionalInt;
  * A request to the node of a chunk's owner for the committed values of keys, in a table's partition
  * or in a chunk of a domain.
  *
- * @param most how many values of each key of a domain are wanted; empty for a table
- * @param closedBytes how many bytes of each key are wanted from a closed copy, which answers
+ * @param max how many values of each key of a domain are wanted; empty for a table
+ * @param closedBytes how many bytes of each key are wanted from a closed replica, which answers
  *     without its owner; empty if the chunk is open
  */
 public record OwnedReadRequest(
@@ -30,21 +30,21 @@ public record OwnedReadRequest(
     List<byte[]> keys,
     long request,
     ActorRef<OwnedReadReply> replyTo,
-    OptionalInt most,
+    OptionalInt max,
     OptionalInt closedBytes)
     implements DataMessage {
 
   /**
-   * Time after which an answer omits the remaining keys: the client waits for 100 ms, and a disk
-   * may be slow.
+   * Time after which a reply omits the remaining keys: the client waits for 100 ms, and a disk may
+   * be slow.
    */
-  private static final long MOST_NANOS = Duration.ofMillis(40).toNanos();
+  private static final long MAX_NANOS = Duration.ofMillis(40).toNanos();
 
-  /** Most bytes that the values of a domain's key take in an answer. */
-  private static final int BYTES_OF_A_KEY = 16 * 1024;
+  /** Maximum bytes per key in a reply for a domain. */
+  private static final int MAX_BYTES_PER_KEY = 16 * 1024;
 
-  /** Most values of a key in an answer from an open chunk. */
-  private static final int VALUES_OF_A_KEY = 32;
+  /** Maximum values per key in a reply from an open chunk. */
+  private static final int MAX_VALUES_PER_KEY = 32;
 
   public OwnedReadRequest {
     keys = List.copyOf(keys);
@@ -56,24 +56,24 @@ public record OwnedReadRequest(
       List<byte[]> keys,
       long request,
       ActorRef<OwnedReadReply> replyTo,
-      OptionalInt most) {
-    this(chunk, keys, request, replyTo, most, OptionalInt.empty());
+      OptionalInt max) {
+    this(chunk, keys, request, replyTo, max, OptionalInt.empty());
   }
 
   /** Creates a request for at most so many values and bytes of each key. */
-  public static OwnedReadRequest ofClosedCopy(
+  public static OwnedReadRequest ofClosedReplica(
       ChunkId chunk,
       List<byte[]> keys,
-      int most,
+      int max,
       int bytes,
       long request,
       ActorRef<OwnedReadReply> replyTo) {
     return new OwnedReadRequest(
-        chunk, keys, request, replyTo, OptionalInt.of(most), OptionalInt.of(bytes));
+        chunk, keys, request, replyTo, OptionalInt.of(max), OptionalInt.of(bytes));
   }
 
-  /** The values of a table's first keys, as many as an answer takes. */
-  public record OwnedValues(long request, Optional<Standing> standing, List<TableValue> values)
+  /** The values of a table's first keys, as many as fit in a reply. */
+  public record OwnedValues(long request, Optional<ReadBasis> basis, List<TableValue> values)
       implements OwnedReadReply {
 
     public OwnedValues {
@@ -81,8 +81,8 @@ public record OwnedReadRequest(
     }
   }
 
-  /** The first entries of each of a domain's first keys, as many as an answer takes. */
-  public record OwnedEntries(long request, Optional<Standing> standing, List<ReadReply> found)
+  /** The first entries of each of a domain's first keys, as many as fit in a reply. */
+  public record OwnedEntries(long request, Optional<ReadBasis> basis, List<ReadReply> found)
       implements OwnedReadReply {
 
     public OwnedEntries {
@@ -91,44 +91,52 @@ public record OwnedReadRequest(
   }
 
   /**
-   * Returns the answer.
+   * Returns the reply.
    *
    * @param owned the state of the chunk's log; empty if its owner is not on this node, or if a
-   *     closed copy is wanted
-   * @param copy the copy of the chunk on this node; null if there is none
+   *     closed replica is wanted
+   * @param replica the replica of the chunk on this node; null if there is none
    */
-  OwnedReadReply answer(Optional<OwnedLog> owned, PublishedCopy copy, ErasedKeys erased) {
-    if (closedBytes.isPresent() && copy != null && copy.isClosed() && !copy.info().noindex()) {
+  OwnedReadReply answer(Optional<OwnedLog> owned, PublishedReplica replica, ErasedKeys erased) {
+    if (closedBytes.isPresent()
+        && replica != null
+        && replica.isClosed()
+        && !replica.info().noindex()) {
       return new OwnedEntries(
-          request, Optional.empty(), entries(copy, Optional.empty(), 0, erased));
+          request, Optional.empty(), entries(replica, Optional.empty(), 0, erased));
     }
-    Optional<Standing> standing =
-        copy == null
+    Optional<ReadBasis> basis =
+        replica == null
             ? Optional.empty()
-            : owned.flatMap(log -> Standing.of(log, copy.replica(), copy.promised(), copy.log()));
-    if (standing.isEmpty() || !canAnswer(copy, owned.get())) {
+            : owned.flatMap(
+                log -> ReadBasis.of(log, replica.replica(), replica.promised(), replica.log()));
+    if (basis.isEmpty() || !canAnswer(replica, owned.get())) {
       return new OwnedValues(request, Optional.empty(), List.of());
     }
     long committed = owned.get().committed();
-    return copy.info().isTable()
+    return replica.info().isTable()
         ? new OwnedValues(
-            request, standing, TableValue.of(copy.table(), keys, committed, CopyLog.MAX_READ_BYTES))
+            request,
+            basis,
+            TableValue.of(replica.table(), keys, committed, LocalLog.MAX_READ_BYTES))
         : new OwnedEntries(
-            request, standing, entries(copy, Optional.of(copy.replica()), committed, erased));
+            request, basis, entries(replica, Optional.of(replica.replica()), committed, erased));
   }
 
-  /** Whether the copy can find keys quickly, and no later chunk may have more of their values. */
-  private static boolean canAnswer(PublishedCopy copy, OwnedLog owned) {
-    return copy.info().isTable()
-        ? copy.table().isComplete()
-        : !copy.info().noindex() && (!copy.isSealed() || copy.seal() > owned.committed());
+  /**
+   * Whether the replica can find keys quickly, and no later chunk may have more of their values.
+   */
+  private static boolean canAnswer(PublishedReplica replica, OwnedLog owned) {
+    return replica.info().isTable()
+        ? replica.table().isComplete()
+        : !replica.info().noindex() && (!replica.isSealed() || replica.seal() > owned.committed());
   }
 
   private List<ReadReply> entries(
-      PublishedCopy copy, Optional<ReplicaId> asked, long committed, ErasedKeys erased) {
+      PublishedReplica replica, Optional<ReplicaId> asked, long committed, ErasedKeys erased) {
     List<ReadReply> replies = new ArrayList<>(keys.size());
-    int wanted = most.orElse(VALUES_OF_A_KEY);
-    int mostOfEach = closedBytes.isPresent() ? wanted : Math.min(wanted, VALUES_OF_A_KEY);
+    int wanted = max.orElse(MAX_VALUES_PER_KEY);
+    int maxPerKey = closedBytes.isPresent() ? wanted : Math.min(wanted, MAX_VALUES_PER_KEY);
     long bytes = 0;
     long began = System.nanoTime();
     for (byte[] key : keys) {
@@ -139,20 +147,20 @@ public record OwnedReadRequest(
               Selection.ofKey(key, TimeSpan.ALWAYS),
               1,
               committed,
-              mostOfEach,
-              Math.min(closedBytes.orElse(BYTES_OF_A_KEY), BYTES_OF_A_KEY),
-              copy.info().number() + 1,
+              maxPerKey,
+              Math.min(closedBytes.orElse(MAX_BYTES_PER_KEY), MAX_BYTES_PER_KEY),
+              replica.info().number() + 1,
               request,
               null);
-      ReadReply reply = CopyReader.answer(copy, read, erased);
+      ReadReply reply = ReplicaReader.answer(replica, read, erased);
       for (byte[] frame : reply.frames()) {
         bytes += frame.length;
       }
-      if (bytes > CopyLog.MAX_READ_BYTES && !replies.isEmpty()) {
+      if (bytes > LocalLog.MAX_READ_BYTES && !replies.isEmpty()) {
         break;
       }
       replies.add(reply);
-      if (System.nanoTime() - began > MOST_NANOS) {
+      if (System.nanoTime() - began > MAX_NANOS) {
         break;
       }
     }

@@ -33,7 +33,7 @@ public final class OwnedReader {
    */
   public static void start(
       ActorSystem<?> system,
-      Function<ChunkId, PublishedCopy> published,
+      Function<ChunkId, PublishedReplica> published,
       OwnedLogs owned,
       Executor disk) {
     for (int i = 0; i < READERS; i++) {
@@ -42,22 +42,23 @@ public final class OwnedReader {
   }
 
   private static Behavior<OwnedReadRequest> create(
-      Function<ChunkId, PublishedCopy> published, OwnedLogs owned, Executor disk) {
+      Function<ChunkId, PublishedReplica> published, OwnedLogs owned, Executor disk) {
     Behavior<OwnedReadRequest> behavior =
         Behaviors.receive(
             (context, read) -> {
               ActorSystem<?> system = context.getSystem();
-              PublishedCopy copy = published.apply(read.chunk());
-              Executor reader = copy == null || copy.info().isTable() ? Runnable::run : disk;
+              PublishedReplica replica = published.apply(read.chunk());
+              Executor reader = replica == null || replica.info().isTable() ? Runnable::run : disk;
               reader.execute(
                   () -> {
-                    // The log has to be looked up first, or the copy may lack the newest entries.
-                    // Reads of a closed copy must not keep the chunk's owner alive.
+                    // The log has to be looked up first, or the replica may lack the newest
+                    // entries.
+                    // Reads of a closed replica must not keep the chunk's owner alive.
                     Optional<OwnedLog> log =
                         read.closedBytes().isPresent()
                             ? Optional.empty()
                             : owned.read(read.chunk());
-                    PublishedCopy newest = published.apply(read.chunk());
+                    PublishedReplica newest = published.apply(read.chunk());
                     OwnedReadReply answer = read.answer(log, newest, ErasedKeys.get(system));
                     DataTransport.get(system).tell(read.replyTo(), answer);
                   });

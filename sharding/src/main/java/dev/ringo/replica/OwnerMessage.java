@@ -1,23 +1,23 @@
 package dev.ringo.replica;
 
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 
 /** A message to the owner of a chunk. */
 public interface OwnerMessage {
 
-  /** A message that finds the owner by its chunk, wherever the owner is. */
+  /** A message that is routed to the owner by its chunk id. */
   interface ForChunk extends OwnerMessage {
     ChunkId chunk();
   }
 
-  /** A client's request. It is answered with the number that the client gave it. */
+  /** A client request. The reply echoes its request id. */
   interface Request extends ForChunk {
     long request();
 
     /**
-     * Answers that the request is not carried out.
+     * Rejects the request.
      *
      * @param owner the node that refuses the request
      */

@@ -21,18 +21,18 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.LostEventsException;
+import dev.ringo.replica.memory.Promises;
 import dev.ringo.replica.memory.Promises.Fact;
 import dev.ringo.replica.memory.Promises.Gone;
 import dev.ringo.replica.memory.Promises.Made;
 import dev.ringo.replica.memory.Promises.Reserved;
-import dev.ringo.replica.memory.Promises;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.RingPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The ledger that keeps a store's promises on disk. */
+/** Persists a store's reservations and epoch grants. */
 public final class PromiseLedger
     extends EventSourcedBehavior<PromiseLedger.Command, Fact, Promises> {
 
@@ -40,25 +40,25 @@ public final class PromiseLedger
 
   sealed interface Command {}
 
-  /** Writes facts to the disk, and answers with a {@link Noted} for the number of each. */
-  record Note(Map<Long, Fact> facts) implements Command {}
+  /** Writes facts to the disk, and answers with a {@link Persisted} for the number of each. */
+  record Persist(Map<Long, Fact> facts) implements Command {}
 
   /** Writes a snapshot and deletes the events before it, which replaces their damaged file. */
-  enum Renew implements Command {
+  enum Rewrite implements Command {
     INSTANCE
   }
 
-  sealed interface Said {}
+  sealed interface LedgerReply {}
 
-  /** The promises from before this start. Sent before any {@link Noted}. */
-  record Remembered(List<Fact> facts) implements Said {}
+  /** The promises from before this start. Sent before any {@link Persisted}. */
+  record Loaded(List<Fact> facts) implements LedgerReply {}
 
-  record Noted(long number) implements Said {}
+  record Persisted(long number) implements LedgerReply {}
 
   /** The ledger could not be read, and tries again. */
-  record Unreadable(Throwable failure) implements Said {}
+  record Unreadable(Throwable failure) implements LedgerReply {}
 
-  /** The failure if some events are only in a snapshot, and there is no snapshot. */
+  /** Thrown if some events are only in a snapshot, and there is no snapshot. */
   private static final class SnapshotLostException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -89,22 +89,22 @@ public final class PromiseLedger
     }
   }
 
-  private static final int EVENTS_FOR_A_SNAPSHOT = 5_000;
+  private static final int SNAPSHOT_EVERY = 5_000;
 
-  /** A fact without effect if there are no promises. */
-  private static final Fact NOTHING = Gone.forEnded(new ChunkId(new RingPosition(0, 0)));
+  /** A no-op fact, for when there are no promises. */
+  private static final Fact NO_OP = Gone.forEnded(new ChunkId(new RingPosition(0, 0)));
 
   private final ActorContext<Command> context;
-  private final ActorRef<Said> owner;
+  private final ActorRef<LedgerReply> owner;
 
   /** Number of events that were read at the start. */
   private long replayed;
 
   private boolean hasSnapshot;
-  private boolean isRead;
-  private boolean isRenewing;
+  private boolean isRecovered;
+  private boolean isRewriting;
 
-  private PromiseLedger(ActorContext<Command> context, ActorRef<Said> owner) {
+  private PromiseLedger(ActorContext<Command> context, ActorRef<LedgerReply> owner) {
     super(
         PersistenceId.ofUniqueId(ID),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
@@ -112,7 +112,7 @@ public final class PromiseLedger
     this.owner = owner;
   }
 
-  static Behavior<Command> create(ActorRef<Said> owner) {
+  static Behavior<Command> create(ActorRef<LedgerReply> owner) {
     return Behaviors.setup(context -> new PromiseLedger(context, owner));
   }
 
@@ -133,7 +133,7 @@ public final class PromiseLedger
 
   @Override
   public RetentionCriteria retentionCriteria() {
-    return RetentionCriteria.snapshotEvery(EVENTS_FOR_A_SNAPSHOT, 2).withDeleteEventsOnSnapshot();
+    return RetentionCriteria.snapshotEvery(SNAPSHOT_EVERY, 2).withDeleteEventsOnSnapshot();
   }
 
   @Override
@@ -167,33 +167,34 @@ public final class PromiseLedger
   public CommandHandler<Command, Fact, Promises> commandHandler() {
     return newCommandHandlerBuilder()
         .forAnyState()
-        .onCommand(Note.class, this::onNote)
-        .onCommand(Renew.class, (promises, renew) -> onRenew(promises))
+        .onCommand(Persist.class, this::onPersist)
+        .onCommand(Rewrite.class, (promises, renew) -> onRewrite(promises))
         .build();
   }
 
-  private Effect<Fact, Promises> onNote(Promises before, Note note) {
+  private Effect<Fact, Promises> onPersist(Promises before, Persist command) {
     return Effect()
-        .persist(List.copyOf(note.facts().values()))
+        .persist(List.copyOf(command.facts().values()))
         .thenRun(
-            promises -> note.facts().keySet().forEach(number -> owner.tell(new Noted(number))));
+            promises ->
+                command.facts().keySet().forEach(number -> owner.tell(new Persisted(number))));
   }
 
   /** Persists a known fact again, as Akka takes snapshots only after events. */
-  private Effect<Fact, Promises> onRenew(Promises promises) {
-    isRenewing = true;
-    return Effect().persist(promises.facts().stream().findFirst().orElse(NOTHING));
+  private Effect<Fact, Promises> onRewrite(Promises promises) {
+    isRewriting = true;
+    return Effect().persist(promises.facts().stream().findFirst().orElse(NO_OP));
   }
 
   @Override
   public boolean shouldSnapshot(Promises promises, Fact fact, long sequenceNr) {
-    return isRenewing;
+    return isRewriting;
   }
 
   /** Deletes all events before the next one is written: only then is a small file replaced. */
   private void onSnapshot(Promises promises, SnapshotCompleted done) {
-    if (isRenewing) {
-      isRenewing = false;
+    if (isRewriting) {
+      isRewriting = false;
       // The journal reports a failure, and the scrubber finds the damage again.
       FileJournal.deleteUpTo(context.getSystem(), ID, done.getSnapshotMetadata().sequenceNr());
     }
@@ -205,7 +206,7 @@ public final class PromiseLedger
         .forAnyState()
         .onAnyEvent(
             (promises, fact) -> {
-              replayed += isRead ? 0 : 1;
+              replayed += isRecovered ? 0 : 1;
               promises.apply(fact);
               return promises;
             });
@@ -226,13 +227,13 @@ public final class PromiseLedger
   /** Starts the count again: after a failure, Akka replays the events to the same object. */
   private void onRestart(Promises promises) {
     replayed = 0;
-    isRead = false;
+    isRecovered = false;
   }
 
   private void onRecovered(Promises promises) {
-    isRead = true;
-    boolean isWhole = hasSnapshot || replayed == lastSequenceNumber(context);
+    isRecovered = true;
+    boolean isComplete = hasSnapshot || replayed == lastSequenceNumber(context);
     owner.tell(
-        isWhole ? new Remembered(promises.facts()) : new Unreadable(new SnapshotLostException()));
+        isComplete ? new Loaded(promises.facts()) : new Unreadable(new SnapshotLostException()));
   }
 }

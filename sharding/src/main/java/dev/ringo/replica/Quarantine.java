@@ -11,12 +11,12 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.replica.ReplicaHost.Answered;
+import dev.ringo.replica.ReplicaHost.FindReplicaReply;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,18 +25,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The check whether a copy that cannot be read any more may be given up: only if every other copy
- * of the newest list exists, can be read, and knows of no damage. Then these copies have all
- * acknowledged entries. Copies that have been gone for so long that an owner would go on without
- * them do not count. Asks until the copy may be given up, or can be read again. A copy of a deleted
- * or expired chunk needs no other copy.
+ * Decides whether an unreadable replica may be quarantined: only if every other member of the
+ * newest replica set exists, is readable and has no known damage, so that they have all
+ * acknowledged entries. Replicas absent for so long that an owner would continue without them are
+ * ignored. Polls until the replica may be quarantined or is readable again. A replica of a deleted
+ * or expired chunk needs no other replica.
  *
- * <p>Asks all nodes, as a damaged file may have lost the newest list, and that of a table's copy
- * does not show it. For a table, waits for copies that are gone, as a table's owner does.
+ * <p>All nodes are asked, because a damaged file may have lost the newest replica set, and a table
+ * replica's file does not show it. For a table, absent replicas are waited for, as the table's
+ * owner does.
  */
 final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
-  private static final Duration AGAIN = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
   sealed interface Command {}
 
@@ -44,15 +45,15 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     INSTANCE
   }
 
-  private record Answer(Answered answered) implements Command {}
+  private record Answer(FindReplicaReply answered) implements Command {}
 
   private final ChunkId chunk;
   private final ClusterView view;
   private final Duration lostAfter;
   private final ActorRef<ReplicaHost.Command> host;
-  private final ActorRef<Answered> onAnswer;
+  private final ActorRef<FindReplicaReply> onAnswer;
   private final boolean isTable;
-  private final OtherCopies otherCopies;
+  private final OtherReplicas otherReplicas;
   private final Catalog catalog;
   private long round;
 
@@ -62,20 +63,20 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   private Quarantine(
       ActorContext<Command> context,
       ChunkId chunk,
-      OtherCopies otherCopies,
+      OtherReplicas otherReplicas,
       boolean isTable,
       ActorRef<ReplicaHost.Command> host) {
     super(context);
     this.isTable = isTable;
     this.chunk = chunk;
-    this.otherCopies = otherCopies;
+    this.otherReplicas = otherReplicas;
     this.host = host;
     view = ClusterView.get(context.getSystem());
     catalog = Catalog.get(context.getSystem());
     info = infoInFile();
     Config config = context.getSystem().settings().config();
     lostAfter = config.getDuration("ringo.replication.forced-recovery-after");
-    onAnswer = context.messageAdapter(Answered.class, Answer::new);
+    onAnswer = context.messageAdapter(FindReplicaReply.class, Answer::new);
     context.getSelf().tell(Ask.INSTANCE);
   }
 
@@ -83,18 +84,19 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
       ChunkId chunk, ReplicaId replica, boolean isTable, ActorRef<ReplicaHost.Command> host) {
     return Behaviors.setup(
         context -> {
-          CopiesAt alone = CopiesAt.first(Epoch.NONE, new Copies(List.of(replica)));
-          CopiesAt copies = isTable ? alone : copiesIn(context, chunk).orElse(alone);
-          return new Quarantine(context, chunk, new OtherCopies(replica, copies), isTable, host);
+          ReplicaSetAt alone = ReplicaSetAt.first(Epoch.NONE, new ReplicaSet(List.of(replica)));
+          ReplicaSetAt replicas = isTable ? alone : replicaSetIn(context, chunk).orElse(alone);
+          return new Quarantine(
+              context, chunk, new OtherReplicas(replica, replicas), isTable, host);
         });
   }
 
-  /** Returns the newest list of copies in the readable part of the file. */
-  private static Optional<CopiesAt> copiesIn(ActorContext<Command> context, ChunkId chunk) {
+  /** Returns the newest replica set in the readable part of the file. */
+  private static Optional<ReplicaSetAt> replicaSetIn(ActorContext<Command> context, ChunkId chunk) {
     Path root = FileJournal.directory(context.getSystem());
     try (ChunkFile file =
         ChunkFile.read(root.resolve(Replica.persistenceIdOf(chunk).id()), bytes -> {})) {
-      return Optional.of(file.log().copies());
+      return Optional.of(file.log().replicaSet());
     } catch (IOException | RuntimeException e) {
       context.getLog().warn("the replica of {} cannot be read: {}", chunk, e.toString());
       return Optional.empty();
@@ -111,8 +113,8 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     }
   }
 
-  private boolean isLost(ReplicaId copy) {
-    return !isTable && view.absence(copy.node(), copy.store()).compareTo(lostAfter) > 0;
+  private boolean isLost(ReplicaId replica) {
+    return !isTable && view.absence(replica.node(), replica.store()).compareTo(lostAfter) > 0;
   }
 
   @Override
@@ -123,40 +125,42 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
         .build();
   }
 
-  /** Decides by the answers since the last round, or begins another round. */
+  /** Decides by the replies since the last round, or begins another round. */
   private Behavior<Command> onAsk() {
     info = info.or(() -> catalog.findByChunk(chunk).flatMap(domain -> domain.find(chunk)));
-    boolean isGone = info.filter(catalog::isGone).isPresent();
-    if (!isGone && !isTable && otherCopies.wentOnWithoutIt()) {
-      String what = "The replica of {} cannot be read, and may have values that no other replica has";
+    boolean isGone = info.filter(catalog::isRemoved).isPresent();
+    if (!isGone && !isTable && otherReplicas.wasExcludedByForcedRecovery()) {
+      String what =
+          "The replica of {} cannot be read, and may have values that no other replica has";
       getContext().getLog().error(what + ": it is left in place", chunk);
       return Behaviors.stopped();
-    } else if (isGone || otherCopies.haveAll(this::isLost)) {
-      host.tell(new ReplicaHost.PutAside(chunk));
+    } else if (isGone || otherReplicas.haveAll(this::isLost)) {
+      host.tell(new ReplicaHost.QuarantineReplica(chunk));
       return Behaviors.stopped();
     }
-    if (round == 1 && otherCopies.others().isEmpty()) {
-      String what = "The replica of {} cannot be read, and no other replica is known: it is left in"
-            + " place";
+    if (round == 1 && otherReplicas.others().isEmpty()) {
+      String what =
+          "The replica of {} cannot be read, and no other replica is known: it is left in"
+              + " place";
       getContext().getLog().error(what, chunk);
     }
-    otherCopies.forget();
+    otherReplicas.clearReplies();
     round++;
-    getContext().scheduleOnce(AGAIN, getContext().getSelf(), Ask.INSTANCE);
-    ReplicaHost.AskForCopy ask =
-        new ReplicaHost.AskForCopy(chunk, round, Optional.empty(), onAnswer);
+    getContext().scheduleOnce(POLL_INTERVAL, getContext().getSelf(), Ask.INSTANCE);
+    ReplicaHost.FindReplica ask =
+        new ReplicaHost.FindReplica(chunk, round, Optional.empty(), onAnswer);
     view.membership().addresses().keySet().forEach(node -> view.tell(node, ReplicaHost.NAME, ask));
     return this;
   }
 
   private Behavior<Command> onAnswer(Answer answer) {
-    Answered answered = answer.answered();
+    FindReplicaReply answered = answer.answered();
     if (answered.survey() == round && answered.answer().found().isPresent()) {
-      if (otherCopies.unreadable().equals(answered.answer().replica())) {
+      if (otherReplicas.unreadable().equals(answered.answer().replica())) {
         return Behaviors.stopped();
       }
-      CopiesAt theirs = answered.answer().found().get().copies();
-      otherCopies.answered(answered.answer().replica(), theirs, answered.damaged());
+      ReplicaSetAt theirs = answered.answer().found().get().replicaSet();
+      otherReplicas.onReply(answered.answer().replica(), theirs, answered.damaged());
     }
     return this;
   }

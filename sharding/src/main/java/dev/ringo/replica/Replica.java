@@ -26,19 +26,19 @@ import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.storage.index.IndexFile;
 import dev.ringo.storage.log.EntryStore;
-import dev.ringo.storage.log.IndexKeeper;
 import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.ReplicaSnapshot;
+import dev.ringo.storage.log.SealedIndexStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The actor of a copy of a domain's chunk. It takes an entry only after the node has the entry's
- * value. When the chunk is sealed, it writes the index of the entries to a file.
+ * The actor of a replica of a domain's chunk. It accepts an entry only after the node has the
+ * entry's value. When the chunk is sealed, it writes the index of the entries to a file.
  */
-public final class Replica extends CopyActor<ReplicaState> {
+public final class Replica extends ReplicaActor<ReplicaState> {
 
   public sealed interface Command
       permits Claim,
@@ -49,16 +49,16 @@ public final class Replica extends CopyActor<ReplicaState> {
           RewriteSnapshot,
           Shrunk,
           Close,
-          IndexMade,
+          IndexBuilt,
           IndexDamaged,
-          ValuePulled,
+          BlobPulled,
           Erased,
           AwaitAppends {}
 
   public record Claim(Protocol.Claim claim, ActorRef<ClaimReply> replyTo)
       implements Command, ControlMessage {}
 
-  /** The answer to a claim, with the actor that takes the appends. */
+  /** The reply to a claim, with the actor to send appends to. */
   public record ClaimReply(Protocol.ClaimReply reply, ActorRef<Append> replica)
       implements DataMessage {}
 
@@ -67,78 +67,82 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   public record AppendReply(Protocol.AppendReply reply) implements DataMessage {}
 
-  /** Closes the copy, as the chunk's seal is committed. It then answers without an owner. */
+  /**
+   * Closes the replica, as the chunk's seal is committed. It then serves reads without an owner.
+   */
   private enum Close implements Command {
     INSTANCE
   }
 
-  /** The index file of the sealed chunk is written; null, with the failure, if it is not. */
-  private record IndexMade(IndexFile index, Throwable failure) implements Command {}
+  /** The result of writing a sealed chunk's index file; on failure, {@code index} is null. */
+  private record IndexBuilt(IndexFile index, Throwable failure) implements Command {}
 
   /** The index file is damaged. */
   private enum IndexDamaged implements Command {
     INSTANCE
   }
 
-  /** Ends this copy for good, unless it follows a higher epoch. */
+  /** Permanently stops this replica, unless it follows a higher epoch. */
   public record Drop(Epoch epoch, boolean keepsFiles, ActorRef<Dropping> replyTo)
       implements Command {}
 
-  /** The copy is stopping, and its files have to be erased or put aside after that. */
+  /** The replica is stopping, and its files have to be erased or quarantined after that. */
   public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised, boolean keepsFiles) {}
 
-  /** Asks a replica whether it has events. Without any, it ends. */
+  /** Asks a replica whether it has events. Without any, it stops. */
   public record AwaitRecovery(ActorRef<Recovered> replyTo) implements Command {}
 
-  /** The pull of a large value has ended, whether the value was found or not. */
-  private record ValuePulled(ValueHost.Pulled pulled) implements Command {}
+  /** A blob pull has finished, successfully or not. */
+  private record BlobPulled(BlobHost.Pulled pulled) implements Command {}
 
-  /** Asks for an answer as soon as all earlier appends are persisted. */
+  /** Requests a reply once all earlier appends are persisted. */
   public record AwaitAppends(ActorRef<Done> replyTo) implements Command {}
 
   /**
-   * The news that entries were erased in the copy's file.
+   * Notification that entries were erased in the replica's file.
    *
-   * @param bytes size of each erased entry, by its place; empty if the entries are not known
+   * @param bytes size of each erased entry, by file offset; empty if the entries are not known
    * @param beganNanos the {@link System#nanoTime} before the file was changed
    */
   public record Erased(Map<Long, Long> bytes, long beganNanos) implements Command {
     public static final Erased UNKNOWN = new Erased(Map.of(), 0);
   }
 
-  /** Ends the replica, which then starts again and reads its changed events. */
+  /** Stops the replica so that it restarts and replays its modified events. */
   public enum Reload implements Command {
     INSTANCE
   }
 
-  /** Makes the copy of a table's partition write a snapshot, as one of its files is damaged. */
+  /** Makes the replica of a table's partition write a snapshot, as one of its files is damaged. */
   public enum RewriteSnapshot implements Command {
     INSTANCE
   }
 
-  /** The copy of a table's partition has shrunk enough for a compaction. */
+  /** The replica of a table's partition has shrunk enough for a compaction. */
   enum Shrunk implements Command {
     INSTANCE
   }
 
-  /** A replica has read its events; {@code exists} if there are any. If not, it ends. */
+  /** A replica has read its events; {@code exists} if there are any. If not, it stops. */
   public record Recovered(ChunkId chunk, boolean exists) {}
 
   private final EntryStore entries;
-  private final MissingValues missingValues;
+  private final MissingBlobs missingBlobs;
 
-  /** The keeper of the sealed chunk's index file; only on disk. */
-  private final Optional<IndexKeeper> index;
+  /** Maintains the sealed chunk's index file; empty for an in-memory store. */
+  private final Optional<SealedIndexStore> index;
 
   private final ErasedKeys erasedKeys;
 
   /** Whether the index file that is being written has erased keys. */
   private boolean hasIndexErasedKeys;
 
-  /** Whether the copy is among the node's {@link PartialCopies}. */
+  /** Whether the replica is among the node's {@link PartialReplicas}. */
   private boolean isPartial;
 
-  /** Whether the copy once had all committed entries, so that its owner may give it a vote. */
+  /**
+   * Whether the replica once had all committed entries, so that its owner may promote it to voter.
+   */
   private boolean hasCaughtUp;
 
   private long recoveredNanos;
@@ -152,14 +156,14 @@ public final class Replica extends CopyActor<ReplicaState> {
     this.entries = node.store().entries(context.getSystem(), persistenceIdOf(chunk).id());
     this.index = node.store().onDisk() ? Optional.of(indexKeeper()) : Optional.empty();
     this.erasedKeys = ErasedKeys.get(context.getSystem());
-    this.missingValues =
-        new MissingValues(
-            chunk, node.values(), context.messageAdapter(ValueHost.Pulled.class, ValuePulled::new));
+    this.missingBlobs =
+        new MissingBlobs(
+            chunk, node.values(), context.messageAdapter(BlobHost.Pulled.class, BlobPulled::new));
   }
 
-  private IndexKeeper indexKeeper() {
+  private SealedIndexStore indexKeeper() {
     ActorSystem<?> system = context.getSystem();
-    return new IndexKeeper(
+    return new SealedIndexStore(
         EntryFile.of(system, persistenceIdOf(chunk).id()),
         system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher")),
         () -> context.getSelf().tell(IndexDamaged.INSTANCE));
@@ -187,21 +191,22 @@ public final class Replica extends CopyActor<ReplicaState> {
   /** Uses a snapshot only together with the index file. Without this, all events are read. */
   @Override
   public Recovery recovery() {
-    return index.flatMap(IndexKeeper::index).isPresent()
+    return index.flatMap(SealedIndexStore::index).isPresent()
         ? super.recovery()
         : Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none());
   }
 
   @Override
   public boolean shouldSnapshot(ReplicaState state, PersistedEvent event, long sequenceNr) {
-    return node.store().onDisk() && state.takesSnapshot();
+    return node.store().onDisk() && state.shouldSnapshot();
   }
 
   @Override
-  ReplicaState restored(Object kept) {
+  ReplicaState restore(Object kept) {
     ReplicaSnapshot snapshot = (ReplicaSnapshot) kept;
-    IndexFile file = index.flatMap(IndexKeeper::index).orElseThrow();
-    boolean hasAll = file.entries() + snapshot.placesAfter().length == snapshot.log().log().last();
+    IndexFile file = index.flatMap(SealedIndexStore::index).orElseThrow();
+    boolean hasAll =
+        file.entries() + snapshot.offsetsAfterSeal().length == snapshot.log().log().last();
     if (file.entries() != snapshot.log().end().seal() || !hasAll) {
       index.get().discard();
       throw new IllegalStateException("the index of " + chunk + " does not match its snapshot");
@@ -218,15 +223,15 @@ public final class Replica extends CopyActor<ReplicaState> {
   public CommandHandler<Command, PersistedEvent, ReplicaState> commandHandler() {
     return commands()
         .onCommand(Close.class, (state, close) -> persist(state.log().closing(), this::closed))
-        .onCommand(IndexMade.class, this::onIndexMade)
+        .onCommand(IndexBuilt.class, this::onIndexBuilt)
         .onCommand(IndexDamaged.class, (state, damaged) -> onIndexDamaged())
-        .onCommand(ValuePulled.class, this::onValuePulled)
+        .onCommand(BlobPulled.class, this::onBlobPulled)
         .onCommand(Erased.class, this::onErased)
         .onCommand(AwaitAppends.class, (state, ask) -> onAwaitAppends(ask))
         .build();
   }
 
-  /** Does not answer while an index file with erased keys is written: the sender asks again. */
+  /** Does not reply while an index file with erased keys is being written; the sender retries. */
   private Effect<PersistedEvent, ReplicaState> onAwaitAppends(AwaitAppends ask) {
     return hasIndexErasedKeys
         ? Effect().none()
@@ -242,7 +247,7 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   /** Removes the keys of erased entries. If they are in an index file, the file is deleted. */
   private Effect<PersistedEvent, ReplicaState> onErased(ReplicaState state, Erased erased) {
-    hasIndexErasedKeys = index.filter(IndexKeeper::isMaking).isPresent();
+    hasIndexErasedKeys = index.filter(SealedIndexStore::isBuilding).isPresent();
     // A replica that read its file during the erasure has counted only some of the entries.
     boolean areCounted = !erased.bytes().isEmpty() && erased.beganNanos() - recoveredNanos > 0;
     if (areCounted && state.entries().indexInMemory().isPresent()) {
@@ -262,22 +267,23 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   boolean mustWait(ReplicaState state, Append command, Event event) {
-    boolean areMissing = missingValues.areMissingFor(command, event, state.log().copies().copies());
-    // A copy that waits for a value must not keep its place before others: the value may be lost.
-    boolean lacksRoom =
+    boolean areMissing =
+        missingBlobs.areMissingFor(command, event, state.log().replicaSet().replicas());
+    // A replica that is waiting for a blob must not hold up others, since the blob may be lost.
+    boolean isFull =
         areMissing
-            ? missingValues.haveNoRoom()
+            ? missingBlobs.isDiskFull()
             : !mayGrow(state, command.append(), (Appended) event);
-    if (lacksRoom) {
-      refuseForRoom(state, command);
+    if (isFull) {
+      rejectForCapacity(state, command);
     }
-    return areMissing || lacksRoom;
+    return areMissing || isFull;
   }
 
-  /** Only a new copy on disk may have to wait for others: no commit waits for it yet. */
+  /** Only a new replica on disk may have to wait for others: no commit waits for it yet. */
   private boolean mayGrow(ReplicaState state, Protocol.Append append, Appended event) {
-    boolean isLearner = !state.log().copies().copies().contains(state.log().self());
-    PartialCopies partial = node.limit().partial();
+    boolean isLearner = !state.log().replicaSet().replicas().contains(state.log().self());
+    PartialReplicas partial = node.limit().partial();
     hasCaughtUp |= append.end().index() >= append.committed();
     if (isLearner && index.isPresent() && !hasCaughtUp) {
       isPartial = true;
@@ -289,9 +295,9 @@ public final class Replica extends CopyActor<ReplicaState> {
     return true;
   }
 
-  private Effect<PersistedEvent, ReplicaState> onValuePulled(
-      ReplicaState state, ValuePulled message) {
-    return missingValues
+  private Effect<PersistedEvent, ReplicaState> onBlobPulled(
+      ReplicaState state, BlobPulled message) {
+    return missingBlobs
         .pulled(message.pulled())
         .map(append -> onAppend(state, append))
         .orElseGet(() -> Effect().none());
@@ -304,7 +310,7 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   @Override
   void appended(ReplicaState state) {
-    // Long keys could fill the memory before an incomplete copy gets its seal, which frees it.
+    // Long keys could fill the memory before an incomplete replica gets its seal, which frees it.
     if (!isPartial) {
       state.sortKeys();
     }
@@ -315,30 +321,31 @@ public final class Replica extends CopyActor<ReplicaState> {
 
   private void closed(ReplicaState state) {
     publish(state);
-    makeIndex(state);
+    buildIndex(state);
   }
 
   /** Writes the index from memory to a file, if the chunk is sealed. */
-  private void makeIndex(ReplicaState state) {
+  private void buildIndex(ReplicaState state) {
     if (index.isPresent() && state.log().isClosed()) {
       state
           .entries()
           .indexInMemory()
-          .flatMap(open -> index.get().make(open, state.log().end().seal()))
+          .flatMap(open -> index.get().build(open, state.log().end().seal()))
           .ifPresent(
               making ->
-                  context.pipeToSelf(making, (made, failure) -> new IndexMade(made, failure)));
+                  context.pipeToSelf(making, (made, failure) -> new IndexBuilt(made, failure)));
     }
   }
 
-  private Effect<PersistedEvent, ReplicaState> onIndexMade(ReplicaState state, IndexMade message) {
+  private Effect<PersistedEvent, ReplicaState> onIndexBuilt(
+      ReplicaState state, IndexBuilt message) {
     if (hasIndexErasedKeys) {
       return readWithoutIndex(state);
     }
     if (message.failure() != null) {
       index.orElseThrow().failed(message.failure());
     } else {
-      index.orElseThrow().made(message.index());
+      index.orElseThrow().built(message.index());
       state.sealed(message.index());
       publish(state);
       state.sortKeys();
@@ -346,7 +353,7 @@ public final class Replica extends CopyActor<ReplicaState> {
     return Effect().none();
   }
 
-  /** Deletes the file and ends the replica. The host starts it again, and it reads its entries. */
+  /** Deletes the file and stops the replica. When restarted, it replays its entries. */
   private Effect<PersistedEvent, ReplicaState> onIndexDamaged() {
     index.orElseThrow().discard();
     return Effect().stop();
@@ -361,7 +368,7 @@ public final class Replica extends CopyActor<ReplicaState> {
   void onRecovered(ReplicaState state) {
     recoveredNanos = System.nanoTime();
     super.onRecovered(state);
-    makeIndex(state);
+    buildIndex(state);
   }
 
   @Override

@@ -11,10 +11,10 @@ import akka.japi.function.Function;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -32,70 +32,71 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   public static final String NAME = "ringo-replicas";
 
   public sealed interface Command extends ControlMessage
-      permits AskForCopy,
-          ClaimCopy,
-          DropCopy,
-          ListCopies,
-          AskForFigures,
-          AreAllRead,
+      permits FindReplica,
+          ClaimReplica,
+          DropReplica,
+          ListReplicas,
+          GetStats,
+          AreAllLoaded,
           Reload,
           ForReplica,
-          PutAside,
+          QuarantineReplica,
           PromisesDamaged,
           Step {}
 
   /**
-   * Asks whether this node has a copy of a chunk.
+   * Asks whether this node has a replica of a chunk.
    *
    * @param creation the epoch of an owner that creates the chunk if no node has it
    */
-  public record AskForCopy(
-      ChunkId chunk, long survey, Optional<Epoch> creation, ActorRef<Answered> replyTo)
+  public record FindReplica(
+      ChunkId chunk, long survey, Optional<Epoch> creation, ActorRef<FindReplicaReply> replyTo)
       implements Command {}
 
-  /** The answer, with the number of places that are known to be damaged in the copy. */
-  public record Answered(long survey, Survey.Answer answer, int damaged)
+  /** The reply, with the number of known damaged locations in the replica. */
+  public record FindReplicaReply(long survey, Survey.Answer answer, int damaged)
       implements ControlMessage {}
 
   /** Claims a replica for an owner. Creates it if it is new, but not if it was lost or dropped. */
-  public record ClaimCopy(Protocol.Claim claim, ActorRef<Replica.ClaimReply> replyTo)
+  public record ClaimReplica(Protocol.Claim claim, ActorRef<Replica.ClaimReply> replyTo)
       implements Command {}
 
-  /** Drops a replica that the owner of an epoch has in no list of copies any more. */
-  public record DropCopy(ReplicaId replica, ChunkId chunk, Epoch epoch) implements Command {}
+  /** Drops a replica that the owner of an epoch has removed from all replica sets. */
+  public record DropReplica(ReplicaId replica, ChunkId chunk, Epoch epoch) implements Command {}
 
   /**
-   * Asks for the copies on this node in the order of their chunks' ids.
+   * Asks for the replicas on this node in the order of their chunks' ids.
    *
-   * @param of the domain whose copies are wanted; empty for all copies
-   * @param after the chunk of the last copy in the previous answer; empty for the first copies
+   * @param of the domain whose replicas are wanted; empty for all replicas
+   * @param after the chunk of the last replica in the previous reply; empty for the first replicas
    */
-  public record ListCopies(
-      Optional<DomainName> of, Optional<ChunkId> after, ActorRef<CopyList> replyTo)
+  public record ListReplicas(
+      Optional<DomainName> of, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo)
       implements Command {}
 
-  /** Some copies; {@code more} if others may follow. */
-  public record CopyList(List<Copy> copies, boolean more) implements ControlMessage {
+  /** Some replicas; {@code more} if others may follow. */
+  public record ReplicaList(List<ReplicaStatus> replicas, boolean more) implements ControlMessage {
 
     /**
-     * The state of a copy.
+     * The state of a replica.
      *
-     * @param list the newest list of copies that it knows
+     * @param list the newest replica set that it knows
      * @param open whether the chunk may take more entries
-     * @param counts whether the copy is in that list. If not, it is being filled, or dropped soon
+     * @param counts whether the replica is in that set. If not, it is catching up or about to be
+     *     dropped
      * @param owner whether the chunk's owner is on this node, and serves requests
-     * @param last last index of the copy's log
-     * @param committed index up to which the copy knows its log to be committed
-     * @param behind number of committed entries that the copy does not have yet
-     * @param blockedAt index of an entry that another copy wants and that is damaged here; 0 if
+     * @param last last index of the replica's log
+     * @param commit index up to which the replica knows its log to be committed
+     * @param behind number of committed entries that the replica does not have yet
+     * @param blockedAt index of an entry that another replica wants and that is damaged here; 0 if
      *     there is none
      * @param started second since 1970 in which the replica started
-     * @param roots results of the copy's last scrubs, the newest first
+     * @param roots results of the replica's last scrubs, the newest first
      */
-    public record Copy(
+    public record ReplicaStatus(
         ChunkInfo info,
         boolean open,
-        CopiesAt list,
+        ReplicaSetAt list,
         boolean counts,
         boolean owner,
         long entries,
@@ -109,40 +110,42 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         List<TreeRoot> roots) {}
   }
 
-  /** Makes a replica read its file again, after the file was mended. */
+  /** Makes a replica read its file again, after the file was repaired. */
   public record Reload(ChunkId chunk) implements Command {}
 
-  /** Passes a command to the present replica of a chunk, if there is one. */
+  /** Forwards a command to the current replica of a chunk, if there is one. */
   public record ForReplica(ChunkId chunk, Replica.Command command) implements Command {}
 
   /**
    * Puts the files of a copy aside, as the copy may be given up.
    *
-   * @param rival empty for an unreadable copy
+   * @param conflict empty for an unreadable copy
    */
-  public record PutAside(ChunkId chunk, Optional<Rival> rival) implements Command {
+  public record QuarantineReplica(ChunkId chunk, Optional<Conflict> conflict) implements Command {
 
-    /** A copy from another creation of a table than the one that the owner of an epoch serves. */
-    public record Rival(ReplicaId replica, ChunkInfo served, Epoch epoch) {}
+    /**
+     * A replica from another creation of a table than the one that the owner of an epoch serves.
+     */
+    public record Conflict(ReplicaId replica, ChunkInfo served, Epoch epoch) {}
 
-    public PutAside(ChunkId chunk) {
+    public QuarantineReplica(ChunkId chunk) {
       this(chunk, Optional.empty());
     }
   }
 
-  /** Asks whether all copies from before the node's start are read. For senders on the node. */
-  public record AreAllRead(ActorRef<Boolean> replyTo) implements Command {}
+  /** Asks whether all replicas from before the node's start are read. For senders on the node. */
+  public record AreAllLoaded(ActorRef<Boolean> replyTo) implements Command {}
 
-  public record AskForFigures(ActorRef<Figures> replyTo) implements Command {}
+  public record GetStats(ActorRef<NodeStats> replyTo) implements Command {}
 
   /**
-   * The figures of a node, in bytes; {@code copies} is the number of its copies, and {@code owners}
-   * the number of chunks that owners on it serve.
+   * The statistics of a node, in bytes; {@code replicas} is the number of its replicas, and {@code
+   * owners} the number of chunks that owners on it serve.
    */
-  public record Figures(
+  public record NodeStats(
       long stored,
       long limit,
-      int copies,
+      int replicas,
       int owners,
       long heap,
       StoreHealth.Report disk,
@@ -164,89 +167,92 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
   }
 
-  private final PromiseKeeper keeper;
+  private final PromiseStore promiseStore;
   private final LostPromises lostPromises = new LostPromises();
   private final NodeResources node;
   private final LocalReplicas replicas;
-  private final CopyClaims claims;
-  private final CopyReport report;
+  private final ReplicaClaims claims;
+  private final ReplicaReport report;
 
   private ReplicaHost(
       ActorContext<Command> context,
       NodeResources node,
       Set<ChunkId> owned,
-      Set<ChunkId> doubted,
+      Set<ChunkId> suspect,
       Predicate<ChunkInfo> hasEnded) {
     super(context);
     this.node = node;
-    keeper =
+    promiseStore =
         node.store().onDisk()
-            ? new PromiseKeeper(new Promises(), Optional.of(ledger()))
-            : new PromiseKeeper(NodeMemory.get(context.getSystem()).promises(), Optional.empty());
-    replicas = new LocalReplicas(context, node, keeper, doubted, hasEnded);
-    claims = new CopyClaims(context, node, keeper, replicas, doubted, hasEnded);
-    report = new CopyReport(node, owned, StoreHealth.get(context.getSystem()));
+            ? new PromiseStore(new Promises(), Optional.of(ledger()))
+            : new PromiseStore(NodeMemory.get(context.getSystem()).promises(), Optional.empty());
+    replicas = new LocalReplicas(context, node, promiseStore, suspect, hasEnded);
+    claims = new ReplicaClaims(context, node, promiseStore, replicas, suspect, hasEnded);
+    report = new ReplicaReport(node, owned, StoreHealth.get(context.getSystem()));
     replicas.startAll();
   }
 
   private ActorRef<PromiseLedger.Command> ledger() {
-    ActorRef<PromiseLedger.Said> said =
-        Step.onMessage(getContext(), PromiseLedger.Said.class, this::onLedgerSaid);
-    return getContext().spawn(PromiseLedger.create(said), "promises");
+    ActorRef<PromiseLedger.LedgerReply> reply =
+        Step.onMessage(getContext(), PromiseLedger.LedgerReply.class, this::onLedgerReply);
+    return getContext().spawn(PromiseLedger.create(reply), "promises");
   }
 
   /**
    * Creates the host of a node's replicas.
    *
    * @param owned the chunks that owners on this node serve; thread-safe
-   * @param doubted receives the chunks whose copy here may be wrong or lost; thread-safe
+   * @param suspect receives the chunks whose replica here may be wrong or lost; thread-safe
    * @param hasEnded whether a chunk is so old that no owner may create it any more. The node
-   *     forgets its dropped copies then, and refuses to make copies that owners take for existing
+   *     forgets its dropped replicas then, and refuses to create replicas that owners expect to
+   *     exist
    */
   public static Behavior<Command> create(
-      NodeResources node, Set<ChunkId> owned, Set<ChunkId> doubted, Predicate<ChunkInfo> hasEnded) {
+      NodeResources node, Set<ChunkId> owned, Set<ChunkId> suspect, Predicate<ChunkInfo> hasEnded) {
     return Behaviors.supervise(
             Behaviors.<Command>setup(
-                context -> new ReplicaHost(context, node, owned, doubted, hasEnded)))
+                context -> new ReplicaHost(context, node, owned, suspect, hasEnded)))
         .onFailure(SupervisorStrategy.resume());
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(AskForCopy.class, does(claims::ask))
-        .onMessage(ClaimCopy.class, does(claims::claim))
-        .onMessage(DropCopy.class, does(replicas::drop))
-        .onMessage(ListCopies.class, does(list -> list.replyTo().tell(report.list(list))))
-        .onMessage(AskForFigures.class, does(ask -> ask.replyTo().tell(report.figures())))
-        .onMessage(AreAllRead.class, does(ask -> ask.replyTo().tell(replicas.areRead())))
-        .onMessage(Reload.class, does(message -> replicas.reload(message.chunk())))
+        .onMessage(FindReplica.class, handler(claims::ask))
+        .onMessage(ClaimReplica.class, handler(claims::claim))
+        .onMessage(DropReplica.class, handler(replicas::drop))
+        .onMessage(ListReplicas.class, handler(list -> list.replyTo().tell(report.list(list))))
+        .onMessage(GetStats.class, handler(ask -> ask.replyTo().tell(report.stats())))
+        .onMessage(AreAllLoaded.class, handler(ask -> ask.replyTo().tell(replicas.areRead())))
+        .onMessage(Reload.class, handler(message -> replicas.reload(message.chunk())))
         .onMessage(
-            ForReplica.class, does(message -> replicas.tell(message.chunk(), message.command())))
-        .onMessage(PutAside.class, does(this::putAside))
-        .onMessage(PromisesDamaged.class, does(damaged -> keeper.renew()))
-        .onMessage(Step.class, does(message -> message.step().run()))
+            ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
+        .onMessage(QuarantineReplica.class, handler(this::quarantine))
+        .onMessage(PromisesDamaged.class, handler(damaged -> promiseStore.rewrite()))
+        .onMessage(Step.class, handler(message -> message.step().run()))
         .build();
   }
 
-  private <M> Function<M, Behavior<Command>> does(Consumer<M> step) {
+  private <M> Function<M, Behavior<Command>> handler(Consumer<M> step) {
     return message -> {
       step.accept(message);
       return this;
     };
   }
 
-  private void putAside(PutAside command) {
-    command.rival().ifPresentOrElse(claims::giveWay, () -> replicas.putAside(command.chunk()));
+  private void quarantine(QuarantineReplica command) {
+    command
+        .conflict()
+        .ifPresentOrElse(claims::quarantineConflicting, () -> replicas.quarantine(command.chunk()));
   }
 
-  private void onLedgerSaid(PromiseLedger.Said said) {
-    if (said instanceof PromiseLedger.Remembered remembered) {
-      keeper.received(remembered);
+  private void onLedgerReply(PromiseLedger.LedgerReply reply) {
+    if (reply instanceof PromiseLedger.Loaded remembered) {
+      promiseStore.received(remembered);
       List.copyOf(node.published().keySet()).forEach(replicas::dropIfGone);
-    } else if (said instanceof PromiseLedger.Noted noted) {
-      keeper.received(noted);
-    } else if (said instanceof PromiseLedger.Unreadable unreadable) {
+    } else if (reply instanceof PromiseLedger.Persisted noted) {
+      promiseStore.received(noted);
+    } else if (reply instanceof PromiseLedger.Unreadable unreadable) {
       lostPromises.onUnreadable(getContext().getSystem(), unreadable.failure());
     }
   }

@@ -1,20 +1,20 @@
 package dev.ringo.replica;
 
-import dev.ringo.storage.log.EntryStore;
-import dev.ringo.storage.index.IndexFile;
-import dev.ringo.storage.log.PersistedEvent;
-import dev.ringo.storage.log.ReplicaSnapshot;
-import dev.ringo.storage.log.StoredLog;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
 import dev.ringo.replication.ReplicaLog.Event;
+import dev.ringo.storage.index.IndexFile;
+import dev.ringo.storage.log.EntryStore;
+import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.ReplicaSnapshot;
+import dev.ringo.storage.log.StoredLog;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The state of a copy of a domain's chunk. */
-public final class ReplicaState extends CopyState {
+/** The state of a replica of a domain's chunk. */
+public final class ReplicaState extends StoredReplicaState {
 
   private final StorageLimit limit;
   private final EntryStore store;
@@ -26,9 +26,9 @@ public final class ReplicaState extends CopyState {
   }
 
   /**
-   * Creates the state of a copy without events.
+   * Creates the state of a replica without events.
    *
-   * @param newLog creates the log with its rules, which a test may break
+   * @param newLog creates the log; tests may inject a faulty one
    */
   public ReplicaState(StorageLimit limit, EntryStore store, Supplier<ReplicaLog> newLog) {
     super(limit, newLog);
@@ -49,7 +49,7 @@ public final class ReplicaState extends CopyState {
 
   @Override
   ReplicaSnapshot snapshot() {
-    stored();
+    onPersisted();
     return entries.snapshot(log().snapshot());
   }
 
@@ -81,17 +81,17 @@ public final class ReplicaState extends CopyState {
     hasSnapshot = false;
   }
 
-  /** Whether to take a snapshot now. A copy takes only one, after its chunk is closed. */
-  boolean takesSnapshot() {
+  /** Whether to take a snapshot now. A replica takes only one, after its chunk is closed. */
+  boolean shouldSnapshot() {
     boolean takes = log().isClosed() && !hasSnapshot;
     hasSnapshot |= takes;
     return takes;
   }
 
   @Override
-  public void replayed() {
-    super.replayed();
-    entries.arrived(entries.last() + 1);
+  public void onReplayCompleted() {
+    super.onReplayCompleted();
+    entries.recordArrival(entries.last() + 1);
   }
 
   @Override
@@ -103,18 +103,18 @@ public final class ReplicaState extends CopyState {
       if (appended.keep() < entries.last()) {
         entries = entries.upTo(appended.keep());
       }
-      long place = persisted.place();
+      long offset = persisted.offset();
       for (Batch batch : appended.batches()) {
         if (!isReplaying()) {
-          entries.arrived(batch.first());
+          entries.recordArrival(batch.first());
         }
-        entries.add(batch, place);
-        place += batch.bytes().length;
+        entries.add(batch, offset);
+        offset += batch.bytes().length;
         if (persisted.isDamaged()) {
           entries.check(batch.first(), batch.last());
         }
       }
-      // The journal keeps all events until the copy is dropped, so cut-off entries count too.
+      // The journal keeps all events until the replica is dropped, so truncated entries count too.
       count(counted() + limit.sizeOf(appended.batches()));
     }
   }

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The limit for the memory of a node's copies, and for its disk. From {@code maxBytes} on the store
- * is full, and owners take no more puts. Entries that they have accepted already still find room,
- * up to an eighth more; in a takeover, which gets wait for too, up to a quarter more. Likewise,
- * they may use a half and three quarters of the disk's reserve. Thread-safe.
+ * The memory and disk limits for a node's replicas. At {@code maxBytes} the store is full and
+ * owners reject puts. Entries already accepted may exceed the limit by an eighth, or by a quarter
+ * during a takeover, which also blocks gets. Likewise, they may use half and three quarters of the
+ * disk reserve. Thread-safe.
  */
 public final class StorageLimit {
 
@@ -23,19 +23,19 @@ public final class StorageLimit {
   /** Approximate memory of an entry in the index, and in the state of the owner. */
   private static final int ENTRY_OVERHEAD = 64;
 
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+  private static final Duration REFRESH_INTERVAL = Duration.ofMillis(200);
 
   private final long maxBytes;
   private final boolean entriesOnDisk;
   private final Optional<Path> disk;
-  private final long keptFree;
-  private final PartialCopies partial;
+  private final long reservedBytes;
+  private final PartialReplicas partial;
   private final AtomicLong stored = new AtomicLong();
 
-  /** The free bytes of the disk, and the time of the next look at it. */
+  /** The cached free disk space in bytes, and when to refresh it. */
   private volatile long free;
 
-  private volatile long lookNanos;
+  private volatile long refreshNanos;
 
   /**
    * @param entriesOnDisk whether the entries are on disk, so that only their index takes memory
@@ -46,16 +46,17 @@ public final class StorageLimit {
 
   /**
    * @param disk a directory on the disk
-   * @param keptFree bytes of the disk that the node needs to restart and to serve its data
+   * @param reservedBytes bytes of the disk that the node needs to restart and to serve its data
    */
-  public StorageLimit(long maxBytes, boolean entriesOnDisk, Optional<Path> disk, long keptFree) {
+  public StorageLimit(
+      long maxBytes, boolean entriesOnDisk, Optional<Path> disk, long reservedBytes) {
     this.maxBytes = maxBytes;
     this.entriesOnDisk = entriesOnDisk;
     this.disk = disk;
-    this.keptFree = keptFree;
-    this.partial = new PartialCopies(maxBytes / 4);
-    this.free = disk.map(StorageLimit::look).orElse(Long.MAX_VALUE);
-    this.lookNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
+    this.reservedBytes = reservedBytes;
+    this.partial = new PartialReplicas(maxBytes / 4);
+    this.free = disk.map(StorageLimit::usableSpace).orElse(Long.MAX_VALUE);
+    this.refreshNanos = System.nanoTime() + REFRESH_INTERVAL.toNanos();
   }
 
   /** Returns an estimate of the memory that batches take. */
@@ -77,43 +78,43 @@ public final class StorageLimit {
   }
 
   /** Returns the number of entries whose index fits into the memory. */
-  public long mostEntries() {
+  public long maxEntries() {
     return maxBytes / ENTRY_OVERHEAD;
   }
 
-  /** Returns the bytes of the disk that are kept free of values. */
-  public long keptFree() {
-    return keptFree;
+  /** Returns the disk reserve in bytes. */
+  public long reservedBytes() {
+    return reservedBytes;
   }
 
   public long stored() {
     return stored.get();
   }
 
-  PartialCopies partial() {
+  PartialReplicas partial() {
     return partial;
   }
 
   boolean isFull() {
-    return fullness().isPresent();
+    return fullReason().isPresent();
   }
 
-  /** Returns why the store takes no more puts; empty if it takes them. */
-  public Optional<String> fullness() {
+  /** Returns why the store rejects puts; empty if it accepts them. */
+  public Optional<String> fullReason() {
     if (stored.get() >= maxBytes) {
       return Optional.of("its memory for replicas is full: see ringo.memory.max-bytes");
     }
-    return free() < keptFree
+    return free() < reservedBytes
         ? Optional.of("its disk is full: see ringo.store.min-free-space")
         : Optional.empty();
   }
 
-  boolean hasRoomFor(long bytes) {
-    return stored.get() + bytes <= maxBytes + maxBytes / 8 && free() >= keptFree / 2;
+  boolean hasCapacityFor(long bytes) {
+    return stored.get() + bytes <= maxBytes + maxBytes / 8 && free() >= reservedBytes / 2;
   }
 
-  boolean hasRoomInTakeoverFor(long bytes) {
-    return stored.get() + bytes <= maxBytes + maxBytes / 4 && free() >= keptFree / 4;
+  boolean hasTakeoverCapacityFor(long bytes) {
+    return stored.get() + bytes <= maxBytes + maxBytes / 4 && free() >= reservedBytes / 4;
   }
 
   void add(long bytes) {
@@ -121,16 +122,16 @@ public final class StorageLimit {
   }
 
   private long free() {
-    if (disk.isPresent() && System.nanoTime() - lookNanos >= 0) {
-      long next = System.nanoTime() + LOOK_AGAIN.toNanos();
-      free = look(disk.get());
-      lookNanos = next;
+    if (disk.isPresent() && System.nanoTime() - refreshNanos >= 0) {
+      long next = System.nanoTime() + REFRESH_INTERVAL.toNanos();
+      free = usableSpace(disk.get());
+      refreshNanos = next;
     }
     return free;
   }
 
   /** Returns the free bytes. If they are unknown, only a write shows that the disk is full. */
-  private static long look(Path directory) {
+  private static long usableSpace(Path directory) {
     try {
       return Files.getFileStore(directory).getUsableSpace();
     } catch (IOException e) {

@@ -23,35 +23,41 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The state of a node's disk, and the damage found and mended since the start. Thread-safe. */
+/** The state of a node's disk, and the damage found and repaired since the start. Thread-safe. */
 public final class StoreHealth implements Extension {
 
   /**
    * The state of a node's disk.
    *
-   * @param trouble message about why the disk cannot be written now, or cannot be read where a copy
-   *     has to be mended; empty if it can
+   * @param trouble message about why the disk cannot be written now, or cannot be read where a
+   *     replica has to be repaired; empty if it can
    * @param freeBytes bytes that the node may still write
-   * @param mended damaged places that were mended since the start
-   * @param damaged places that are known to be damaged and are not mended yet
-   * @param differing entries that are intact in the copy here and in another one, but not equal
-   * @param quarantined copies that were put aside since the start
+   * @param repaired damaged locations that were repaired since the start
+   * @param damaged locations that are known to be damaged and are not repaired yet
+   * @param differing entries that are intact in the replica here and in another one, but not equal
+   * @param quarantined replicas that were quarantined since the start
    */
   public record Report(
       Optional<String> trouble,
       long freeBytes,
       long totalBytes,
-      long mended,
+      long repaired,
       long damaged,
       long differing,
       long quarantined) {
 
     public static final Report NONE = new Report(Optional.empty(), 0, 0, 0, 0, 0, 0);
 
-    /** Returns this report, with another trouble if it has none. */
+    /** Returns this report, with the given problem if it has none. */
     public Report orTrouble(Optional<String> other) {
       return new Report(
-          trouble.or(() -> other), freeBytes, totalBytes, mended, damaged, differing, quarantined);
+          trouble.or(() -> other),
+          freeBytes,
+          totalBytes,
+          repaired,
+          damaged,
+          differing,
+          quarantined);
     }
   }
 
@@ -59,24 +65,26 @@ public final class StoreHealth implements Extension {
 
   private final ActorSystem<?> system;
   private final DiskGrowth growth = new DiskGrowth();
-  private final LongAdder mended = new LongAdder();
+  private final LongAdder repaired = new LongAdder();
   private final LongAdder differing = new LongAdder();
   private final LongAdder quarantined = new LongAdder();
 
-  /** Number of damaged places that belong to no entry, in scrubbed files; set by the scrubber. */
+  /**
+   * Number of damaged locations that belong to no entry, in scrubbed files; set by the scrubber.
+   */
   private final AtomicLong broken = new AtomicLong();
 
-  /** Messages about disk failures that keep copies from being mended; set by the mender. */
+  /** Messages about disk failures that keep replicas from being repaired; set by the repairer. */
   private final Map<ChunkId, String> unreadable = new ConcurrentHashMap<>();
 
-  /** Chunks whose copies exist and were not read yet when this was noted. */
+  /** Chunks whose replicas exist and were not read yet when this was recorded. */
   private final Set<ChunkId> unread = ConcurrentHashMap.newKeySet();
 
   private final CompletableFuture<Void> listed = new CompletableFuture<>();
 
-  private static final int MOST_ROOTS = 5;
+  private static final int MAX_ROOTS = 5;
 
-  /** Results of the last scrubs of each copy, the newest first; set by the scrubber. */
+  /** Results of the last scrubs of each replica, the newest first; set by the scrubber. */
   private final Map<ChunkId, List<TreeRoot>> roots = new ConcurrentHashMap<>();
 
   private StoreHealth(ActorSystem<?> system) {
@@ -87,11 +95,11 @@ public final class StoreHealth implements Extension {
     return ID.apply(system);
   }
 
-  public void mended() {
-    mended.increment();
+  public void repaired() {
+    repaired.increment();
   }
 
-  public void differs() {
+  public void recordMismatch() {
     differing.increment();
   }
 
@@ -99,28 +107,28 @@ public final class StoreHealth implements Extension {
     quarantined.increment();
   }
 
-  public void broken(long places) {
-    broken.set(places);
+  public void broken(long count) {
+    broken.set(count);
   }
 
-  /** Notes the result of a copy's scrub. */
-  public void read(ChunkId chunk, TreeRoot root) {
+  /** Records the result of a replica's scrub. */
+  public void recordScrub(ChunkId chunk, TreeRoot root) {
     roots.merge(
         chunk,
         List.of(root),
-        (before, now) -> Stream.concat(now.stream(), before.stream()).limit(MOST_ROOTS).toList());
+        (before, now) -> Stream.concat(now.stream(), before.stream()).limit(MAX_ROOTS).toList());
   }
 
-  public void keepRootsOf(Set<ChunkId> copies) {
-    roots.keySet().retainAll(copies);
+  public void keepRootsOf(Set<ChunkId> replicas) {
+    roots.keySet().retainAll(replicas);
   }
 
-  /** Returns the results of the last scrubs of a copy, the newest first. */
+  /** Returns the results of the last scrubs of a replica, the newest first. */
   List<TreeRoot> rootsOf(ChunkId chunk) {
     return roots.getOrDefault(chunk, List.of());
   }
 
-  /** Notes whether a chunk has a copy here that is still to be read. */
+  /** Records whether a chunk has a replica here that is still to be read. */
   void unread(ChunkId chunk, boolean isUnread) {
     if (isUnread) {
       unread.add(chunk);
@@ -129,87 +137,92 @@ public final class StoreHealth implements Extension {
     }
   }
 
-  /** Returns the chunks whose copies exist here and cannot be read, or were not read yet. */
+  /** Returns the chunks whose replicas exist here and cannot be read, or were not read yet. */
   public Set<ChunkId> unread(Predicate<ChunkId> isPublished) {
     unread.removeIf(isPublished);
     return Set.copyOf(unread);
   }
 
-  /** Notes that all copies from before the node's start are noted as unread, or are read. */
+  /**
+   * Records that every replica from before the node's start is either loaded or marked as unread.
+   */
   void listed() {
     listed.complete(null);
   }
 
   /**
-   * Whether a chunk has a copy here, read or not. Completes once the node has listed its copies.
+   * Whether a chunk has a replica here, read or not. Completes once the node has listed its
+   * replicas.
    */
-  public CompletionStage<Boolean> hasCopy(ChunkId chunk) {
+  public CompletionStage<Boolean> hasReplica(ChunkId chunk) {
     return listed.thenApply(
-        done -> unread.contains(chunk) || LocalCopies.get(system).copyOf(chunk).isPresent());
+        done ->
+            unread.contains(chunk)
+                || LocalReplicaInventory.get(system).replicaOf(chunk).isPresent());
   }
 
-  /** Notes why the disk cannot read a part of a copy that has to be mended. */
-  public void unreadable(ChunkId chunk, String why) {
-    unreadable.put(chunk, why);
+  /** Records why the disk cannot read a part of a replica that has to be repaired. */
+  public void unreadable(ChunkId chunk, String reason) {
+    unreadable.put(chunk, reason);
   }
 
-  /** Notes that a copy has no damage to mend, or does not exist. */
-  public void intact(ChunkId chunk) {
+  /** Records that a replica has no damage to repair, or does not exist. */
+  public void markIntact(ChunkId chunk) {
     unreadable.remove(chunk);
   }
 
-  /** Returns the chunks whose copies have a part that the disk cannot read. */
+  /** Returns the chunks whose replicas have a part that the disk cannot read. */
   public Set<ChunkId> unreadable() {
     return Set.copyOf(unreadable.keySet());
   }
 
-  /** Returns a message for each copy with a damaged entry that another copy needs. */
-  public static List<String> blocked(Iterable<PublishedCopy> copies) {
+  /** Returns a message for each replica with a damaged entry that another replica needs. */
+  public static List<String> blocked(Iterable<PublishedReplica> replicas) {
     List<String> blocked = new ArrayList<>();
-    for (PublishedCopy copy : copies) {
-      long entry = copy.entries().blockedAt();
+    for (PublishedReplica replica : replicas) {
+      long entry = replica.entries().blockedAt();
       if (entry > 0) {
         blocked.add(
             "chunk %d of %s cannot be replicated past entry %d, which is damaged"
-                .formatted(copy.info().number(), copy.info().domain(), entry));
+                .formatted(replica.info().number(), replica.info().domain(), entry));
       }
     }
     return blocked;
   }
 
   /**
-   * Returns the forecast of when the disk has no more room for values.
+   * Forecasts when the disk will be full.
    *
-   * @param kept bytes that are kept free of values
+   * @param kept the disk reserve in bytes
    */
   DiskForecast forecast(Report disk, long kept) {
     long used = disk.totalBytes() - disk.freeBytes();
     return new DiskForecast(
-        Math.max(0, disk.freeBytes() - kept), growth.bytesADay(Instant.now(), used));
+        Math.max(0, disk.freeBytes() - kept), growth.bytesPerDay(Instant.now(), used));
   }
 
-  public Report report(LocalCopies local) {
+  public Report report(LocalReplicaInventory local) {
     return report(local.after(Optional.empty()));
   }
 
-  public Report report(Iterable<PublishedCopy> copies) {
+  public Report report(Iterable<PublishedReplica> replicas) {
     long damaged = broken.get();
-    for (PublishedCopy copy : copies) {
-      damaged += copy.entries().damagedPlaces();
+    for (PublishedReplica replica : replicas) {
+      damaged += replica.entries().damageCount();
     }
     long free = 0;
     long total = 0;
-    Optional<String> trouble = FileJournal.trouble(system);
+    Optional<String> trouble = FileJournal.writeFailure(system);
     trouble = trouble.or(() -> unreadable.values().stream().findFirst());
     try {
       FileStore disk = Files.getFileStore(FileJournal.directory(system));
       free = disk.getUsableSpace();
       total = disk.getTotalSpace();
-      growth.look(Instant.now(), total - free);
+      growth.sample(Instant.now(), total - free);
     } catch (IOException e) {
       trouble = Optional.of("could not determine the free disk space: " + e);
     }
     return new Report(
-        trouble, free, total, mended.sum(), damaged, differing.sum(), quarantined.sum());
+        trouble, free, total, repaired.sum(), damaged, differing.sum(), quarantined.sum());
   }
 }

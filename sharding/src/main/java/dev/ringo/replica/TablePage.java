@@ -1,6 +1,6 @@
 package dev.ringo.replica;
 
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.Reply;

@@ -1,20 +1,20 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.storage.log.CopyLog;
-import dev.ringo.storage.log.TableLog;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.TableLog;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A request for the values of keys of a table.
  *
- * @param replica the copy that is asked, or empty as in {@link CopyReader.Read}
- * @param maxBytes largest size of the entries, unless the first is larger; 0 for versions only
+ * @param replica the replica that is asked, or empty as in {@link ReplicaReader.Read}
+ * @param maxBytes maximum size of the entries, unless the first is larger; 0 for versions only
  * @param upTo index whose state is wanted, or that of a later committed one
  */
 public record TableReadRequest(
@@ -35,13 +35,13 @@ public record TableReadRequest(
   public static TableReadRequest now(
       long request, ChunkId chunk, List<byte[]> keys, ActorRef<TableValues> replyTo) {
     return new TableReadRequest(
-        Optional.empty(), chunk, keys, CopyLog.MAX_READ_BYTES, 0, request, replyTo);
+        Optional.empty(), chunk, keys, LocalLog.MAX_READ_BYTES, 0, request, replyTo);
   }
 
   @Override
-  public TableReadRequest by(ReplicaId copy, long committed) {
+  public TableReadRequest by(ReplicaId target, long committed) {
     return new TableReadRequest(
-        Optional.of(copy), chunk, keys, maxBytes, committed, request, replyTo);
+        Optional.of(target), chunk, keys, maxBytes, committed, request, replyTo);
   }
 
   @Override
@@ -54,12 +54,12 @@ public record TableReadRequest(
     return keys.stream().mapToLong(key -> key.length).sum();
   }
 
-  public TableValues answer(PublishedCopy copy) {
-    if (!copy.info().isTable() || (replica.isEmpty() && !copy.answersAlone())) {
-      return TableValues.failed(request, ReadStatus.NO_COPY);
+  public TableValues answer(PublishedReplica target) {
+    if (!target.info().isTable() || (replica.isEmpty() && !target.canServeWithoutOwner())) {
+      return TableValues.failed(request, ReadStatus.NO_REPLICA);
     }
-    TableLog table = copy.table();
-    long asOf = replica.isPresent() ? upTo : copy.committed();
+    TableLog table = target.table();
+    long asOf = replica.isPresent() ? upTo : target.committed();
     if (asOf > table.last() || !table.isComplete()) {
       return TableValues.failed(request, ReadStatus.UNAVAILABLE);
     }

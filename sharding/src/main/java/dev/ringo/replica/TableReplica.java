@@ -25,14 +25,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The actor of a copy of a table's partition, whose log is compacted. When its last batches are
+ * The actor of a replica of a table's partition, whose log is compacted. When its last batches are
  * large compared with its map, it takes a snapshot and deletes its events.
  *
  * <pre>
  *   event persisted ──worth it──> compacted, snapshot ──kept──> events up to there deleted
  * </pre>
  */
-public final class TableReplica extends CopyActor<TableState> {
+public final class TableReplica extends ReplicaActor<TableState> {
 
   private final TableSettings settings;
 
@@ -78,11 +78,11 @@ public final class TableReplica extends CopyActor<TableState> {
   public boolean shouldSnapshot(TableState state, PersistedEvent event, long sequenceNr) {
     boolean isNeeded = rewritesSnapshot;
     rewritesSnapshot = false;
-    return isNeeded || state.takesSnapshot();
+    return isNeeded || state.shouldSnapshot();
   }
 
   @Override
-  TableState restored(Object snapshot) {
+  TableState restore(Object snapshot) {
     return TableState.of((TableSnapshot) snapshot, settings, node.limit());
   }
 
@@ -109,7 +109,7 @@ public final class TableReplica extends CopyActor<TableState> {
     }
   }
 
-  /** Persists an event without effect, as Akka takes snapshots only after events. */
+  /** Persists a no-op event, as Akka takes snapshots only after events. */
   private Effect<PersistedEvent, TableState> rewriteSnapshot(TableState state) {
     rewritesSnapshot = state.log().exists();
     Optional<Event> nothing =
@@ -141,7 +141,7 @@ public final class TableReplica extends CopyActor<TableState> {
   @Override
   void onRecovered(TableState state) {
     super.onRecovered(state);
-    // The previous process may have ended before it had deleted the events in the snapshot.
+    // The previous process may have exited before it had deleted the events in the snapshot.
     state.snapshotAt(lastSequenceNumber(context)).ifPresent(this::deleteEvents);
   }
 

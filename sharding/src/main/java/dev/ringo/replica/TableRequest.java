@@ -3,16 +3,16 @@ package dev.ringo.replica;
 import dev.ringo.replication.ReplicaId;
 
 /**
- * A request to read from a table's partition. The owner passes it on to a copy that has all
+ * A request to read from a table's partition. The owner forwards it to a replica that has all
  * committed entries.
  */
-public sealed interface TableRequest extends CopyReader.Command, OwnerMessage.Request
+public sealed interface TableRequest extends ReplicaReader.Command, OwnerMessage.Request
     permits TableReadRequest, TableScanRequest, TableWatchRequest {
 
   /**
-   * Returns the same request to one copy.
+   * Returns the same request to one replica.
    *
    * @param upTo index up to which the partition is committed
    */
-  TableRequest by(ReplicaId copy, long upTo);
+  TableRequest by(ReplicaId replica, long upTo);
 }

@@ -1,7 +1,7 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
@@ -10,11 +10,11 @@ import java.util.Optional;
 /**
  * A request for a page of the entries of a table's partition.
  *
- * @param replica the copy that is asked; empty for the owner, which asks one of the copies
+ * @param replica the replica that is asked; empty for the owner, which asks one of the replicas
  * @param scan number of the scan; 0 for a new one, which shows the state at {@code upTo}, or at a
- *     later committed index
+ *     later commit index
  * @param from number of the page's first entry
- * @param maxBytes largest size of the page; 0 if only the number of entries is wanted
+ * @param maxBytes maximum size of the page; 0 if only the number of entries is wanted
  */
 public record TableScanRequest(
     Optional<ReplicaId> replica,
@@ -29,9 +29,9 @@ public record TableScanRequest(
     implements TableRequest {
 
   @Override
-  public TableScanRequest by(ReplicaId copy, long committed) {
+  public TableScanRequest by(ReplicaId target, long committed) {
     return new TableScanRequest(
-        Optional.of(copy), chunk, scan, from, keysOnly, maxBytes, committed, request, replyTo);
+        Optional.of(target), chunk, scan, from, keysOnly, maxBytes, committed, request, replyTo);
   }
 
   @Override

@@ -4,12 +4,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.format.Frame;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.LiveMap;
 import dev.ringo.storage.log.TableEntry;
 import dev.ringo.storage.log.TableLog;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replication.ReplicaId;
-import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,18 +23,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * The scans of a node's copies of tables that are under way. All pages of a scan show the state of
- * the first page. So scans keep overwritten entries in memory, up to a limit. Beyond it, the scan
- * that keeps the most ends, and its client has to begin again.
+ * The table scans in progress on a node. All pages of a scan read the same snapshot, so scans
+ * retain overwritten entries in memory, up to a limit. Beyond it, the scan that retains the most is
+ * aborted and its client must restart.
  */
 final class TableScans {
 
-  private static final int MOST = 128;
-  private static final Duration KEEP = Duration.ofSeconds(30);
-  private static final Duration LOOK_AFTER = Duration.ofSeconds(1);
+  private static final int MAX_SCANS = 128;
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration EVICTION_INTERVAL = Duration.ofSeconds(1);
 
-  /** Largest size of overwritten entries that all scans may keep, in bytes. */
-  private static final long MOST_KEPT =
+  /** Maximum size of overwritten entries that all scans may keep, in bytes. */
+  private static final long MAX_RETAINED_BYTES =
       Math.min(64 * 1024 * 1024, Runtime.getRuntime().maxMemory() / 16);
 
   sealed interface Message {}
@@ -65,8 +65,8 @@ final class TableScans {
     private int read;
     private long usedNanos;
 
-    Scan(PublishedCopy copy, ChunkId chunk, LiveMap map) {
-      replica = copy.replica();
+    Scan(PublishedReplica localReplica, ChunkId chunk, LiveMap map) {
+      replica = localReplica.replica();
       this.chunk = chunk;
       size = Math.toIntExact(map.values());
       this.map = map;
@@ -84,27 +84,28 @@ final class TableScans {
     }
   }
 
-  private final Function<ChunkId, PublishedCopy> published;
-  private final long mostKept;
+  private final Function<ChunkId, PublishedReplica> published;
+  private final long maxRetainedBytes;
   private final Map<Long, Scan> scans = new LinkedHashMap<>();
 
   /**
    * Creates the scans of a node, none at first.
    *
-   * @param published returns the state of a chunk's copy, or null; thread-safe
-   * @param mostKept approximate size in bytes of the overwritten entries that scans may keep
+   * @param published returns the state of a chunk's replica, or null; thread-safe
+   * @param maxRetainedBytes approximate size in bytes of the overwritten entries that scans may
+   *     keep
    */
-  TableScans(Function<ChunkId, PublishedCopy> published, long mostKept) {
+  TableScans(Function<ChunkId, PublishedReplica> published, long maxRetainedBytes) {
     this.published = published;
-    this.mostKept = mostKept;
+    this.maxRetainedBytes = maxRetainedBytes;
   }
 
-  static Behavior<Message> create(Function<ChunkId, PublishedCopy> published) {
-    TableScans scans = new TableScans(published, MOST_KEPT);
+  static Behavior<Message> create(Function<ChunkId, PublishedReplica> published) {
+    TableScans scans = new TableScans(published, MAX_RETAINED_BYTES);
     Behavior<Message> behavior =
         Behaviors.withTimers(
             timers -> {
-              timers.startTimerWithFixedDelay(Tick.INSTANCE, LOOK_AFTER);
+              timers.startTimerWithFixedDelay(Tick.INSTANCE, EVICTION_INTERVAL);
               return Behaviors.receive(Message.class)
                   .onMessage(
                       Ask.class,
@@ -116,7 +117,7 @@ final class TableScans {
                   .onMessageEquals(
                       Tick.INSTANCE,
                       () -> {
-                        scans.forget(System.nanoTime());
+                        scans.evict(System.nanoTime());
                         return Behaviors.same();
                       })
                   .build();
@@ -126,28 +127,28 @@ final class TableScans {
 
   /** Returns the next page of a scan, or the first page of a new one. */
   TablePage page(TableScanRequest ask, long nowNanos) {
-    PublishedCopy copy = published.apply(ask.chunk());
-    if (copy == null
-        || !copy.info().isTable()
-        || !ask.replica().equals(Optional.of(copy.replica()))) {
-      return TablePage.failed(ask.request(), ReadStatus.NO_COPY);
+    PublishedReplica localReplica = published.apply(ask.chunk());
+    if (localReplica == null
+        || !localReplica.info().isTable()
+        || !ask.replica().equals(Optional.of(localReplica.replica()))) {
+      return TablePage.failed(ask.request(), ReadStatus.NO_REPLICA);
     }
-    return ask.scan() == 0 ? begin(copy, ask, nowNanos) : goOn(ask, nowNanos);
+    return ask.scan() == 0 ? begin(localReplica, ask, nowNanos) : resume(ask, nowNanos);
   }
 
-  private TablePage begin(PublishedCopy copy, TableScanRequest ask, long nowNanos) {
-    TableLog table = copy.table();
+  private TablePage begin(PublishedReplica localReplica, TableScanRequest ask, long nowNanos) {
+    TableLog table = localReplica.table();
     if (!table.isComplete() || ask.upTo() > table.last()) {
       return TablePage.failed(ask.request(), ReadStatus.UNAVAILABLE);
     }
-    Scan scan = new Scan(copy, ask.chunk(), table.mapAt(ask.upTo()));
+    Scan scan = new Scan(localReplica, ask.chunk(), table.mapAt(ask.upTo()));
     if (ask.maxBytes() == 0) {
       return page(ask.request(), scan, 0, 0, List.of());
     }
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     TablePage first = read(scan, id, ask);
     if (first.next() > 0) {
-      if (!makeRoom()) {
+      if (!freeSlot()) {
         return TablePage.failed(ask.request(), ReadStatus.BUSY);
       }
       scan.usedNanos = nowNanos;
@@ -156,21 +157,21 @@ final class TableScans {
     return first;
   }
 
-  /** Makes room for a new scan; returns false if too many are under way. */
-  private boolean makeRoom() {
-    if (scans.size() >= MOST) {
+  /** Makes room for a new scan; returns false if too many are in flight. */
+  private boolean freeSlot() {
+    if (scans.size() >= MAX_SCANS) {
       scans.values().stream()
           .filter(scan -> scan.next == null)
           .findFirst()
           .ifPresent(scans.values()::remove);
     }
-    return scans.size() < MOST;
+    return scans.size() < MAX_SCANS;
   }
 
-  private TablePage goOn(TableScanRequest ask, long nowNanos) {
+  private TablePage resume(TableScanRequest ask, long nowNanos) {
     Scan scan = scans.get(ask.scan());
     if (scan == null) {
-      return TablePage.failed(ask.request(), ReadStatus.NO_COPY);
+      return TablePage.failed(ask.request(), ReadStatus.NO_REPLICA);
     }
     scan.usedNanos = nowNanos;
     if (ask.from() == scan.read && scan.next != null) {
@@ -178,7 +179,7 @@ final class TableScans {
     }
     return ask.from() == scan.pageFrom
         ? page(ask.request(), scan, ask.scan(), scan.page.next(), scan.page.values())
-        : TablePage.failed(ask.request(), ReadStatus.NO_COPY);
+        : TablePage.failed(ask.request(), ReadStatus.NO_REPLICA);
   }
 
   private static TablePage read(Scan scan, long id, TableScanRequest ask) {
@@ -213,20 +214,20 @@ final class TableScans {
     return Frame.encode(frame.id(), 0, frame.key(), new byte[0]);
   }
 
-  /** Ends scans that no client continues, and scans that keep too much memory. */
-  void forget(long nowNanos) {
-    scans.values().removeIf(scan -> nowNanos - scan.usedNanos > KEEP.toNanos());
+  /** Aborts idle scans and scans that retain too much memory. */
+  void evict(long nowNanos) {
+    scans.values().removeIf(scan -> nowNanos - scan.usedNanos > IDLE_TIMEOUT.toNanos());
     Collection<Scan> left = scans.values();
-    while (left.stream().mapToLong(this::kept).sum() > mostKept) {
-      left.stream().max(Comparator.comparingLong(this::kept)).ifPresent(left::remove);
+    while (left.stream().mapToLong(this::retainedBytes).sum() > maxRetainedBytes) {
+      left.stream().max(Comparator.comparingLong(this::retainedBytes)).ifPresent(left::remove);
     }
   }
 
   /** Returns about the size of the entries that were overwritten since the scan began. */
-  private long kept(Scan scan) {
-    PublishedCopy copy = published.apply(scan.chunk);
-    boolean isThere = copy != null && copy.replica().equals(scan.replica);
-    long since = isThere ? copy.table().map().written() - scan.map.written() : -1;
+  private long retainedBytes(Scan scan) {
+    PublishedReplica localReplica = published.apply(scan.chunk);
+    boolean isSameReplica = localReplica != null && localReplica.replica().equals(scan.replica);
+    long since = isSameReplica ? localReplica.table().map().written() - scan.map.written() : -1;
     return since < 0 ? scan.map.bytes() : Math.min(since, scan.map.bytes());
   }
 }

@@ -4,10 +4,10 @@ import com.typesafe.config.Config;
 import dev.ringo.journal.ConfigSection;
 
 /**
- * The settings of tables' copies, from {@code ringo.table}. The comments in {@code reference.conf}
- * explain them.
+ * The settings of tables' replicas, from {@code ringo.table}. The comments in {@code
+ * reference.conf} explain them.
  */
-public record TableSettings(int knownEntries, long compactAfter) {
+record TableSettings(int knownEntries, long compactAfter) {
 
   public static TableSettings from(Config table) {
     int known = new ConfigSection(table, "ringo.table").atLeastOne("deduplication-window");

@@ -1,16 +1,18 @@
 package dev.ringo.replica;
 
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.storage.log.PersistedEvent;
-import dev.ringo.storage.log.TableLog;
-import dev.ringo.storage.log.TableSnapshot;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.storage.log.TableSnapshot;
 import java.util.OptionalLong;
 
-/** The state of a copy of a table's partition. Akka may take a snapshot before {@link #stored}. */
-final class TableState extends CopyState {
+/**
+ * The state of a replica of a table's partition. Akka may take a snapshot before {@link #stored}.
+ */
+final class TableState extends StoredReplicaState {
 
   private final TableSettings settings;
   private TableLog entries;
@@ -78,23 +80,25 @@ final class TableState extends CopyState {
   }
 
   /** Whether to take a snapshot now, so that overwritten entries can be dropped. */
-  boolean takesSnapshot() {
-    return entries.isWorthCompacting(settings.compactAfter(), log().committed(), turn());
+  boolean shouldSnapshot() {
+    return entries.shouldCompact(settings.compactAfter(), log().committed(), snapshotSlot());
   }
 
   /** Whether to take a snapshot, as much of the last one is deleted or overwritten. */
   boolean hasShrunk() {
-    return entries.hasShrunk(settings.compactAfter(), log().committed(), turn());
+    return entries.hasShrunk(settings.compactAfter(), log().committed(), snapshotSlot());
   }
 
-  /** Returns the copy's turn to write a snapshot. It takes no appends while it writes. */
-  private int turn() {
-    return Math.max(0, log().copies().copies().members().indexOf(log().self()));
+  /**
+   * Returns the replica's slot for staggering snapshots. It accepts no appends while writing one.
+   */
+  private int snapshotSlot() {
+    return Math.max(0, log().replicaSet().replicas().members().indexOf(log().self()));
   }
 
   @Override
   TableSnapshot snapshot() {
-    stored();
+    onPersisted();
     entries = entries.compacted(log().committed(), log().heldByAll());
     count(entries.bytes());
     return new TableSnapshot(log().snapshot(), entries.content());

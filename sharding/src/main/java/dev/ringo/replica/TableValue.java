@@ -44,10 +44,11 @@ public record TableValue(long version, byte[] frames) {
     return values;
   }
 
-  private static TableValue of(Optional<TableEntry> entry, boolean isWhole) {
+  private static TableValue of(Optional<TableEntry> entry, boolean includeValue) {
     if (entry.filter(newest -> !newest.isTombstone()).isEmpty()) {
       return NONE;
     }
-    return new TableValue(entry.get().version(), isWhole ? entry.get().frames() : NONE.frames());
+    return new TableValue(
+        entry.get().version(), includeValue ? entry.get().frames() : NONE.frames());
   }
 }

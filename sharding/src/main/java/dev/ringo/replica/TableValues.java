@@ -1,11 +1,11 @@
 package dev.ringo.replica;
 
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.Reply;
 import java.util.List;
 
-/** The values of the first keys that were asked for, as many as an answer takes. */
+/** The values of the first keys that were asked for, as many as fit in a reply. */
 public record TableValues(long request, ReadStatus status, List<TableValue> values)
     implements DataMessage, Reply {
 

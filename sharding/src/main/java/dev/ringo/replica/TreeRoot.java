@@ -1,7 +1,8 @@
 package dev.ringo.replica;
 
 /**
- * The hash over a copy's log at the end of a scrub. Copies with the same log have the same hash.
+ * The hash over a replica's log at the end of a scrub. Replicas with the same log have the same
+ * hash.
  *
  * @param seconds time of the scrub, in seconds since 1970
  * @param last last index of the log at that time

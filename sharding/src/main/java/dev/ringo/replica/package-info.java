@@ -1,2 +1,4 @@
-/** The replicas that a node stores: their persistent actors, life cycle, reads and blob transfers. */
+/**
+ * The replicas that a node stores: their persistent actors, life cycle, reads and blob transfers.
+ */
 package dev.ringo.replica;

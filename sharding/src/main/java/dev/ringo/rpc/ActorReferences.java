@@ -8,14 +8,14 @@ import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.format.codec.References;
 import java.nio.charset.StandardCharsets;
 
-/** The conversion of references to actors into their paths in messages, and back. Thread-safe. */
+/** Converts actor references to and from their serialized paths. Thread-safe. */
 public final class ActorReferences implements References {
-  private record Written(ActorPath path, byte[] bytes) {}
+  private record SerializedPath(ActorPath path, byte[] bytes) {}
 
   private final ExtendedActorSystem system;
 
   /** Recent paths, by their identity: equal paths may belong to an actor and its successor. */
-  private final Written[] recent = new Written[1024];
+  private final SerializedPath[] recent = new SerializedPath[1024];
 
   public ActorReferences(ExtendedActorSystem system) {
     this.system = system;
@@ -27,10 +27,10 @@ public final class ActorReferences implements References {
     ActorRef<?> actor = (ActorRef<?>) reference;
     ActorPath path = actor.path();
     int slot = Math.floorMod(System.identityHashCode(path), recent.length);
-    Written known = recent[slot];
+    SerializedPath known = recent[slot];
     if (known == null || known.path() != path) {
       String text = ActorRefResolver.get(Adapter.toTyped(system)).toSerializationFormat(actor);
-      known = new Written(path, text.getBytes(StandardCharsets.UTF_8));
+      known = new SerializedPath(path, text.getBytes(StandardCharsets.UTF_8));
       recent[slot] = known;
     }
     return known.bytes();

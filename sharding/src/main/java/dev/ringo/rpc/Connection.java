@@ -17,18 +17,18 @@ import org.slf4j.LoggerFactory;
  */
 final class Connection {
 
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long RECONNECT_BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Time within which two members may both connect, before they learn of each other's channel. */
-  private static final long AT_ONCE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long SIMULTANEOUS_OPEN_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** Most bytes of small frames in one buffer. Netty does not reuse very large buffers. */
-  private static final int PIECE_BYTES = 64 * 1024;
+  /** Maximum bytes of small frames in one buffer. Netty does not reuse very large buffers. */
+  private static final int BUFFER_BYTES = 64 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /**
-   * The key of a connection. Long messages have their own, so that short ones do not wait behind
+   * The key of a connection. Large messages have their own, so that small ones do not wait behind
    * them.
    */
   record Route(Address member, boolean isBulk) {
@@ -41,10 +41,10 @@ final class Connection {
 
   private final boolean prefersOwn;
 
-  /** Frames that leave together as soon as the channel's thread is free. */
-  private List<Frames.Outgoing> gathered = new ArrayList<>();
+  /** Frames that are flushed together as soon as the channel's thread is free. */
+  private List<Frames.Outgoing> pending = new ArrayList<>();
 
-  private int gatheredBytes;
+  private int pendingBytes;
 
   /** The channels that this member and the other member opened; null if there is none. */
   private Channel own;
@@ -54,7 +54,7 @@ final class Connection {
   private long openedNanos;
   private boolean isOpening;
   private boolean hasFailed;
-  private boolean isOver;
+  private boolean isClosed;
 
   Connection(Address self, Route route) {
     this.route = route;
@@ -69,10 +69,10 @@ final class Connection {
     return accepted == null || (prefersOwn && own != null) ? own : accepted;
   }
 
-  /** Whether the connection is open, and its buffer has room. */
+  /** Whether the connection is open, and its buffer is not full. */
   synchronized boolean isOpen() {
     Channel open = channel();
-    return open != null && gatheredBytes < open.bytesBeforeUnwritable();
+    return open != null && pendingBytes < open.bytesBeforeUnwritable();
   }
 
   /** Sends a frame; drops it if the connection is lost. */
@@ -81,11 +81,11 @@ final class Connection {
     if (open == null || open.eventLoop().isShuttingDown()) {
       return;
     }
-    if (gathered.isEmpty()) {
+    if (pending.isEmpty()) {
       open.eventLoop().execute(() -> flush(open));
     }
-    gathered.add(frame);
-    gatheredBytes += frame.size();
+    pending.add(frame);
+    pendingBytes += frame.size();
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
@@ -93,30 +93,30 @@ final class Connection {
     List<Frames.Outgoing> frames;
     int left;
     synchronized (this) {
-      frames = gathered;
-      left = gatheredBytes;
-      gathered = new ArrayList<>();
-      gatheredBytes = 0;
+      frames = pending;
+      left = pendingBytes;
+      pending = new ArrayList<>();
+      pendingBytes = 0;
     }
     for (int next = 0; next < frames.size(); ) {
-      ByteBuf piece =
-          open.alloc().ioBuffer(Math.max(frames.get(next).size(), Math.min(left, PIECE_BYTES)));
-      while (next < frames.size() && piece.isWritable(frames.get(next).size())) {
-        frames.get(next++).writeTo(piece);
+      ByteBuf buffer =
+          open.alloc().ioBuffer(Math.max(frames.get(next).size(), Math.min(left, BUFFER_BYTES)));
+      while (next < frames.size() && buffer.isWritable(frames.get(next).size())) {
+        frames.get(next++).writeTo(buffer);
       }
-      left -= piece.readableBytes();
-      open.writeAndFlush(piece, open.voidPromise());
+      left -= buffer.readableBytes();
+      open.writeAndFlush(buffer, open.voidPromise());
     }
   }
 
-  /** Logs only the first failure, because a firewall causes the same one for ever. */
+  /** Logs only the first failure, because a firewall causes the same one forever. */
   synchronized void failed(Throwable cause) {
     isOpening = false;
     if (!hasFailed) {
       hasFailed = true;
       LOG.warn(
           "No connection to {} (ringo.transport.port), so messages for it fall back to"
-            + " Akka's remoting, which is slower: {}",
+              + " Akka's remoting, which is slower: {}",
           route.member(),
           cause.toString());
     }
@@ -127,7 +127,7 @@ final class Connection {
     long now = System.nanoTime();
     boolean isDue = channel() == null && now - nextAttemptNanos >= 0;
     if (isDue) {
-      nextAttemptNanos = now + PAUSE_NANOS;
+      nextAttemptNanos = now + RECONNECT_BACKOFF_NANOS;
     }
     return isDue;
   }
@@ -135,7 +135,7 @@ final class Connection {
   /**
    * Whether the caller has to open a channel, and to report to {@link #opened} or {@link #failed}.
    */
-  synchronized boolean beginsToOpen() {
+  synchronized boolean tryStartOpening() {
     boolean begins = !isOpening && channel() == null;
     isOpening |= begins;
     return begins;
@@ -144,7 +144,7 @@ final class Connection {
   /** Uses a channel that this member opened; closes it if this connection is closed. */
   synchronized void opened(Channel open) {
     isOpening = false;
-    if (isOver) {
+    if (isClosed) {
       close(open);
     } else {
       own = open;
@@ -155,11 +155,11 @@ final class Connection {
 
   /**
    * Uses a channel that the other member opened. It does so only if it has no channel, so the
-   * earlier channels are dead, although a network cut may have hidden their end.
+   * earlier channels are dead, although a network partition may have left them half-open.
    */
   synchronized void accepted(Channel open, long nowNanos) {
     close(accepted);
-    if (nowNanos - openedNanos > AT_ONCE_NANOS) {
+    if (nowNanos - openedNanos > SIMULTANEOUS_OPEN_NANOS) {
       close(own);
     }
     accepted = open;
@@ -171,9 +171,9 @@ final class Connection {
     accepted = closed.equals(accepted) ? null : accepted;
   }
 
-  /** Closes this connection for good; its member may get a new one. */
+  /** Closes this connection permanently; its member may get a new one. */
   synchronized void close() {
-    isOver = true;
+    isClosed = true;
     close(own);
     close(accepted);
   }

@@ -35,7 +35,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   static final String NAME = "ringo-transport";
 
-  sealed interface Command permits Open, Accepted, Learn, TellFormer, AskForPort, Port, Gone {}
+  sealed interface Command permits Open, Accepted, Learn, TellFormer, GetPort, Port, Gone {}
 
   record Open(Connection connection) implements Command {}
 
@@ -50,7 +50,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
    *
    * @param member the address of the asked member, as the asking member knows it
    */
-  record AskForPort(Address member, ActorRef<Port> replyTo) implements Command, ControlMessage {}
+  record GetPort(Address member, ActorRef<Port> replyTo) implements Command, ControlMessage {}
 
   /**
    * The port at which a member listens.
@@ -64,7 +64,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private record Gone(Member member) implements Command {}
 
-  private static final int MOST_KNOWN = 1_000;
+  private static final int MAX_KNOWN = 1_000;
 
   private final Listener listener;
   private final Frames frames;
@@ -77,7 +77,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Port> eldest) {
-          return size() > MOST_KNOWN;
+          return size() > MAX_KNOWN;
         }
       };
 
@@ -124,7 +124,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .onMessage(Accepted.class, this::onAccepted)
         .onMessage(Learn.class, this::onLearn)
         .onMessage(TellFormer.class, this::onTellFormer)
-        .onMessage(AskForPort.class, this::onAskForPort)
+        .onMessage(GetPort.class, this::onGetPort)
         .onMessage(Port.class, this::onPort)
         .onMessage(Gone.class, this::onGone)
         .build();
@@ -157,8 +157,8 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private void askForPort(Address member) {
     ActorRefResolver.get(getContext().getSystem())
-        .<AskForPort>resolveActorRef(member + "/system/" + NAME)
-        .tell(new AskForPort(member, getContext().getSelf().narrow()));
+        .<GetPort>resolveActorRef(member + "/system/" + NAME)
+        .tell(new GetPort(member, getContext().getSelf().narrow()));
   }
 
   private Behavior<Command> onLearn(Learn wanted) {
@@ -198,7 +198,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .noneMatch(other -> other.address().equals(member));
   }
 
-  private Behavior<Command> onAskForPort(AskForPort ask) {
+  private Behavior<Command> onGetPort(GetPort ask) {
     long uid = cluster.selfMember().uniqueAddress().longUid();
     ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token()));
     return this;
@@ -208,7 +208,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     known.put(port.uid(), port);
     for (Route route : Route.allTo(port.member())) {
       Connection connection = connections.get(route);
-      if (connection != null && connection.beginsToOpen()) {
+      if (connection != null && connection.tryStartOpening()) {
         String host = port.member().host().getOrElse(() -> "");
         String greeting = port.token() + (route.isBulk() ? "" : ownAddress());
         listener.connect(host, port.port(), greeting, connection::opened, connection::failed);
@@ -217,7 +217,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     return this;
   }
 
-  /** Closes the connection at once: after a network failure, a new one works sooner. */
+  /** Closes the connection immediately: after a network failure, a new one works sooner. */
   private Behavior<Command> onGone(Gone gone) {
     for (Route route : Route.allTo(gone.member().address())) {
       Connection connection = connections.remove(route);

@@ -11,8 +11,8 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.cluster.UniqueAddress;
-import dev.ringo.extension.LastingActor;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.rpc.Connection.Route;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * The transport of data messages to other members, over connections of its own. A single message
- * costs a fraction of one over Akka's remoting, and messages at the same time are sent together.
+ * Sends data messages to other members over dedicated connections. A single message costs a
+ * fraction of one over Akka's remoting, and concurrent messages are batched.
  *
  * <p>As with Akka's remoting, a message may be lost. Unlike there, a message may overtake an
  * earlier one to the same actor while a connection opens or after it was lost.
@@ -36,7 +36,7 @@ public final class DataTransport implements Extension {
   private final ActorSystem<?> system;
   private final Address self;
   private final Frames frames;
-  private final int longestFrame;
+  private final int maxFrameBytes;
   private final boolean carriesData;
   private final Map<Route, Connection> connections = new ConcurrentHashMap<>();
 
@@ -50,10 +50,10 @@ public final class DataTransport implements Extension {
     String ownHost = self.host().getOrElse(() -> "");
     TransportSettings settings = TransportSettings.from(system.settings().config(), ownHost);
     this.frames = new Frames(classic);
-    this.longestFrame = settings.longestFrame();
+    this.maxFrameBytes = settings.maxFrameBytes();
     this.carriesData = settings.carriesData();
     this.connector =
-        settings.isOn() && classic.settings().HasCluster()
+        settings.isEnabled() && classic.settings().HasCluster()
             ? connector(system, settings)
             : Optional.empty();
   }
@@ -64,7 +64,7 @@ public final class DataTransport implements Extension {
       Listener listener = new Listener(settings, frames, EventLoops.of(system));
       system.getWhenTerminated().thenRun(listener::close);
       return Optional.of(
-          LastingActor.start(
+          PermanentActor.start(
               system,
               Connector.create(listener, frames, connections),
               Connector.NAME,
@@ -104,7 +104,7 @@ public final class DataTransport implements Extension {
     }
   }
 
-  /** Like {@link #tell}, for a long message that must not hold up short ones. */
+  /** Like {@link #tell}, for a large message that must not hold up small ones. */
   public <T> void tellBulk(ActorRef<T> to, T message) {
     if (!send(to, message, true)) {
       to.tell(message);
@@ -129,7 +129,7 @@ public final class DataTransport implements Extension {
    * Sends a data message over a connection of this transport.
    *
    * @return false if it was not sent: the actor is on this member, there is no open connection, or
-   *     the message is too long or no data message
+   *     the message is too large or not a data message
    */
   public <T> boolean tellDirectly(ActorRef<T> to, T message) {
     return send(to, message, false);
@@ -153,7 +153,7 @@ public final class DataTransport implements Extension {
       return false;
     }
     Frames.Outgoing frame = frames.write(to, message);
-    if (frame.size() > longestFrame) {
+    if (frame.size() > maxFrameBytes) {
       return false;
     }
     connection.send(frame);

@@ -42,7 +42,8 @@ public final class EventLoops extends ExecutorServiceConfigurator {
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
     return () -> {
-      // One processor is left for the journal, Akka's remoting, the compiler and the collector.
+      // One processor is left for the journal, Akka's remoting, the JIT compiler and the garbage
+      // collector.
       int processors = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
       Group group = new Group(TransportSettings.threads(system.config(), processors), threads);
       GROUPS.put(system, group);
@@ -117,16 +118,17 @@ public final class EventLoops extends ExecutorServiceConfigurator {
   }
 
   /**
-   * The actors' tasks on one thread. They run in turns with Netty's work, so the messages of a turn
-   * leave together, and busy actors do not keep connections from being read.
+   * The actors' tasks on one thread. They alternate in time slices with Netty's work, so the
+   * messages of a slice are flushed together, and busy actors do not keep connections from being
+   * read.
    */
   private static final class Tasks implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long TIME_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final EventExecutor loop;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private boolean hasTurn;
+    private boolean isScheduled;
 
     Tasks(EventExecutor loop) {
       this.loop = loop;
@@ -134,8 +136,8 @@ public final class EventLoops extends ExecutorServiceConfigurator {
 
     void add(Runnable task) {
       waiting.add(task);
-      if (!hasTurn) {
-        hasTurn = true;
+      if (!isScheduled) {
+        isScheduled = true;
         loop.execute(this);
       }
     }
@@ -143,24 +145,24 @@ public final class EventLoops extends ExecutorServiceConfigurator {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored")
     public void run() {
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
         do {
           waiting.remove().run();
-        } while (!waiting.isEmpty() && System.nanoTime() - began < TURN_NANOS);
+        } while (!waiting.isEmpty() && System.nanoTime() - startNanos < TIME_SLICE_NANOS);
       } catch (StackOverflowError e) {
-        // A request may be the cause, and must not be able to end one node after the other.
+        // A request may be the cause, and must not be able to crash one node after the other.
         LOG.error("A task failed", e);
       } catch (VirtualMachineError | LinkageError fatal) {
-        // Akka ends the actor system. Netty would only log the error, and an actor would go on
-        // from a half-done step.
+        // Akka terminates the actor system. Netty would only log the error, and an actor would
+        // continue from a half-done step.
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
       } catch (RuntimeException | Error e) {
         LOG.error("A task failed", e);
       } finally {
-        hasTurn = !waiting.isEmpty();
-        if (hasTurn) {
+        isScheduled = !waiting.isEmpty();
+        if (isScheduled) {
           // Netty reads before a scheduled task, but runs other tasks for up to a second.
           loop.schedule(this, 0, TimeUnit.NANOSECONDS);
         }

@@ -12,37 +12,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reader of the frames from another member. A member that connects first sends a greeting: this
- * member's token, and then its own address if it also reads from the channel.
+ * Decodes frames from another member. A member that connects first sends a handshake: this member's
+ * token, and then its own address if it also reads from the channel.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class IncomingFrames extends ByteToMessageDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingFrames.class);
 
   private final Frames frames;
-  private final int longestFrame;
+  private final int maxFrameBytes;
 
   /** The check of the first frame; empty if the other member is trusted. */
-  private Optional<Predicate<byte[]>> greeting;
+  private Optional<Predicate<byte[]>> handshake;
 
-  IncomingFrames(Frames frames, int longestFrame, Optional<Predicate<byte[]>> greeting) {
+  IncomingFrames(Frames frames, int maxFrameBytes, Optional<Predicate<byte[]>> handshake) {
     this.frames = frames;
-    this.longestFrame = longestFrame;
-    this.greeting = greeting;
+    this.maxFrameBytes = maxFrameBytes;
+    this.handshake = handshake;
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> none) {
     while (in.isReadable(Integer.BYTES)) {
       int length = in.getInt(in.readerIndex());
-      if (length < 0 || length > longestFrame) {
+      if (length < 0 || length > maxFrameBytes) {
         refuse(context, in);
       } else if (in.isReadable(Integer.BYTES + length)) {
         ByteBuf frame = in.skipBytes(Integer.BYTES).readSlice(length);
-        if (greeting.isEmpty()) {
+        if (handshake.isEmpty()) {
           deliver(frame);
-        } else if (greeting.get().test(ByteBufUtil.getBytes(frame))) {
-          greeting = Optional.empty();
+        } else if (handshake.get().test(ByteBufUtil.getBytes(frame))) {
+          handshake = Optional.empty();
         } else {
           refuse(context, in);
         }
@@ -57,7 +57,7 @@ final class IncomingFrames extends ByteToMessageDecoder {
     context.close();
   }
 
-  /** Delivers a message. One that cannot be read must not end the connection. */
+  /** Delivers a message. One that cannot be read must not close the connection. */
   private void deliver(ByteBuf frame) {
     try {
       frames.deliver(frame.nioBuffer());

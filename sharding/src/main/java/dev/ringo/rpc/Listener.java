@@ -43,8 +43,8 @@ final class Listener {
   private static final int PROBE_SECONDS = 5;
   private static final int PROBES = 5;
 
-  /** Most bytes that wait for a slow member; further messages go over Akka's remoting. */
-  private static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(1 << 20, 8 << 20);
+  /** Maximum bytes buffered for a slow member; further messages go over Akka's remoting. */
+  private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 20, 8 << 20);
 
   private final TransportSettings settings;
   private final Frames frames;
@@ -75,8 +75,8 @@ final class Listener {
             .group(acceptor, threads)
             .channel(NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
-            .childHandler(initializer(this::takeFrames))
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+            .childHandler(initializer(this::initInbound))
             .bind(settings.host(), settings.port())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -99,7 +99,7 @@ final class Listener {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
-        probeWhenIdle(channel.config());
+        enableKeepAlive(channel.config());
         step.accept(channel);
       }
     };
@@ -110,33 +110,33 @@ final class Listener {
    * messages unnoticed, as Akka's heartbeats use another connection. The probes prevent that, or
    * end the connection within a minute. The operating system sends them: no thread wakes up.
    */
-  private static void probeWhenIdle(ChannelConfig socket) {
+  private static void enableKeepAlive(ChannelConfig socket) {
     socket.setOption(ChannelOption.SO_KEEPALIVE, true);
-    // A system that lacks these options ignores them.
+    // A system that is missing these options ignores them.
     socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), IDLE_SECONDS);
     socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
     socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);
   }
 
-  private void takeFrames(Channel channel) {
+  private void initInbound(Channel channel) {
 
     settings
         .certificates()
         .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.fromNode())));
-    readFrames(channel, Optional.of(greeting -> admit(channel, greeting)));
+    readFrames(channel, Optional.of(handshake -> admit(channel, handshake)));
   }
 
-  private void readFrames(Channel channel, Optional<Predicate<byte[]>> greeting) {
-    channel.pipeline().addLast(new IncomingFrames(frames, settings.longestFrame(), greeting));
+  private void readFrames(Channel channel, Optional<Predicate<byte[]>> handshake) {
+    channel.pipeline().addLast(new IncomingFrames(frames, settings.maxFrameBytes(), handshake));
   }
 
-  private boolean admit(Channel channel, byte[] greeting) {
-    byte[] given = Arrays.copyOf(greeting, token.length());
+  private boolean admit(Channel channel, byte[] handshake) {
+    byte[] given = Arrays.copyOf(handshake, token.length());
     if (!MessageDigest.isEqual(given, token.getBytes(StandardCharsets.UTF_8))) {
       LOG.warn("{} does not know this member's token", channel.remoteAddress());
       return false;
     }
-    String sender = new String(greeting, StandardCharsets.UTF_8).substring(token.length());
+    String sender = new String(handshake, StandardCharsets.UTF_8).substring(token.length());
     if (!sender.isEmpty()) {
       accepted.accept(AddressFromURIString.parse(sender), channel);
     }
@@ -149,7 +149,7 @@ final class Listener {
   }
 
   /**
-   * Connects to another member's port, and sends the greeting that {@link IncomingFrames} expects.
+   * Connects to another member's port, and sends the handshake that {@link IncomingFrames} expects.
    *
    * @param opened receives the connection
    * @param failed receives the reason if there is no connection
@@ -158,7 +158,7 @@ final class Listener {
   void connect(
       String host,
       int otherPort,
-      String greeting,
+      String handshake,
       Consumer<Channel> opened,
       Consumer<Throwable> failed) {
     // Netty would look the name up on a thread that serves connections.
@@ -172,22 +172,22 @@ final class Listener {
         .channel(NioSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
-        .handler(initializer(channel -> sendFrames(channel, host, otherPort)))
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+        .handler(initializer(channel -> initOutbound(channel, host, otherPort)))
         .connect(address)
         .addListener(
-            (ChannelFuture made) -> {
-              if (made.isSuccess()) {
-                greet(made.channel(), greeting, opened, failed);
+            (ChannelFuture future) -> {
+              if (future.isSuccess()) {
+                sendHandshake(future.channel(), handshake, opened, failed);
               } else {
-                failed.accept(made.cause());
+                failed.accept(future.cause());
               }
             });
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
-  private static void greet(
-      Channel channel, String greeting, Consumer<Channel> opened, Consumer<Throwable> failed) {
+  private static void sendHandshake(
+      Channel channel, String handshake, Consumer<Channel> opened, Consumer<Throwable> failed) {
     SslHandler encryption = channel.pipeline().get(SslHandler.class);
     Future<Channel> ready =
         encryption == null
@@ -196,7 +196,7 @@ final class Listener {
     ready.addListener(
         (Future<Channel> done) -> {
           if (done.isSuccess()) {
-            channel.writeAndFlush(framed(greeting));
+            channel.writeAndFlush(framed(handshake));
             opened.accept(channel);
           } else {
             failed.accept(done.cause());
@@ -204,16 +204,16 @@ final class Listener {
         });
   }
 
-  private void sendFrames(Channel channel, String host, int otherPort) {
+  private void initOutbound(Channel channel, String host, int otherPort) {
     settings
         .certificates()
         .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.toNode(host, otherPort))));
     readFrames(channel, Optional.empty());
   }
 
-  private static ByteBuf framed(String greeting) {
-    byte[] said = greeting.getBytes(StandardCharsets.UTF_8);
-    return Unpooled.buffer().writeInt(said.length).writeBytes(said);
+  private static ByteBuf framed(String handshake) {
+    byte[] bytes = handshake.getBytes(StandardCharsets.UTF_8);
+    return Unpooled.buffer().writeInt(bytes.length).writeBytes(bytes);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")

@@ -1,6 +1,6 @@
 package dev.ringo.rpc;
 
-/** The answer to a numbered request. */
+/** The reply to a numbered request. */
 public interface Reply {
 
   /** Returns the number of the request. */

@@ -9,26 +9,26 @@ import java.util.Optional;
 /**
  * The settings of {@code ringo.transport}, which {@code reference.conf} explains.
  *
- * @param isOn whether there are connections besides Akka's remoting; they must not bypass its
+ * @param isEnabled whether there are connections besides Akka's remoting; they must not bypass its
  *     encryption
  * @param carriesData whether data messages use these connections
  * @param host address at which this member listens
  * @param port at which this member listens; 0 for any free one
  * @param threads that read and write
- * @param longestFrame in bytes; longer messages go over Akka's remoting
+ * @param maxFrameBytes in bytes; longer messages go over Akka's remoting
  * @param certificates that encrypt the connections
  */
 record TransportSettings(
-    boolean isOn,
+    boolean isEnabled,
     boolean carriesData,
     String host,
     int port,
     int threads,
-    int longestFrame,
+    int maxFrameBytes,
     Optional<Certificates> certificates) {
 
-  private static final int HIGHEST_PORT = 65_535;
-  private static final int MOST_THREADS = 64;
+  private static final int MAX_PORT = 65_535;
+  private static final int MAX_THREADS = 64;
 
   /**
    * Reads the configuration of an actor system.
@@ -50,7 +50,7 @@ record TransportSettings(
         // Tests simulate a broken network in Akka's remoting only.
         !config.getBoolean("akka.remote.artery.advanced.test-mode"),
         bindHost.isEmpty() || bindHost.startsWith("<") ? ownHost : bindHost,
-        upTo(HIGHEST_PORT, transport, "port"),
+        upTo(MAX_PORT, transport, "port"),
         threads(config, 1),
         Math.toIntExact(config.getBytes("akka.remote.artery.advanced.maximum-frame-size")),
         certificates);
@@ -58,14 +58,14 @@ record TransportSettings(
 
   /** Returns how many threads read and write, or the default if no number is set. */
   static int threads(Config config, int byDefault) {
-    int threads = upTo(MOST_THREADS, config.getConfig("ringo.transport"), "threads");
+    int threads = upTo(MAX_THREADS, config.getConfig("ringo.transport"), "threads");
     return threads > 0 ? threads : byDefault;
   }
 
-  private static int upTo(int most, Config transport, String key) {
+  private static int upTo(int max, Config transport, String key) {
     int value = transport.getInt(key);
     new ConfigSection(transport, "ringo.transport")
-        .require(value >= 0 && value <= most, key, "0 to " + most);
+        .require(value >= 0 && value <= max, key, "0 to " + max);
     return value;
   }
 }

@@ -86,7 +86,7 @@ class BucketTest {
   }
 
   @Property
-  void whatWasAddedBringsAnotherBucketToTheSame(
+  void aDeltaMakesAnotherBucketConverge(
       @ForAll("entries") List<CatalogEntry> before, @ForAll("entries") List<CatalogEntry> added) {
     Bucket start = bucket(before).resetDelta();
     assertThat(start.deltaData()).isEmpty();

@@ -1,9 +1,6 @@
 package dev.ringo.catalog;
 
-import dev.ringo.retention.Decision;
-import dev.ringo.retention.DomainRules;
-import dev.ringo.retention.RuleChange;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,12 +14,15 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.DeleteResult;
-import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.replica.LocalCopies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,12 +38,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Deletions and changes of rules, when messages come late. */
+/** Deletions and retention policy changes with delayed messages. */
 @Tag("system")
 final class CatalogChangesTest {
 
   private static final DomainName NAME = DomainName.of("letters");
-  private static final List<RuleChange> KEEP = List.of(RuleChange.keep(Duration.ofDays(1)));
+  private static final List<PolicyChange> KEEP =
+      List.of(PolicyChange.retentionTime(Duration.ofDays(1)));
 
   /** The step before the node handles a change. */
   private volatile Supplier<CompletionStage<?>> meanwhile;
@@ -66,29 +67,32 @@ final class CatalogChangesTest {
       delayChanges(cluster.system(0));
       await(create(node, NAME));
 
-      meanwhile = () -> node.delete(NAME, false, PATIENCE).thenCompose(done -> create(node, NAME));
-      Decision deletion = await(member.delete(NAME, false, PATIENCE));
+      meanwhile =
+          () -> node.delete(NAME, false, AWAIT_TIMEOUT).thenCompose(done -> create(node, NAME));
+      Decision deletion = await(member.delete(NAME, false, AWAIT_TIMEOUT));
       assertThat(node.find(NAME.after(1))).isPresent();
-      Decision change = await(member.changeRules(NAME, KEEP, PATIENCE));
-      assertThat(node.rules(NAME.after(2))).isEqualTo(DomainRules.NONE);
+      Decision change = await(member.changePolicy(NAME, KEEP, AWAIT_TIMEOUT));
+      assertThat(node.policy(NAME.after(2))).isEqualTo(RetentionPolicy.NONE);
       assertThat(List.of(deletion, change)).containsOnly(Decision.UNKNOWN);
 
-      meanwhile = () -> node.delete(NAME, false, PATIENCE);
-      assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.DONE);
-      assertThat(await(member.delete(NAME, false, PATIENCE))).isEqualTo(Decision.NO_SUCH_DOMAIN);
+      meanwhile = () -> node.delete(NAME, false, AWAIT_TIMEOUT);
+      assertThat(await(member.delete(NAME, false, AWAIT_TIMEOUT))).isEqualTo(Decision.DONE);
+      assertThat(await(member.delete(NAME, false, AWAIT_TIMEOUT)))
+          .isEqualTo(Decision.NO_SUCH_DOMAIN);
     }
   }
 
   @Test
-  void aChangeIsRepeatedUntilMostNodesAnswer() throws Exception {
+  void aChangeIsRetriedUntilAMajorityResponds() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       RingoClient member = RingoClient.get(cluster.system(1));
       delayChanges(cluster.system(0));
       meanwhile = () -> CompletableFuture.completedFuture(null);
-      await(member.create(NAME, CreateOptions.within(PATIENCE)));
+      await(member.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
 
       refusals.set(2);
-      assertThat(await(member.delete(NAME, PATIENCE))).isInstanceOf(DeleteResult.Deleted.class);
+      assertThat(await(member.delete(NAME, AWAIT_TIMEOUT)))
+          .isInstanceOf(DeleteResult.Deleted.class);
       assertThat(refusals.get()).isNegative();
 
       // The first node may still do it, so the refusal of the next one decides nothing.
@@ -97,58 +101,62 @@ final class CatalogChangesTest {
       Catalog catalog = Catalog.get(cluster.system(1));
       assertThat(await(catalog.delete(NAME, false, Duration.ofSeconds(14))))
           .isEqualTo(Decision.UNKNOWN);
-      Awaitility.await("a second attempt").atMost(PATIENCE).until(() -> refusals.get() == 0);
+      Awaitility.await("a second attempt").atMost(AWAIT_TIMEOUT).until(() -> refusals.get() == 0);
     }
   }
 
   @Test
-  void aNameIsNotToldWithoutMostNodes() throws Exception {
+  void aNameIsNotResolvedWithoutAMajority() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
       ActorSelection replicator =
           cluster.system(1).classicSystem().actorSelection("/system/ringo-catalog-replicator");
-      InternalActorRef stalled = (InternalActorRef) await(replicator.resolveOne(PATIENCE));
+      InternalActorRef stalled = (InternalActorRef) await(replicator.resolveOne(AWAIT_TIMEOUT));
       // Replicators that have just started know no other node yet, and may have no child to
       // suspend.
-      await(Catalog.get(cluster.system(1)).askForName(NAME, PATIENCE));
+      await(Catalog.get(cluster.system(1)).resolveName(NAME, AWAIT_TIMEOUT));
       stalled.suspend();
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> !await(Catalog.get(cluster.system(0)).refresh(NAME)));
       for (int member : new int[] {0, 2}) {
         assertThat(
-                await(Catalog.get(cluster.system(member)).askForName(NAME, Duration.ofSeconds(3))))
+                await(Catalog.get(cluster.system(member)).resolveName(NAME, Duration.ofSeconds(3))))
             .isEmpty();
       }
       CompletionStage<Optional<DomainName>> name =
-          Catalog.get(cluster.system(0)).askForName(NAME, PATIENCE);
+          Catalog.get(cluster.system(0)).resolveName(NAME, AWAIT_TIMEOUT);
       stalled.resume(null);
       assertThat(await(name)).contains(NAME);
     }
   }
 
-  /** The test deletes as a part of the cluster does that went on alone with older rules. */
+  /** Deletes as one side of a network partition would, with a stale policy. */
   @Test
-  void theCopiesOfADeletedDomainStayWhileALockOrAHoldProtectsThem() throws Exception {
+  void theReplicasOfADeletedDomainStayWhileALockOrAHoldProtectsThem() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       ActorSystem<?> system = cluster.system(0);
       Catalog node = Catalog.get(system);
       Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
-      List<RuleChange> rules =
-          List.of(RuleChange.hold(bytes("k"), true), RuleChange.comply(tomorrow), KEEP.get(0));
+      List<PolicyChange> rules =
+          List.of(
+              PolicyChange.hold(bytes("k"), true),
+              PolicyChange.complianceLock(tomorrow),
+              KEEP.get(0));
       List<DomainName> names = Stream.of("held", "locked", "free").map(DomainName::of).toList();
-      Predicate<DomainName> hasCopy =
-          name -> LocalCopies.get(system).copyOf(ChunkId.of(0, name)).isPresent();
+      Predicate<DomainName> hasReplica =
+          name -> LocalReplicaInventory.get(system).replicaOf(ChunkId.of(0, name)).isPresent();
       for (int i = 0; i < names.size(); i++) {
-        await(RingoClient.get(system).create(names.get(i), CreateOptions.within(PATIENCE)));
-        await(node.changeRules(names.get(i), List.of(rules.get(i)), PATIENCE));
+        await(RingoClient.get(system).create(names.get(i), CreateOptions.within(AWAIT_TIMEOUT)));
+        await(node.changePolicy(names.get(i), List.of(rules.get(i)), AWAIT_TIMEOUT));
         node.delete(names.get(i));
       }
-      Awaitility.await().atMost(PATIENCE).until(() -> !hasCopy.test(names.get(2)));
-      assertThat(names.subList(0, 2)).allMatch(hasCopy);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !hasReplica.test(names.get(2)));
+      assertThat(names.subList(0, 2)).allMatch(hasReplica);
 
-      await(node.here().update(names.get(0), List.of(RuleChange.hold(bytes("k"), false))));
-      Awaitility.await().atMost(PATIENCE).until(() -> !hasCopy.test(names.get(0)));
-      assertThat(names.get(1)).matches(hasCopy);
+      await(
+          node.localChanges().update(names.get(0), List.of(PolicyChange.hold(bytes("k"), false))));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !hasReplica.test(names.get(0)));
+      assertThat(names.get(1)).matches(hasReplica);
     }
   }
 
@@ -158,7 +166,8 @@ final class CatalogChangesTest {
     String path = "/system/" + Catalog.NAME;
     await(
         Patterns.gracefulStop(
-            await(system.classicSystem().actorSelection(path).resolveOne(PATIENCE)), PATIENCE));
+            await(system.classicSystem().actorSelection(path).resolveOne(AWAIT_TIMEOUT)),
+            AWAIT_TIMEOUT));
     Behavior<CatalogHost.Command> host =
         Behaviors.receiveMessage(
             command -> {
@@ -168,7 +177,7 @@ final class CatalogChangesTest {
                   && refusals.getAndDecrement() > 0) {
                 delete.replyTo().tell(new CatalogHost.Outcome(Decision.UNAVAILABLE));
               } else if (command instanceof CatalogHost.Delete
-                  || command instanceof CatalogHost.ChangeRules) {
+                  || command instanceof CatalogHost.ChangePolicy) {
                 meanwhile.get().thenRun(() -> command.run(node));
               } else {
                 command.run(node);
@@ -177,7 +186,7 @@ final class CatalogChangesTest {
             });
     // The name is free a moment after the end of its actor.
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> system.systemActorOf(host, Catalog.NAME, Props.empty()));
   }

@@ -35,7 +35,7 @@ final class CatalogFilesTest {
 
   private ActorRef filesIn(Path directory) {
     return ((ExtendedActorSystem) Adapter.toClassic(testKit.system()))
-        .systemActorOf(CatalogFiles.in(directory), "files");
+        .systemActorOf(CatalogFiles.props(directory), "files");
   }
 
   private boolean isStored(ActorRef files, String name) {
@@ -43,7 +43,7 @@ final class CatalogFilesTest {
     StoreReply reply = new StoreReply(true, false, Adapter.toClassic(probe.ref()));
     DurableDataEnvelope data = new DurableDataEnvelope(GSet.<String>create().add(name));
     files.tell(new Store("key", data, Option.apply(reply)), ActorRef.noSender());
-    return probe.receiveMessage(LocalCluster.PATIENCE);
+    return probe.receiveMessage(LocalCluster.AWAIT_TIMEOUT);
   }
 
   @Test
@@ -59,7 +59,7 @@ final class CatalogFilesTest {
   }
 
   @Test
-  void aWriteThatFailedIsTriedAgain() throws IOException {
+  void aWriteThatFailedIsRetried() throws IOException {
     Path directory = root.resolve("missing");
     ActorRef files = filesIn(directory);
     assertThat(isStored(files, "first")).isFalse();

@@ -1,8 +1,6 @@
 package dev.ringo.catalog;
 
-import dev.ringo.retention.Decision;
-import dev.ringo.retention.RuleChange;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +14,8 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.Membership;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Instant;
@@ -37,23 +37,23 @@ final class CatalogMemoryTest {
   private final NodeMemory memory = new NodeMemory();
 
   @Test
-  void deletionsAndRulesStayWithTheCopies() throws Exception {
+  void deletionsAndPoliciesStayWithTheReplicas() throws Exception {
     inNewSystem(
         node -> {
           node.publish(CHUNK, 1);
-          assertThat(await(node.delete(NAME, false, PATIENCE))).isEqualTo(Decision.DONE);
+          assertThat(await(node.delete(NAME, false, AWAIT_TIMEOUT))).isEqualTo(Decision.DONE);
           node.publish(new ChunkInfo(NAME.successor(), 0, 0, false, false, 2), 1);
-          assertThat(await(node.changeRules(NAME, List.of(RuleChange.lock(END)), PATIENCE)))
+          assertThat(await(node.changePolicy(NAME, List.of(PolicyChange.lock(END)), AWAIT_TIMEOUT)))
               .isEqualTo(Decision.DONE);
         });
     inNewSystem(
         node ->
             Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(
                     () -> {
-                      assertThat(node.isGone(CHUNK)).isTrue();
-                      assertThat(node.rules(NAME.successor()).lockEnd()).isEqualTo(END);
+                      assertThat(node.isRemoved(CHUNK)).isTrue();
+                      assertThat(node.policy(NAME.successor()).lockEnd()).isEqualTo(END);
                     }));
   }
 

@@ -83,10 +83,10 @@ final class CatalogViewTest {
     }
   }
 
-  /** Each request asks for the name, also of a table that is made anew each hour for years. */
+  /** Each request asks for the name, also of a table that is re-created each hour for years. */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void aNameIsFoundAtOnceAfterAnyNumberOfDeletions() {
+  void aNameIsFoundImmediatelyAfterAnyNumberOfDeletions() {
     DomainName last = new DomainName("letters\0#20000");
     view.learn(entry(SECOND, 1));
     view.deleteUpTo(last);

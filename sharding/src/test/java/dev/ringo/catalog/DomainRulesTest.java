@@ -1,12 +1,12 @@
 package dev.ringo.catalog;
 
-import dev.ringo.retention.Decision;
-import dev.ringo.retention.DomainRules;
-import dev.ringo.retention.RuleChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.retention.DomainRules.Register;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,30 +27,33 @@ final class DomainRulesTest {
   private static final byte[] KEY = "k".getBytes(StandardCharsets.UTF_8);
   private final Instant soon = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1000);
 
-  private static DomainRules rules(RuleChange... changes) {
-    return DomainRules.NONE.with(List.of(changes));
+  private static RetentionPolicy rules(PolicyChange... changes) {
+    return RetentionPolicy.NONE.with(List.of(changes));
   }
 
   @Test
   void theLastChangeCountsAndNobodyShortensALockForCompliance() {
-    DomainRules rules =
-        rules(RuleChange.keep(Duration.ofDays(9)), RuleChange.lock(soon), RuleChange.comply(soon));
-    assertThat(rules.keep()).contains(Duration.ofDays(9));
-    DomainRules later = rules.with(List.of(RuleChange.keep(Duration.ZERO)));
-    assertThat(later.keep()).isEmpty();
+    RetentionPolicy rules =
+        rules(
+            PolicyChange.retentionTime(Duration.ofDays(9)),
+            PolicyChange.lock(soon),
+            PolicyChange.complianceLock(soon));
+    assertThat(rules.retentionTime()).contains(Duration.ofDays(9));
+    RetentionPolicy later = rules.with(List.of(PolicyChange.retentionTime(Duration.ZERO)));
+    assertThat(later.retentionTime()).isEmpty();
     assertThat(rules.merge(later)).isEqualTo(later);
     assertThat(later.merge(rules)).isEqualTo(later);
 
-    List<RuleChange> shorter = List.of(RuleChange.comply(soon.minusSeconds(1)));
+    List<PolicyChange> shorter = List.of(PolicyChange.complianceLock(soon.minusSeconds(1)));
     assertThat(rules.check(shorter)).isEqualTo(Decision.LOCKED);
     assertThat(rules.with(shorter).complianceEnd()).isEqualTo(soon);
-    assertThat(rules.with(List.of(RuleChange.lock(Instant.EPOCH))).lockEnd()).isEqualTo(soon);
-    assertThat(rules(RuleChange.lock(Instant.EPOCH)).lockEnd()).isEqualTo(Instant.EPOCH);
+    assertThat(rules.with(List.of(PolicyChange.lock(Instant.EPOCH))).lockEnd()).isEqualTo(soon);
+    assertThat(rules(PolicyChange.lock(Instant.EPOCH)).lockEnd()).isEqualTo(Instant.EPOCH);
   }
 
   @Test
   void anExpiredChunkStaysWhileItHasAHeldKey() {
-    DomainRules rules = DomainRules.NONE;
+    RetentionPolicy rules = RetentionPolicy.NONE;
     for (long chunk = 0; chunk < 4; chunk++) {
       rules = rules.with(rules.expire(chunk, chunk == 1, soon));
     }
@@ -59,17 +62,18 @@ final class DomainRulesTest {
     assertThat(rules.live(2, 7)).containsExactly(4L, 5L, 6L);
     assertThat(rules.expire(1, true, soon)).isEmpty();
 
-    DomainRules released = rules.with(rules.expire(1, false, soon));
+    RetentionPolicy released = rules.with(rules.expire(1, false, soon));
     assertThat(released.live(0, 5)).containsExactly(4L);
     assertThat(rules.merge(released)).isEqualTo(released);
-    DomainRules heldAgain = released.with(released.expire(1, true, soon));
+    RetentionPolicy heldAgain = released.with(released.expire(1, true, soon));
     assertThat(heldAgain.merge(released).live(0, 5)).containsExactly(1L, 4L);
   }
 
   @Test
-  void onlyWhatWasThereWhenKeepEndedIsKeptForGood() {
-    DomainRules ended = rules(RuleChange.first(3)).with(List.of(RuleChange.keep(Duration.ZERO)));
-    DomainRules merged = ended.merge(rules(RuleChange.first(5)));
+  void unlimitedRetentionProtectsOnlyUnexpiredChunks() {
+    RetentionPolicy ended =
+        rules(PolicyChange.first(3)).with(List.of(PolicyChange.retentionTime(Duration.ZERO)));
+    RetentionPolicy merged = ended.merge(rules(PolicyChange.first(5)));
     assertThat(merged.protects(2, soon, soon)).isFalse();
     assertThat(merged.protects(3, soon, soon)).isTrue();
   }
@@ -78,27 +82,29 @@ final class DomainRulesTest {
   void aDomainThatIsTooLargeKeepsEntriesThatAreNewerThanAllExpiredOnes() {
     Instant fresh = soon.plusSeconds(1);
     Instant now = soon.plusSeconds(100);
-    DomainRules rules = rules(RuleChange.keepSize(1));
+    RetentionPolicy rules = rules(PolicyChange.retentionBytes(1));
     rules = rules.with(rules.expire(0, false, soon));
     // The next chunk has restored entries.
     rules = rules.with(rules.expire(1, false, soon.minusSeconds(1000)));
     assertThat(rules.protects(0, soon, now)).isFalse();
     assertThat(rules.protects(0, fresh, now)).isTrue();
     assertThat(rules.protects(0, now.plusSeconds(1), now)).as("from the future").isFalse();
-    List<RuleChange> minute = List.of(RuleChange.keep(Duration.ofMinutes(1)));
+    List<PolicyChange> minute = List.of(PolicyChange.retentionTime(Duration.ofMinutes(1)));
     assertThat(rules.with(minute).protects(0, fresh, now)).as("too old").isFalse();
-    assertThat(rules.with(List.of(RuleChange.keepSize(0))).protects(0, fresh, now)).isFalse();
-    DomainRules fromOlderDirectory = rules.with(List.of(RuleChange.first(3)));
+    assertThat(rules.with(List.of(PolicyChange.retentionBytes(0))).protects(0, fresh, now))
+        .isFalse();
+    RetentionPolicy fromOlderDirectory = rules.with(List.of(PolicyChange.first(3)));
     assertThat(fromOlderDirectory.protects(2, fresh, now)).isFalse();
     assertThat(rules.with(rules.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
   }
 
   @Test
-  void aCopyWithoutTheFreshEntriesDoesNotReleaseTheChunk() {
+  void aReplicaWithoutTheFreshEntriesDoesNotReleaseTheChunk() {
     Instant now = soon.plusSeconds(100);
-    for (RuleChange rule :
-        List.of(RuleChange.keepSize(1), RuleChange.keep(Duration.ofSeconds(60)))) {
-      DomainRules rules = rules(rule);
+    for (PolicyChange rule :
+        List.of(
+            PolicyChange.retentionBytes(1), PolicyChange.retentionTime(Duration.ofSeconds(60)))) {
+      RetentionPolicy rules = rules(rule);
       rules = rules.with(rules.expire(0, false, soon));
       assertThat(rules.protects(0, soon, now)).isFalse();
       rules = rules.with(rules.expire(0, true, now));
@@ -109,7 +115,7 @@ final class DomainRulesTest {
   }
 
   /** Returns which of the chunks 2 to 5 are protected, if their newest entries are an hour old. */
-  private List<Long> protectedBy(DomainRules rules) {
+  private List<Long> protectedBy(RetentionPolicy rules) {
     Instant now = soon.minusSeconds(100);
     return Stream.of(2L, 3L, 4L, 5L)
         .filter(chunk -> rules.protects(chunk, now.minusSeconds(3600), now))
@@ -118,16 +124,16 @@ final class DomainRulesTest {
 
   @Test
   void aStricterRuleProtectsOnlyTheChunksThatHadNotExpired() {
-    RuleChange minute = RuleChange.keep(Duration.ofMinutes(1));
-    DomainRules before = rules(minute, RuleChange.first(3));
-    DomainRules alone = before.with(List.of(RuleChange.first(5)));
-    for (LongFunction<RuleChange> rule :
-        List.<LongFunction<RuleChange>>of(
-            days -> RuleChange.lock(soon.plus(Duration.ofDays(days))),
-            days -> RuleChange.comply(soon.plus(Duration.ofDays(days))),
-            days -> RuleChange.keep(Duration.ofDays(days)))) {
-      List<RuleChange> longer = List.of(rule.apply(2));
-      DomainRules strict = before.with(List.of(rule.apply(1)));
+    PolicyChange minute = PolicyChange.retentionTime(Duration.ofMinutes(1));
+    RetentionPolicy before = rules(minute, PolicyChange.first(3));
+    RetentionPolicy alone = before.with(List.of(PolicyChange.first(5)));
+    for (LongFunction<PolicyChange> rule :
+        List.<LongFunction<PolicyChange>>of(
+            days -> PolicyChange.lock(soon.plus(Duration.ofDays(days))),
+            days -> PolicyChange.complianceLock(soon.plus(Duration.ofDays(days))),
+            days -> PolicyChange.retentionTime(Duration.ofDays(days)))) {
+      List<PolicyChange> longer = List.of(rule.apply(2));
+      RetentionPolicy strict = before.with(List.of(rule.apply(1)));
       assertThat(protectedBy(strict.merge(alone))).containsExactly(3L, 4L, 5L);
       assertThat(protectedBy(strict.merge(alone).with(longer))).containsExactly(3L, 4L, 5L);
       assertThat(protectedBy(strict.merge(alone.with(longer)))).containsExactly(3L, 4L, 5L);
@@ -135,67 +141,72 @@ final class DomainRulesTest {
 
       // Older data directories contain only the rule itself.
       Register plain = new Register(9, rule.apply(1).value());
-      DomainRules old = new DomainRules(new TreeMap<>(Map.of(rule.apply(1).rule(), plain)));
+      RetentionPolicy old = new RetentionPolicy(new TreeMap<>(Map.of(rule.apply(1).rule(), plain)));
       assertThat(protectedBy(alone.merge(old))).hasSize(4);
       assertThat(protectedBy(alone.merge(old).with(longer))).hasSize(4);
     }
-    List<RuleChange> lock = List.of(RuleChange.lock(soon));
-    DomainRules lifted = before.with(lock).with(List.of(RuleChange.lock(Instant.EPOCH)));
+    List<PolicyChange> lock = List.of(PolicyChange.lock(soon));
+    RetentionPolicy lifted = before.with(lock).with(List.of(PolicyChange.lock(Instant.EPOCH)));
     assertThat(protectedBy(lifted.merge(alone).with(lock))).containsExactly(5L);
-    DomainRules small = rules(RuleChange.keep(Duration.ofDays(1)), RuleChange.keepSize(1));
+    RetentionPolicy small =
+        rules(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.retentionBytes(1));
     assertThat(
             protectedBy(
-                small.with(List.of(RuleChange.first(5))).with(List.of(RuleChange.keepSize(0)))))
+                small
+                    .with(List.of(PolicyChange.first(5)))
+                    .with(List.of(PolicyChange.retentionBytes(0)))))
         .containsExactly(5L);
   }
 
   @Test
   void holdsAreOfAnyBytesAndLimited() {
     byte[] bytes = {0, -1, ' ', 'x'};
-    DomainRules rules = rules(RuleChange.hold(bytes, true), RuleChange.hold(KEY, true));
+    RetentionPolicy rules = rules(PolicyChange.hold(bytes, true), PolicyChange.hold(KEY, true));
     assertThat(rules.holds(bytes)).isTrue();
     assertThat(rules.holds()).containsExactly(bytes, KEY);
-    assertThat(rules.with(List.of(RuleChange.hold(KEY, false))).holds()).containsExactly(bytes);
-    assertThat(rules.check(List.of(RuleChange.hold(new byte[65_536], true))))
+    assertThat(rules.with(List.of(PolicyChange.hold(KEY, false))).holds()).containsExactly(bytes);
+    assertThat(rules.check(List.of(PolicyChange.hold(new byte[65_536], true))))
         .isEqualTo(Decision.TOO_MANY_HOLDS);
   }
 
   /** Otherwise the held values could never be removed. */
   @Test
   void theLimitForHeldKeysForbidsOnlyMoreOfThem() {
-    DomainRules full = rules(RuleChange.hold(new byte[65_536], true));
+    RetentionPolicy full = rules(PolicyChange.hold(new byte[65_536], true));
     for (long chunk = 0; chunk < 9; chunk++) {
       full = full.with(full.expire(chunk, true, soon));
     }
-    assertThat(full.check(List.of(RuleChange.hold(new byte[65_536], false))))
+    assertThat(full.check(List.of(PolicyChange.hold(new byte[65_536], false))))
         .isEqualTo(Decision.DONE);
-    assertThat(full.check(List.of(RuleChange.keep(Duration.ZERO)))).isEqualTo(Decision.DONE);
-    assertThat(full.check(List.of(RuleChange.hold(KEY, true)))).isEqualTo(Decision.TOO_MANY_HOLDS);
+    assertThat(full.check(List.of(PolicyChange.retentionTime(Duration.ZERO))))
+        .isEqualTo(Decision.DONE);
+    assertThat(full.check(List.of(PolicyChange.hold(KEY, true))))
+        .isEqualTo(Decision.TOO_MANY_HOLDS);
   }
 
   @Test
-  void chunksThatStayLeaveRoomForHeldKeys() {
-    DomainRules rules = rules(RuleChange.hold(new byte[65_400], true));
+  void chunksThatStayLeaveCapacityForHeldKeys() {
+    RetentionPolicy rules = rules(PolicyChange.hold(new byte[65_400], true));
     for (long chunk = 0; chunk < 30; chunk++) {
       rules = rules.with(rules.expire(chunk, true, soon));
     }
-    assertThat(rules.check(List.of(RuleChange.hold(KEY, true)))).isEqualTo(Decision.DONE);
+    assertThat(rules.check(List.of(PolicyChange.hold(KEY, true)))).isEqualTo(Decision.DONE);
   }
 
   /** Each node makes some changes, and receives those of the others in a different order. */
   @Test
-  void allNodesComeToTheSameRules() {
+  void allNodesConverge() {
     Random random = new Random(7);
     for (int run = 0; run < 200; run++) {
-      List<RuleSet> nodes = new ArrayList<>(Collections.nCopies(3, RuleSet.EMPTY));
-      List<RuleSet> seen = new ArrayList<>();
+      List<PolicySet> nodes = new ArrayList<>(Collections.nCopies(3, PolicySet.EMPTY));
+      List<PolicySet> seen = new ArrayList<>();
       for (int step = 0; step < 12; step++) {
         int node = random.nextInt(3);
-        RuleChange change =
+        PolicyChange change =
             switch (random.nextInt(3)) {
-              case 0 -> RuleChange.keepSize(random.nextInt(5));
-              case 1 -> RuleChange.comply(Instant.ofEpochSecond(random.nextInt(5)));
-              default -> RuleChange.hold(KEY, random.nextBoolean());
+              case 0 -> PolicyChange.retentionBytes(random.nextInt(5));
+              case 1 -> PolicyChange.complianceLock(Instant.ofEpochSecond(random.nextInt(5)));
+              default -> PolicyChange.hold(KEY, random.nextBoolean());
             };
         nodes.set(node, nodes.get(node).with(NAME, List.of(change)));
         seen.add(nodes.get(node));
@@ -203,16 +214,17 @@ final class DomainRulesTest {
           nodes.set(node, nodes.get(node).mergeData(nodes.get((node + 1) % 3)));
         }
       }
-      RuleSet inOrder = seen.stream().reduce(RuleSet.EMPTY, RuleSet::mergeData);
+      PolicySet inOrder = seen.stream().reduce(PolicySet.EMPTY, PolicySet::mergeData);
       Collections.shuffle(seen, random);
-      assertThat(seen.stream().reduce(RuleSet.EMPTY, RuleSet::mergeData)).isEqualTo(inOrder);
+      assertThat(seen.stream().reduce(PolicySet.EMPTY, PolicySet::mergeData)).isEqualTo(inOrder);
     }
   }
 
   @Test
-  void theFileHasTheRules() throws Exception {
-    RuleSet rules =
-        RuleSet.EMPTY.with(NAME, List.of(RuleChange.keep(Duration.ofDays(1)), RuleChange.first(3)));
+  void thePolicyIsPersisted() throws Exception {
+    PolicySet rules =
+        PolicySet.EMPTY.with(
+            NAME, List.of(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.first(3)));
     ObjectMapper json = new ObjectMapper();
     String text = json.writeValueAsString(rules);
     assertThat(text)
@@ -220,6 +232,6 @@ final class DomainRulesTest {
             "{\"letters\":{\"registers\":{\"first\":{\"version\":3,\"value\":3},"
                 + "\"keep\":{\"version\":1,\"value\":86400},"
                 + "\"keep from 0\":{\"version\":1,\"value\":86400}}}}");
-    assertThat(json.readValue(text, RuleSet.class)).isEqualTo(rules);
+    assertThat(json.readValue(text, PolicySet.class)).isEqualTo(rules);
   }
 }

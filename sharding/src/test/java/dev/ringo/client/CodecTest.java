@@ -62,7 +62,7 @@ final class CodecTest {
   }
 
   @Test
-  void anOlderReaderPassesOverWhatANewerWriterAdded() {
+  void anOlderReaderIgnoresWhatANewerWriterAdded() {
     NewerVisit newer = new NewerVisit(VISIT.page(), VISIT.at(), VISIT.sizes(), "/start");
     byte[] bytes = Codec.json(NewerVisit.class).encode(newer);
     assertThat(Codec.json(Visit.class).decode(bytes)).isEqualTo(VISIT);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ScanCursorTest {
 
   @Property
-  void aPlaceIsReadBack(
+  void aCursorRoundTrips(
       @ForAll @LongRange(min = 0, max = 999_999_999) long chunk,
       @ForAll @LongRange(min = 1, max = 999_999_999) long index) {
     ScanCursor cursor = new ScanCursor(chunk, index);
@@ -21,7 +21,7 @@ final class ScanCursorTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "0", "0:0", ":1", "0:", "-1:1", "0:1 ", "0:1:2", "0:1234567890", "a:b"})
-  void anythingElseIsNoPlace(String text) {
+  void invalidTextIsRejected(String text) {
     assertThat(ScanCursor.parse(text)).isEmpty();
   }
 }

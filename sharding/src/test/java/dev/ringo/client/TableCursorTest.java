@@ -2,7 +2,7 @@ package dev.ringo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.storage.log.TablePlace;
+import dev.ringo.storage.log.WatchPosition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,8 +39,8 @@ final class TableCursorTest {
 
   @Test
   void aCursorMovesInOnePartition() {
-    TableCursor cursor = new TableCursor(List.of(TablePlace.START, TablePlace.behind(4)), 0);
-    TableCursor moved = cursor.with(0, TablePlace.behind(7)).with(1, new TablePlace(2, 6));
+    TableCursor cursor = new TableCursor(List.of(WatchPosition.START, WatchPosition.after(4)), 0);
+    TableCursor moved = cursor.with(0, WatchPosition.after(7)).with(1, new WatchPosition(2, 6));
     assertThat(moved).hasToString("8.2~6").isEqualTo(TableCursor.parse("8.2~6").orElseThrow());
     assertThat(cursor).hasToString("1.5");
   }

@@ -51,9 +51,9 @@ final class AbsencesTest {
   void aRemovedNodeIsMissedUntilItIsForgotten() {
     see(Set.of(A, B), Set.of(A, B));
     see(Set.of(A), Set.of(A));
-    assertThat(absences.missed()).extracting(NodeName::id).containsExactly(B);
+    assertThat(absences.missing()).extracting(NodeName::id).containsExactly(B);
     absences.forget(NAME_OF_B);
-    assertThat(absences.missed()).isEmpty();
+    assertThat(absences.missing()).isEmpty();
   }
 
   @Test
@@ -62,7 +62,7 @@ final class AbsencesTest {
     absences.forget(NAME_OF_B);
     see(Set.of(A, B), Set.of(A));
     see(Set.of(A), Set.of(A));
-    assertThat(absences.missed()).isEmpty();
+    assertThat(absences.missing()).isEmpty();
   }
 
   @Test
@@ -71,7 +71,7 @@ final class AbsencesTest {
     absences.forget(NAME_OF_B);
     see(Set.of(A, B), Set.of(A, B));
     see(Set.of(A), Set.of(A));
-    assertThat(absences.missed()).extracting(NodeName::id).containsExactly(B);
+    assertThat(absences.missing()).extracting(NodeName::id).containsExactly(B);
   }
 
   /** A store that announced its leaving, died and came back does not leave any more. */

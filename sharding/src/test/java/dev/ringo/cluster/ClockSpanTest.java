@@ -34,7 +34,7 @@ final class ClockSpanTest {
   }
 
   @Test
-  void mostNodesHaveToAnswer() {
+  void aMajorityMustRespond() {
     assertThat(of(3, 100)).isEmpty();
     assertThat(of(4, 100, 100)).isEmpty();
     assertThat(of(3, YEAR, 100)).contains(new ClockSpan(at(100), at(YEAR)));
@@ -42,7 +42,7 @@ final class ClockSpanTest {
   }
 
   @Test
-  void aClockIsCorrectedOnlyIfMostOthersContradictIt() {
+  void aClockIsCorrectedOnlyIfAMajorityDisagrees() {
     ClockSpan span = new ClockSpan(at(1000), at(2000));
     assertThat(LongStream.of(-YEAR, 995, 1500, 2005, YEAR).mapToObj(ClockSpanTest::at))
         .extracting(span::correct)

@@ -13,7 +13,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import dev.ringo.cluster.ClusterView.AskForSeen;
+import dev.ringo.cluster.ClusterView.GetSeen;
 import dev.ringo.cluster.ClusterView.Seen;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -71,12 +71,12 @@ final class ClusterViewTest {
     Awaitility.await().atMost(LIMIT).until(() -> view.membership().addresses().size() == 2);
 
     view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
-    told.fishForMessage(LIMIT, message -> until(message instanceof AskForSeen));
+    told.fishForMessage(LIMIT, message -> until(message instanceof GetSeen));
     ActorRef<Object> listener = view.actorOn(view.self().orElseThrow().id(), NAME).orElseThrow();
     for (int i = 0; i < ANSWERS; i++) {
       listener.tell(new Seen(List.of()));
     }
-    listener.tell(new AskForSeen(List.of(), otherView.narrow()));
+    listener.tell(new GetSeen(List.of(), otherView.narrow()));
 
     assertThat(told.fishForMessage(LIMIT, message -> until(message instanceof Seen)))
         .hasSizeLessThan(ANSWERS);

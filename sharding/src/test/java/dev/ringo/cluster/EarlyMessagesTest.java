@@ -21,7 +21,7 @@ final class EarlyMessagesTest {
       ConfigFactory.parseString(
           "akka.remote.artery.advanced.compression.actor-refs.advertisement-interval = 20 ms");
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   /** Enough messages for several compression tables of actor names. */
   private static final int ROUNDS = 1_000;
@@ -38,7 +38,7 @@ final class EarlyMessagesTest {
           ActorRefResolver.get(here.system()).resolveActorRef(node + "/system/late");
       for (int i = 0; i < ROUNDS / 10; i++) {
         late.tell("early");
-        lost.receiveMessage(PATIENCE);
+        lost.receiveMessage(AWAIT_TIMEOUT);
       }
 
       TestProbe<String> received = there.createTestProbe(String.class);
@@ -54,7 +54,7 @@ final class EarlyMessagesTest {
               Props.empty());
       for (int i = 0; i < ROUNDS; i++) {
         late.tell("message " + i);
-        received.expectMessage(PATIENCE, "message " + i);
+        received.expectMessage(AWAIT_TIMEOUT, "message " + i);
       }
     } finally {
       here.shutdownTestKit();

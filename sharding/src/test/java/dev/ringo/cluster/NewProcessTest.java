@@ -15,7 +15,7 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
-import dev.ringo.membership.MembershipVote.News;
+import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
@@ -52,7 +52,7 @@ final class NewProcessTest {
       Stream.generate(() -> new Voter(NodeId.random(), 1)).limit(2).sorted().toList();
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
-  private final VoteMemory firstMemory = new VoteMemory();
+  private final VoteStorage firstMemory = new VoteStorage();
 
   /** Starts a process of a store, which joins the cluster. */
   private ActorSystem<Void> start(int store, String host) {
@@ -80,7 +80,8 @@ final class NewProcessTest {
             Behaviors.empty(),
             "ringo",
             ActorSystemSetup.create(
-                BootstrapSetup.create(config), systems.isEmpty() ? firstMemory : new VoteMemory()));
+                BootstrapSetup.create(config),
+                systems.isEmpty() ? firstMemory : new VoteStorage()));
     systems.add(system);
     Cluster.get(system).manager().tell(Join.create(addressOf(systems.get(0)).address()));
     return system;
@@ -122,7 +123,7 @@ final class NewProcessTest {
     Address address = addressOf(to).address();
     ActorRefResolver.get(to)
         .resolveActorRef(address + "/system/" + VotedDowning.VOTER)
-        .tell(new OtherClusters.Greeting(from, new News(stores.get(store), roster)));
+        .tell(new OtherClusters.Greeting(from, new Decided(stores.get(store), roster)));
   }
 
   @Test
@@ -170,7 +171,8 @@ final class NewProcessTest {
     awaitMembers(survivor, lost);
     Awaitility.await("two voters")
         .atMost(LIMIT)
-        .until(() -> new VoteMemory().read(survivor.classicSystem()).roster().voters().size() == 2);
+        .until(
+            () -> new VoteStorage().read(survivor.classicSystem()).roster().voters().size() == 2);
     Path obstacle = Files.createDirectories(directory.resolve("votes.new").resolve("obstacle"));
     LoggingTestKit.custom(
             event -> event.getThrowable().filter(NewProcessTest::isOfAProposal).isPresent())

@@ -75,7 +75,7 @@ final class ProofAwareFailureDetectorTest {
 
   @Test
   void aProofIsAboutOneProcess() {
-    DeathProofs proofs = new DeathProofs();
+    ExitProofs proofs = new ExitProofs();
     proofs.add(UniqueAddress.apply(ADDRESS, 1L), 0);
     assertThat(proofs.has(UniqueAddress.apply(ADDRESS, 1L))).isTrue();
     assertThat(proofs.has(UniqueAddress.apply(ADDRESS, 2L))).isFalse();

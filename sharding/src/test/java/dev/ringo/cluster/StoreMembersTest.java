@@ -26,7 +26,8 @@ final class StoreMembersTest {
       ActorTestKit.create(LocalCluster.config(ConfigFactory.empty()));
 
   private final Cluster cluster = Cluster.get(Adapter.toClassic(testKit.system()));
-  private final StoreMembers members = new StoreMembers(cluster, ProvenDead.get(testKit.system()));
+  private final StoreMembers members =
+      new StoreMembers(cluster, ProcessExits.get(testKit.system()));
   private final Member process = cluster.selfMember();
   private final Voter voter = new Voter(NodeId.random(), 1);
   private final Roster roster = new Roster(1, new TreeSet<>(List.of(voter)), List.of());
@@ -34,22 +35,22 @@ final class StoreMembersTest {
   @Test
   void anAbsentVoterIsLostOnlyAfterAMinute() {
     assertThat(members.lost(roster, 0)).isEmpty();
-    assertThat(members.lost(roster, StoreMembers.LOST.toNanos())).isEmpty();
-    assertThat(members.lost(roster, StoreMembers.LOST.toNanos() + 1)).containsExactly(voter);
+    assertThat(members.lost(roster, StoreMembers.LOST_AFTER.toNanos())).isEmpty();
+    assertThat(members.lost(roster, StoreMembers.LOST_AFTER.toNanos() + 1)).containsExactly(voter);
   }
 
   @Test
-  void aVoterThatLeftInGoodOrderIsLostAtOnce() {
+  void aVoterThatLeftGracefullyIsLostImmediately() {
     members.left(voter, process.uniqueAddress());
     // Akka may still list the process for a moment.
-    members.see(voter, process);
+    members.observe(voter, process);
     assertThat(members.lost(roster, 0)).containsExactly(voter);
   }
 
   @Test
   void aVoterThatLeftCountsAgainWithItsNextProcess() {
     members.left(voter, UniqueAddress.apply(process.address(), 1L));
-    members.see(voter, process);
+    members.observe(voter, process);
     assertThat(members.lost(roster, 0)).isEmpty();
   }
 
@@ -62,12 +63,12 @@ final class StoreMembersTest {
             process.status(),
             process.roles(),
             process.appVersion());
-    members.see(voter, former);
-    assertThat(members.outOfTouch()).containsExactly(former);
+    members.observe(voter, former);
+    assertThat(members.unreachedByGossip()).containsExactly(former);
     cluster.join(process.address());
     Awaitility.await()
-        .atMost(LocalCluster.PATIENCE)
+        .atMost(LocalCluster.AWAIT_TIMEOUT)
         .until(() -> members.contains(process.uniqueAddress()));
-    assertThat(members.outOfTouch()).isEmpty();
+    assertThat(members.unreachedByGossip()).isEmpty();
   }
 }

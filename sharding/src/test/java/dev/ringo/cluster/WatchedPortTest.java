@@ -11,46 +11,46 @@ final class WatchedPortTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final WatchedPort port =
-      new WatchedPort(new DeathSettings(true, 3, INTERVAL, Duration.ofMillis(500), 9));
+      new WatchedPort(new FailureDetectionSettings(true, 3, INTERVAL, Duration.ofMillis(500), 9));
 
   private void connectAndEnd(Duration connected) {
-    port.reached();
-    port.ended(connected);
+    port.onConnected();
+    port.onClosed(connected);
   }
 
   @Test
   void itTakesAllAttemptsInARow() {
     connectAndEnd(SECOND);
-    assertThat(port.refused()).isEqualTo(INTERVAL);
-    port.refused();
+    assertThat(port.onRefused()).isEqualTo(INTERVAL);
+    port.onRefused();
     assertThat(port.isDead()).isFalse();
-    port.refused();
+    port.onRefused();
     assertThat(port.isDead()).isTrue();
   }
 
   @Test
-  void anAttemptThatSucceedsBeginsTheCountAnew() {
+  void anAttemptThatSucceedsBeginsTheCountAgain() {
     connectAndEnd(SECOND);
-    port.refused();
-    port.refused();
+    port.onRefused();
+    port.onRefused();
     connectAndEnd(SECOND);
-    port.refused();
-    port.refused();
+    port.onRefused();
+    port.onRefused();
     assertThat(port.isDead()).isFalse();
-    port.refused();
+    port.onRefused();
     assertThat(port.isDead()).isTrue();
   }
 
   @Test
   void anAttemptWithoutAnAnswerIsNoRefusal() {
     connectAndEnd(SECOND);
-    port.refused();
-    port.refused();
-    assertThat(port.provedNothing()).isEqualTo(INTERVAL);
-    port.refused();
-    port.refused();
+    port.onRefused();
+    port.onRefused();
+    assertThat(port.onInconclusive()).isEqualTo(INTERVAL);
+    port.onRefused();
+    port.onRefused();
     assertThat(port.isDead()).isFalse();
-    port.refused();
+    port.onRefused();
     assertThat(port.isDead()).isTrue();
   }
 
@@ -58,9 +58,9 @@ final class WatchedPortTest {
   void aHostThatNeverAnswersAgainIsTriedOnceASecond() {
     connectAndEnd(SECOND);
     for (int i = 0; i < 5; i++) {
-      assertThat(port.provedNothing()).isLessThan(SECOND);
+      assertThat(port.onInconclusive()).isLessThan(SECOND);
     }
-    assertThat(port.provedNothing()).isEqualTo(SECOND);
+    assertThat(port.onInconclusive()).isEqualTo(SECOND);
   }
 
   @Test
@@ -68,14 +68,14 @@ final class WatchedPortTest {
     assertThat(port.waitLimit()).isZero();
     connectAndEnd(SECOND);
     assertThat(port.waitLimit()).isPositive();
-    port.lasted();
+    port.onStillOpen();
     assertThat(port.waitLimit()).isZero();
   }
 
   @Test
   void aPortThatWasNeverReachedProvesNothing() {
     for (int i = 0; i < 10; i++) {
-      assertThat(port.refused()).isEqualTo(SECOND);
+      assertThat(port.onRefused()).isEqualTo(SECOND);
     }
     assertThat(port.isDead()).isFalse();
   }
@@ -84,12 +84,12 @@ final class WatchedPortTest {
   void aPortThatEndsAllConnectionsIsTriedLessAndLessOften() {
     Duration last = Duration.ZERO;
     for (int i = 0; i < 5; i++) {
-      port.reached();
-      Duration pause = port.ended(Duration.ofMillis(1));
+      port.onConnected();
+      Duration pause = port.onClosed(Duration.ofMillis(1));
       assertThat(pause).isGreaterThan(last).isLessThanOrEqualTo(SECOND);
       last = pause;
     }
-    port.reached();
-    assertThat(port.ended(SECOND)).isZero();
+    port.onConnected();
+    assertThat(port.onClosed(SECOND)).isZero();
   }
 }

@@ -1,11 +1,11 @@
 package dev.ringo.embedded;
 
-import dev.ringo.client.internal.LocalCluster;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.NodeDirectory;
-import dev.ringo.client.TableOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -29,13 +29,13 @@ final class OwnedDomainTest {
   }
 
   @Test
-  void theCopyOfTheNodeIsReadIfItIsIntact() {
+  void theReplicaOfTheNodeIsReadIfItIsIntact() {
     assertThat(drawn(Optional.of(HERE))).containsExactly(HERE);
   }
 
-  /** The other copies may have damage in other places, or more of it. */
+  /** The other replicas may have damage in other places, or more of it. */
   @Test
-  void aDamagedCopyOfTheNodeIsReadInTurnWithTheOthers() {
+  void aDamagedReplicaOfTheNodeIsReadInTurnWithTheOthers() {
     assertThat(drawn(Optional.empty())).containsExactlyInAnyOrderElementsOf(HOLDERS);
   }
 }

@@ -19,15 +19,15 @@ final class OwnerSettingsTest {
 
   /** The partitions of all tables are open at the same time, and share this limit. */
   @Test
-  void theOwnerOfAPartitionKnowsAsManyIdsAsItsCopies() {
+  void theOwnerOfAPartitionKnowsAsManyIdsAsItsReplicas() {
     OwnerSettings settings =
         OwnerSettings.from(
             ConfigFactory.parseString("ringo.table.deduplication-window = 123")
                 .withFallback(ConfigFactory.load())
                 .getConfig("ringo"));
-    assertThat(settings.knownOf(ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 16)).entries())
+    assertThat(settings.deduplicationOf(ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 16)).entries())
         .isEqualTo(123);
     ChunkInfo chunk = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
-    assertThat(settings.knownOf(chunk)).isEqualTo(settings.known());
+    assertThat(settings.deduplicationOf(chunk)).isEqualTo(settings.deduplication());
   }
 }

@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -16,12 +16,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** How the entity supervises its replica children. */
-final class ReplicaChildTest extends OwnerWithPlayedCopies {
+final class ReplicaChildTest extends OwnerWithFakeReplicas {
 
   private void put(String key) {
     TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
     owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames(key, 1), replies.ref()));
-    assertThat(replies.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.STORED);
+    assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
   }
 
   /** Makes the child throw, and waits until the entity claims a higher epoch. */
@@ -29,9 +29,9 @@ final class ReplicaChildTest extends OwnerWithPlayedCopies {
     Claim before = lastClaim.claim();
     ActorRef<ReplicaChild.Message> child = child();
     child.tell(new ReplicaChild.FromOwner(new ChildProtocol.AppendBatch(null)));
-    kit.createTestProbe().expectTerminated(child, PATIENCE);
+    kit.createTestProbe().expectTerminated(child, AWAIT_TIMEOUT);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> lastClaim.claim().epoch().compareTo(before.epoch()) > 0);
   }
 
@@ -61,9 +61,9 @@ final class ReplicaChildTest extends OwnerWithPlayedCopies {
 
     for (ChildId stale :
         List.of(
-            new ChildId(first.epoch(), first.copy(), 1),
-            new ChildId(first.epoch(), first.copy(), 2),
-            new ChildId(second.epoch(), second.copy(), 1),
+            new ChildId(first.epoch(), first.replica(), 1),
+            new ChildId(first.epoch(), first.replica(), 2),
+            new ChildId(second.epoch(), second.replica(), 1),
             new ChildId(second.epoch(), A, 2))) {
       owner.tell(new ChunkOwner.ChildReport(stale, fenced));
       owner.tell(new ChunkOwner.ChildTerminated(stale));
@@ -71,8 +71,9 @@ final class ReplicaChildTest extends OwnerWithPlayedCopies {
     put("c");
     assertThat(lastClaim.claim().epoch()).isEqualTo(second.epoch());
 
-    owner.tell(new ChunkOwner.ChildReport(new ChildId(second.epoch(), second.copy(), 2), fenced));
-    kit.createTestProbe().expectTerminated(current, PATIENCE);
+    owner.tell(
+        new ChunkOwner.ChildReport(new ChildId(second.epoch(), second.replica(), 2), fenced));
+    kit.createTestProbe().expectTerminated(current, AWAIT_TIMEOUT);
   }
 
   @Test
@@ -83,8 +84,8 @@ final class ReplicaChildTest extends OwnerWithPlayedCopies {
     crashChild();
     ActorRef<ReplicaChild.Message> child = child();
 
-    shard.expectMessageClass(ClusterSharding.Passivate.class, PATIENCE);
+    shard.expectMessageClass(ClusterSharding.Passivate.class, AWAIT_TIMEOUT);
     owner.tell(ChunkOwner.Stop.INSTANCE);
-    kit.createTestProbe().expectTerminated(child, PATIENCE);
+    kit.createTestProbe().expectTerminated(child, AWAIT_TIMEOUT);
   }
 }

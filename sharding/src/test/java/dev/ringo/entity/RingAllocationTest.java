@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Connectivity;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /** The move of shards, which are all on one node when another one joins. */
 final class RingAllocationTest {
 
-  private static final int AT_ONCE = 3;
+  private static final int MAX_MOVES = 3;
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final List<String> SHARDS =
       IntStream.range(0, ChunkId.SHARDS).mapToObj(Integer::toString).toList();
@@ -42,7 +42,7 @@ final class RingAllocationTest {
   private final ClusterView view = ClusterView.get(here);
   private final RingAllocation allocation =
       new RingAllocation(
-          view, Contact.get(here), Cluster.get(here).selfMember().address(), AT_ONCE);
+          view, Connectivity.get(here), Cluster.get(here).selfMember().address(), MAX_MOVES);
   private final ActorRef regionHere = regionAt(Cluster.get(here).selfMember().address() + "");
   private final ActorRef regionThere = regionAt(Cluster.get(there).selfMember().address() + "");
 
@@ -95,7 +95,7 @@ final class RingAllocationTest {
   void aFewMoveAtATimeAndCountUntilTheyHaveANewHome() throws Exception {
     NodeId node = ClusterView.get(there).self().orElseThrow().id();
     Set<String> moves = firstMovesFrom(allHere());
-    assertThat(moves).hasSize(AT_ONCE).allMatch(shard -> wantedFor(shard).equals(node));
+    assertThat(moves).hasSize(MAX_MOVES).allMatch(shard -> wantedFor(shard).equals(node));
     assertThat(await(allocation.rebalance(allHere(), moves))).isEmpty();
     // Their old region has released them, and no other one has them yet.
     assertThat(await(allocation.rebalance(allHere(), Set.of()))).isEmpty();
@@ -103,7 +103,7 @@ final class RingAllocationTest {
     Map<ActorRef, IndexedSeq<String>> moved = new HashMap<>();
     moved.put(regionHere, seq(SHARDS.stream().filter(shard -> !moves.contains(shard)).toList()));
     moved.put(regionThere, seq(List.copyOf(moves)));
-    assertThat(firstMovesFrom(moved)).hasSize(AT_ONCE).doesNotContainAnyElementsOf(moves);
+    assertThat(firstMovesFrom(moved)).hasSize(MAX_MOVES).doesNotContainAnyElementsOf(moves);
   }
 
   @Test
@@ -111,7 +111,7 @@ final class RingAllocationTest {
     Map<ActorRef, IndexedSeq<String>> current = allHere();
     current.put(regionAt("akka://ringo@127.0.0.1:1"), seq(List.of()));
     assertThat(await(allocation.rebalance(current, Set.of()))).isEmpty();
-    // The answers were not missing: with only the members, the same allocation moves some shards.
+    // The replies were not missing: with only the members, the same allocation moves some shards.
     assertThat(firstMovesFrom(allHere())).isNotEmpty();
   }
 }

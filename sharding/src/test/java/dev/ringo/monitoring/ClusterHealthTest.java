@@ -3,11 +3,11 @@ package dev.ringo.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.monitoring.ClusterHealth.Answer;
+import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.ClusterHealth.State;
-import dev.ringo.monitoring.NodeHealth.Filling;
-import dev.ringo.replica.StoreHealth.Report;
+import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.replica.StoreHealth;
+import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -41,7 +41,7 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        OutdatedCopies.NONE,
+        OutdatedReplicas.NONE,
         AbsentChunks.NONE);
   }
 
@@ -61,15 +61,15 @@ final class ClusterHealthTest {
         List.of(),
         disk,
         Map.of(),
-        OutdatedCopies.NONE,
+        OutdatedReplicas.NONE,
         AbsentChunks.NONE);
   }
 
-  private static NodeHealth filling(int copies, long behind) {
+  private static NodeHealth filling(int replicas, long behind) {
     ChunkInfo info = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
-    List<Filling> moving =
-        IntStream.range(0, Math.min(copies, 20))
-            .mapToObj(i -> new Filling(info, 5, behind / copies + i))
+    List<CatchUpProgress> moving =
+        IntStream.range(0, Math.min(replicas, 20))
+            .mapToObj(i -> new CatchUpProgress(info, 5, behind / replicas + i))
             .toList();
     return new NodeHealth(
         1,
@@ -78,7 +78,7 @@ final class ClusterHealthTest {
         0,
         0,
         3,
-        copies,
+        replicas,
         0,
         0,
         behind,
@@ -86,13 +86,13 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        OutdatedCopies.NONE,
+        OutdatedReplicas.NONE,
         AbsentChunks.NONE);
   }
 
-  private static Answer member(int number, boolean reachable, Optional<NodeHealth> health) {
+  private static MemberReport member(int number, boolean reachable, Optional<NodeHealth> health) {
     NodeName name = new NodeName(NodeId.parse("%032x".formatted(number)), "h");
-    return new Answer(name, true, false, reachable, health);
+    return new MemberReport(name, true, false, reachable, health);
   }
 
   private static ClusterHealth health(NodeHealth... nodes) {
@@ -104,12 +104,12 @@ final class ClusterHealthTest {
   }
 
   private static void says(ClusterHealth health, State state, String sentence) {
-    assertThat(health.sentence()).isEqualTo(sentence);
+    assertThat(health.summary()).isEqualTo(sentence);
     assertThat(health.state()).isEqualTo(state);
   }
 
   @Test
-  void allIsWell() {
+  void aHealthyClusterIsOk() {
     says(
         health(of(1200, 600, 0, 0), of(1200, 400, 0, 0), of(1200, 200, 0, 0)),
         State.OK,
@@ -118,22 +118,23 @@ final class ClusterHealthTest {
   }
 
   @Test
-  void whatMovesIsSaidAndHowMuchIsLeft() {
+  void movesAreReportedWithTheirBacklog() {
     ClusterHealth health = health(filling(30, 3_000), filling(1, 40));
-    says(health, State.OK, "Data is moving: 31 replicas are catching up, with 3,040 entries to go.");
+    says(
+        health, State.OK, "Data is moving: 31 replicas are catching up, with 3,040 entries to go.");
     assertThat(health.moving()).hasSize(20);
-    assertThat(health.moving().get(0).copy().behind()).isEqualTo(119);
+    assertThat(health.moving().get(0).replica().behind()).isEqualTo(119);
   }
 
   @Test
-  void tooFewCopiesAreSaidWithTheReason() {
+  void tooFewReplicasAreReportedWithTheReason() {
     says(
         health(of(2, 1, 1, 0), of(2, 1, 1, 0)),
-        State.COPIES_MISSING,
+        State.UNDER_REPLICATED,
         "2 chunks are under-replicated: 3 nodes are required, and there are 2.");
     says(
         health(of(1, 1, 1, 0), of(1, 0, 1, 0), of(1, 0, 0, 0)),
-        State.COPIES_MISSING,
+        State.UNDER_REPLICATED,
         "1 chunk is under-replicated.");
   }
 
@@ -144,13 +145,13 @@ final class ClusterHealthTest {
             List.of(
                 member(0, true, Optional.of(of(2, 2, 2, 0))), member(1, false, Optional.empty())),
             List.of(new MissingNode("b", Instant.EPOCH))),
-        State.COPIES_MISSING,
+        State.UNDER_REPLICATED,
         "1 of 2 nodes does not answer; 2 chunks are under-replicated. Missing: b since"
             + " 1970-01-01T00:00:00Z.");
   }
 
   @Test
-  void aMissingNodeMayHoldTheOnlyCopyOfAnEntryThatTheOthersWentOnWithout() {
+  void aMissingNodeMayHoldTheOnlyReplicaOfAnEntryThatTheOthersContinuedWithout() {
     NodeHealth forced =
         new NodeHealth(
             1,
@@ -167,7 +168,7 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE,
+            OutdatedReplicas.NONE,
             AbsentChunks.NONE);
     NodeHealth other = of(1, 0, 0, 0);
     assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
@@ -188,11 +189,11 @@ final class ClusterHealthTest {
             List.of(missing),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE,
+            OutdatedReplicas.NONE,
             AbsentChunks.NONE);
     says(
         health(forced, misses, other),
-        State.COPIES_MISSING,
+        State.UNDER_REPLICATED,
         "1 chunk is under-replicated. Missing: b since 1970-01-01T00:00:00Z.");
     assertThat(health(of(1, 1, 0, 0), misses, other).state()).isEqualTo(State.OK);
   }
@@ -217,7 +218,7 @@ final class ClusterHealthTest {
             List.of(new MissingNode("b", Instant.EPOCH), new MissingNode(first, Instant.EPOCH)),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE,
+            OutdatedReplicas.NONE,
             AbsentChunks.NONE);
     ClusterHealth health =
         ClusterHealth.of(
@@ -229,12 +230,12 @@ final class ClusterHealthTest {
 
   @Test
   void aChunkMayBeOnANodeThatIsOnlySlow() {
-    Answer one = member(0, true, Optional.of(of(5, 2, 0, 0)));
+    MemberReport one = member(0, true, Optional.of(of(5, 2, 0, 0)));
     ClusterHealth slow =
         ClusterHealth.of(List.of(one, member(1, true, Optional.empty())), List.of());
     assertThat(slow.missing()).isZero();
-    assertThat(slow.away()).hasSize(1);
-    assertThat(slow.state()).isEqualTo(State.COPIES_MISSING);
+    assertThat(slow.unreachable()).hasSize(1);
+    assertThat(slow.state()).isEqualTo(State.UNDER_REPLICATED);
 
     ClusterHealth away =
         ClusterHealth.of(List.of(one, member(1, false, Optional.empty())), List.of());
@@ -245,9 +246,9 @@ final class ClusterHealthTest {
     assertThat(gone.state()).isEqualTo(State.SOME_UNAVAILABLE);
   }
 
-  /** Happened when a fourth node joined: another copy reported the chunk between two sums. */
+  /** Happened when a fourth node joined: another replica reported the chunk between two sums. */
   @Test
-  void whileCopiesMoveTheirChunksAreNotMissing() {
+  void whileReplicasMoveTheirChunksAreNotMissing() {
     NodeHealth moves =
         new NodeHealth(
             9,
@@ -264,7 +265,7 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            OutdatedCopies.NONE,
+            OutdatedReplicas.NONE,
             AbsentChunks.NONE);
     says(
         health(moves, of(9, 2, 0, 0)),
@@ -302,31 +303,32 @@ final class ClusterHealthTest {
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
     return ClusterHealth.of(
         List.of(
-            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedCopies.NONE))),
-            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedCopies.NONE)))),
+            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedReplicas.NONE))),
+            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedReplicas.NONE)))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 
   @Test
-  void aBadStateIsAsOldAsTheFirstNodeSays() {
+  void aBadStateIsAsOldAsTheFirstNodeReports() {
     Instant first = Instant.EPOCH.plusSeconds(1);
-    Map<State, Instant> later = Map.of(State.COPIES_MISSING, first.plusSeconds(1));
-    Map<State, Instant> both = Map.of(State.COPIES_MISSING, first, State.READS_ONLY, Instant.EPOCH);
+    Map<State, Instant> later = Map.of(State.UNDER_REPLICATED, first.plusSeconds(1));
+    Map<State, Instant> both =
+        Map.of(State.UNDER_REPLICATED, first, State.READ_ONLY, Instant.EPOCH);
     assertThat(since(later, both).since()).contains(first);
     assertThat(since(Map.of(), Map.of()).since()).contains(Instant.EPOCH.plusSeconds(7));
     assertThat(health(of(1, 1, 0, 0)).since()).isEmpty();
   }
 
   @Test
-  void aStateThatEndedBeginsAnew() {
+  void aStateThatEndedBeginsAgain() {
     BadStateTimes since = new BadStateTimes();
     Instant later = Instant.EPOCH.plusSeconds(1);
-    since.note(Set.of(State.READS_ONLY), Instant.EPOCH);
-    assertThat(since.note(Set.of(State.READS_ONLY, State.COPIES_MISSING), later))
-        .isEqualTo(Map.of(State.READS_ONLY, Instant.EPOCH, State.COPIES_MISSING, later));
-    since.note(Set.of(), later);
-    assertThat(since.note(Set.of(State.READS_ONLY), later))
-        .isEqualTo(Map.of(State.READS_ONLY, later));
+    since.update(Set.of(State.READ_ONLY), Instant.EPOCH);
+    assertThat(since.update(Set.of(State.READ_ONLY, State.UNDER_REPLICATED), later))
+        .isEqualTo(Map.of(State.READ_ONLY, Instant.EPOCH, State.UNDER_REPLICATED, later));
+    since.update(Set.of(), later);
+    assertThat(since.update(Set.of(State.READ_ONLY), later))
+        .isEqualTo(Map.of(State.READ_ONLY, later));
   }
 
   private static void advises(ClusterHealth health, String command, String page) {
@@ -338,7 +340,7 @@ final class ClusterHealthTest {
   }
 
   @Test
-  void whatIsWrongComesWithTheCommandAgainstIt() {
+  void eachProblemComesWithARemedy() {
     assertThat(health(of(1, 1, 0, 0)).advice()).isEmpty();
     advises(
         health(of(2, 1, 1, 0), of(2, 1, 1, 0)),
@@ -359,7 +361,7 @@ final class ClusterHealthTest {
 
     String gone = "ringo-%032x@h".formatted(9);
     NodeHealth stuck = of(1, 1, 1, 1);
-    List<Answer> members = List.of(member(0, true, Optional.of(stuck)));
+    List<MemberReport> members = List.of(member(0, true, Optional.of(stuck)));
     MissingNode missing = new MissingNode(gone, Instant.EPOCH);
     advises(
         ClusterHealth.of(members, List.of(missing)),
@@ -376,21 +378,21 @@ final class ClusterHealthTest {
     NodeHealth full = on(new StoreHealth.Report(Optional.of("full"), 0, 2, 0, 0, 0, 0));
     says(
         health(full, full),
-        State.READS_ONLY,
+        State.READ_ONLY,
         "2 nodes reject writes: ringo-00000000000000000000000000000000@h (full),"
             + " ringo-00000000000000000000000000000001@h (full).");
-    assertThat(health(full, full, full, full, full).sentence()).endsWith("2@h (full) and 2 more.");
+    assertThat(health(full, full, full, full, full).summary()).endsWith("2@h (full) and 2 more.");
   }
 
   @Test
-  void disksAreLookedAt() {
+  void diskHealthIsIncluded() {
     says(
         health(on(new StoreHealth.Report(Optional.of("No space left"), 0, 2, 0, 0, 0, 0))),
-        State.READS_ONLY,
+        State.READ_ONLY,
         "1 node rejects writes: ringo-00000000000000000000000000000000@h (No space left).");
     says(
         health(on(new StoreHealth.Report(Optional.empty(), 1, 2, 4, 2, 0, 0))),
-        State.COPIES_MISSING,
+        State.UNDER_REPLICATED,
         "2 damaged ranges are not repaired yet.");
     says(
         health(on(new StoreHealth.Report(Optional.empty(), 1, 2, 4, 0, 0, 0))),

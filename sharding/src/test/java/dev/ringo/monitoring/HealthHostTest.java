@@ -11,8 +11,8 @@ final class HealthHostTest {
   @Test
   void aReportThatTookLongIsRenewedOnDemand() {
     AtomicInteger sums = new AtomicInteger();
-    HealthHost.Reused<Integer> report =
-        new HealthHost.Reused<>(
+    HealthHost.Cached<Integer> report =
+        new HealthHost.Cached<>(
             () -> {
               Awaitility.await().pollDelay(Duration.ofMillis(500)).until(() -> true);
               return sums.incrementAndGet();

@@ -34,14 +34,14 @@ final class LoadMeterTest {
       meter.get(1_000, 1);
       millis.addAndGet(TimeUnit.MINUTES.toMillis(1));
     }
-    LoadReport hour = meter.report(LoadSpan.LONG, LoadSpan.LONG.most());
+    LoadReport hour = meter.report(LoadSpan.LONG, LoadSpan.LONG.retained());
     assertThat(hour.puts()).hasSize(120).startsWith(1, 0, 1).contains(0, 1).doesNotContain(2);
     assertThat(LongStream.of(hour.puts()).sum()).isEqualTo(minutes);
     assertThat(LongStream.of(hour.gets()).sum()).isEqualTo(minutes);
   }
 
   @Test
-  void aSpanIsToldOfOnceItIsOver() {
+  void aSpanIsReportedOnceComplete() {
     meter.put(TimeUnit.MICROSECONDS.toNanos(5), 100);
     meter.get(TimeUnit.MICROSECONDS.toNanos(3), 40);
     meter.more(2);
@@ -63,16 +63,16 @@ final class LoadMeterTest {
   @Test
   void whatIsTooOldIsForgotten() {
     meter.put(1_000, 1);
-    passSpans(LoadSpan.SHORT.most());
-    assertThat(report(LoadSpan.SHORT.most()).puts()).startsWith(1);
+    passSpans(LoadSpan.SHORT.retained());
+    assertThat(report(LoadSpan.SHORT.retained()).puts()).startsWith(1);
     passSpans(1);
-    assertThat(report(LoadSpan.SHORT.most()).puts()).containsOnly(0);
+    assertThat(report(LoadSpan.SHORT.retained()).puts()).containsOnly(0);
 
     // By now, the slot of the first span has the figures of a later one.
     passSpans(1);
     meter.put(1_000, 1);
     passSpans(1);
-    assertThat(report(LoadSpan.SHORT.most()).puts()).endsWith(1).contains(0);
+    assertThat(report(LoadSpan.SHORT.retained()).puts()).endsWith(1).contains(0);
   }
 
   @Test
@@ -93,7 +93,7 @@ final class LoadMeterTest {
   }
 
   @Test
-  void aQuantileIsTheTimeWithinWhichSoManyWereAnswered() {
+  void latencyPercentilesAreComputed() {
     for (int i = 1; i <= 1_000; i++) {
       meter.put(TimeUnit.MILLISECONDS.toNanos(i), 0);
     }
@@ -103,7 +103,8 @@ final class LoadMeterTest {
   }
 
   @Property
-  void aTimeIsToldAtMostAnEighthTooHigh(@ForAll @LongRange(min = 0, max = 60_000_000) long micros) {
+  void latencyIsOverestimatedByAtMostAnEighth(
+      @ForAll @LongRange(min = 0, max = 60_000_000) long micros) {
     meter.put(TimeUnit.MICROSECONDS.toNanos(micros), 1);
     passSpans(1);
     assertThat(report(1).putP99()[0]).isBetween(micros, micros + micros / 8);

@@ -16,21 +16,21 @@ final class DiskGrowthTest {
 
   private void pass(Duration time, long usedBytes) {
     now = now.plus(time);
-    growth.look(now, usedBytes);
+    growth.sample(now, usedBytes);
   }
 
   private Optional<Double> daysUntilFull(long usedBytes, long roomBytes) {
-    return new DiskForecast(roomBytes, growth.bytesADay(now, usedBytes)).daysUntilFull();
+    return new DiskForecast(roomBytes, growth.bytesPerDay(now, usedBytes)).daysUntilFull();
   }
 
   @Test
-  void nothingIsForetoldInTheFirstHour() {
-    assertThat(growth.bytesADay(now, 1)).isEmpty();
+  void thereIsNoForecastInTheFirstHour() {
+    assertThat(growth.bytesPerDay(now, 1)).isEmpty();
     pass(Duration.ZERO, 0);
     pass(Duration.ofMinutes(59), MIB);
-    assertThat(growth.bytesADay(now, MIB)).isEmpty();
+    assertThat(growth.bytesPerDay(now, MIB)).isEmpty();
     pass(Duration.ofMinutes(1), MIB);
-    assertThat(growth.bytesADay(now, MIB)).contains(24 * MIB);
+    assertThat(growth.bytesPerDay(now, MIB)).contains(24 * MIB);
     assertThat(daysUntilFull(MIB, 48 * MIB)).contains(2.0);
   }
 
@@ -39,14 +39,14 @@ final class DiskGrowthTest {
     for (int hour = 0; hour <= 48; hour++) {
       pass(Duration.ofHours(1), Math.max(0, hour - 24) * MIB);
     }
-    assertThat(growth.bytesADay(now, 24 * MIB)).contains(24 * MIB);
+    assertThat(growth.bytesPerDay(now, 24 * MIB)).contains(24 * MIB);
   }
 
   @Test
   void aDiskThatGetsEmptierIsNeverFull() {
     pass(Duration.ZERO, 10 * MIB);
     pass(Duration.ofHours(12), 5 * MIB);
-    assertThat(growth.bytesADay(now, 5 * MIB)).contains(-10 * MIB);
+    assertThat(growth.bytesPerDay(now, 5 * MIB)).contains(-10 * MIB);
     assertThat(daysUntilFull(5 * MIB, 1)).isEmpty();
   }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.ValueDigest;
-import dev.ringo.format.file.EntryReader.Entry;
 import dev.ringo.format.file.EntryReader;
+import dev.ringo.format.file.EntryReader.Entry;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class EntryReaderTest {
         assertThat(entry.time()).isEqualTo(1_000);
         entries.add(text(entry) + "@" + entry.chunk() + ":" + entry.index());
       }
-      assertThat(reader.damagedPlaces()).isEqualTo(damage.size());
+      assertThat(reader.damageCount()).isEqualTo(damage.size());
     }
     return entries;
   }
@@ -92,7 +92,7 @@ final class EntryReaderTest {
   }
 
   @Test
-  void entriesThatWereCutOffAreLeftOut() throws IOException {
+  void entriesThatWereTruncatedAreLeftOut() throws IOException {
     WrittenChunk chunk = WrittenChunk.create(system, "cut", 0);
     chunk.append(0, "a", "b", "never committed", "nor this");
     chunk.append(2, "c");
@@ -104,7 +104,7 @@ final class EntryReaderTest {
   }
 
   @Test
-  void aDroppedCopyHasNoEntriesAndTheNextOneHasItsOwn() throws IOException {
+  void aDroppedReplicaHasNoEntriesAndTheNextOneHasItsOwn() throws IOException {
     WrittenChunk dropped = WrittenChunk.create(system, "dropped", 0);
     dropped.append(0, "a", "b");
     erase(dropped);
@@ -115,29 +115,30 @@ final class EntryReaderTest {
   }
 
   @Test
-  void theValuesOfACopyAreOnlyKnownIfItsLastEventIsWhole() throws IOException {
+  void theValuesOfAReplicaAreOnlyKnownIfItsLastEventIsComplete() throws IOException {
     WrittenChunk chunk = WrittenChunk.create(system, "values", 0);
-    ExternalValue first = value(1);
-    ExternalValue second = value(2);
+    BlobRef first = value(1);
+    BlobRef second = value(2);
     chunk.append(0, first);
     chunk.append(1, second);
-    Path copy = chunk.in(directory);
-    assertThat(EntryReader.valuesOf(copy)).containsExactlyInAnyOrder(first.name(), second.name());
+    Path replica = chunk.in(directory);
+    assertThat(EntryReader.valuesOf(replica))
+        .containsExactlyInAnyOrder(first.name(), second.name());
 
-    byte[] whole = Files.readAllBytes(copy.resolve("data"));
+    byte[] whole = Files.readAllBytes(replica.resolve("data"));
     byte[] damaged = whole.clone();
     damaged[whole.length - 9] ^= 1;
     for (byte[] data : List.of(damaged, Arrays.copyOf(whole, whole.length - 1))) {
-      Files.write(copy.resolve("data"), data);
-      assertThatThrownBy(() -> EntryReader.valuesOf(copy))
+      Files.write(replica.resolve("data"), data);
+      assertThatThrownBy(() -> EntryReader.valuesOf(replica))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("incomplete or damaged event");
     }
-    Files.write(copy.resolve("data"), whole);
-    assertThat(EntryReader.valuesOf(copy)).hasSize(2);
+    Files.write(replica.resolve("data"), whole);
+    assertThat(EntryReader.valuesOf(replica)).hasSize(2);
   }
 
-  private static ExternalValue value(int length) {
+  private static BlobRef value(int length) {
     ValueDigest digest = new ValueDigest();
     digest.add(ByteBuffer.allocate(length));
     return digest.describe(EntryId.at(1_000));
@@ -150,7 +151,7 @@ final class EntryReaderTest {
   }
 
   @Test
-  void damageIsPassedOverAndTold() throws IOException {
+  void damageIsSkippedAndReported() throws IOException {
     WrittenChunk chunk = WrittenChunk.create(system, "damaged", 0);
     chunk.append(0, "the first", "the second", "the third");
     String inside = new String(WrittenChunk.frame("inside"), StandardCharsets.ISO_8859_1);
@@ -165,7 +166,8 @@ final class EntryReaderTest {
     assertThat(damage).hasSize(2);
     assertThat(damage.get(1)).contains("damaged chunk 0", "entry 2: key or value CRC mismatch");
 
-    // The head is damaged, with the lengths. Text in the value that looks like an entry is none.
+    // The header, which holds the lengths, is damaged. Bytes in the value that look like an entry
+    // must be ignored.
     damage(chunk, "the fourth", 0, -5);
     assertThat(read("damaged"))
         .containsExactly("the first@0:1", "the third@0:3", "the fifth@0:5", "the last@0:6");

@@ -43,7 +43,7 @@ final class FaultyDisk extends FileAccess {
     usable.set(bytes);
   }
 
-  /** Sets how many writers there are: each write takes the room of as many. */
+  /** Sets how many writers there are: each write takes the space of as many. */
   void shareWith(int all) {
     writers = all;
   }

@@ -1,9 +1,9 @@
 package dev.ringo.replica;
 
-import dev.ringo.replica.memory.MemoryJournal;
 import akka.persistence.CapabilityFlag;
 import akka.persistence.japi.journal.JavaJournalSpec;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.replica.memory.MemoryJournal;
 import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitRunner;
 

@@ -10,21 +10,21 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.storage.log.MemoryEntries;
-import dev.ringo.storage.log.StoredLog;
-import dev.ringo.replica.CopyReader.ReadReply;
 import dev.ringo.replica.OwnedReadRequest.OwnedEntries;
+import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.StoredLog;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -38,11 +38,11 @@ import org.junit.jupiter.api.Test;
 final class OwnedReaderTest {
 
   private static final ChunkInfo INFO = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
-  private static final ReplicaId COPY = new ReplicaId(NodeId.random(), 1, 1);
+  private static final ReplicaId REPLICA = new ReplicaId(NodeId.random(), 1, 1);
   private static final Epoch EPOCH = new Epoch(1, 7);
-  private static final Copies COPIES = new Copies(List.of(COPY));
+  private static final ReplicaSet REPLICAS = new ReplicaSet(List.of(REPLICA));
 
-  private final Map<ChunkId, PublishedCopy> published = new ConcurrentHashMap<>();
+  private final Map<ChunkId, PublishedReplica> published = new ConcurrentHashMap<>();
   private final OwnedLogs owned = new OwnedLogs();
   private final BlockingQueue<Runnable> disk = new LinkedBlockingQueue<>();
   private final StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
@@ -55,16 +55,16 @@ final class OwnedReaderTest {
 
   private void commit(long last) {
     publish(last, false);
-    owned.show(INFO.id(), new OwnedLog(EPOCH, last, COPIES));
+    owned.publish(INFO.id(), new OwnedLog(EPOCH, last, REPLICAS));
   }
 
   private void publish(long last, boolean isClosed) {
     published.put(
         INFO.id(),
-        new PublishedCopy(
-            COPY,
+        new PublishedReplica(
+            REPLICA,
             INFO,
-            CopiesAt.first(EPOCH, COPIES),
+            ReplicaSetAt.first(EPOCH, REPLICAS),
             EPOCH,
             EpochRuns.EMPTY.plus(EPOCH, last),
             last,
@@ -76,10 +76,10 @@ final class OwnedReaderTest {
   }
 
   /** Asks for values of key 1. Returns the task that reads them from the disk. */
-  private Runnable ask(int most) throws InterruptedException {
+  private Runnable ask(int max) throws InterruptedException {
     return ask(
         new OwnedReadRequest(
-            INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(most)));
+            INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(max)));
   }
 
   private Runnable ask(OwnedReadRequest request) throws InterruptedException {
@@ -95,33 +95,33 @@ final class OwnedReaderTest {
     Runnable read = ask(1);
     commit(2);
     read.run();
-    assertThat(answers.receiveMessage().standing()).isPresent();
+    assertThat(answers.receiveMessage().basis()).isPresent();
   }
 
   @Test
-  void theFirstOfManyValuesComeAtOnceButNoMoreThanWanted() throws Exception {
+  void theFirstValuesComeInOneReplyUpToTheLimit() throws Exception {
     for (int index = 1; index <= 40; index++) {
       byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[] {(byte) index});
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     commit(40);
     OwnedReader.start(testKit.system(), published::get, owned, disk::add);
-    for (int most : List.of(Integer.MAX_VALUE, 1)) {
-      ask(most).run();
+    for (int max : List.of(Integer.MAX_VALUE, 1)) {
+      ask(max).run();
       ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
-      assertThat(found.frames()).hasSize(Math.min(most, 32));
+      assertThat(found.frames()).hasSize(Math.min(max, 32));
       assertThat(found.next()).isEqualTo(found.frames().size() + 1);
     }
   }
 
-  private OwnedReadReply askClosedCopy(int bytes) throws InterruptedException {
+  private OwnedReadReply askClosedReplica(int bytes) throws InterruptedException {
     List<byte[]> keys = List.of(new byte[] {1});
-    ask(OwnedReadRequest.ofClosedCopy(INFO.id(), keys, 100, bytes, 5, answers.getRef())).run();
+    ask(OwnedReadRequest.ofClosedReplica(INFO.id(), keys, 100, bytes, 5, answers.getRef())).run();
     return answers.receiveMessage();
   }
 
   @Test
-  void aClosedCopyAnswersWithoutAnOwnerAndWithinTheBytesOfEachKey() throws Exception {
+  void aClosedReplicaAnswersWithoutAnOwnerAndWithinTheBytesOfEachKey() throws Exception {
     byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[10]);
     for (int index = 1; index <= 40; index++) {
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
@@ -129,27 +129,27 @@ final class OwnedReaderTest {
     publish(40, true);
     OwnedReader.start(testKit.system(), published::get, owned, disk::add);
 
-    ReadReply all = ((OwnedEntries) askClosedCopy(40 * frame.length)).found().get(0);
+    ReadReply all = ((OwnedEntries) askClosedReplica(40 * frame.length)).found().get(0);
     assertThat(all.frames()).hasSize(40);
     assertThat(all.next()).isZero();
     assertThat(all.chunks()).isEqualTo(2);
 
-    ReadReply some = ((OwnedEntries) askClosedCopy(3 * frame.length)).found().get(0);
+    ReadReply some = ((OwnedEntries) askClosedReplica(3 * frame.length)).found().get(0);
     assertThat(some.frames()).hasSize(3);
     assertThat(some.next()).isEqualTo(4);
   }
 
-  /** The copy may lack the last entries of a chunk that was sealed without it. */
+  /** The replica may lack the last entries of a chunk that was sealed without it. */
   @Test
-  void anOpenCopyDoesNotAnswerForAClosedOne() throws Exception {
+  void anOpenReplicaDoesNotAnswerForAClosedOne() throws Exception {
     commit(1);
     OwnedReader.start(testKit.system(), published::get, owned, disk::add);
 
-    assertThat(askClosedCopy(1024)).isInstanceOf(OwnedReadRequest.OwnedValues.class);
+    assertThat(askClosedReplica(1024)).isInstanceOf(OwnedReadRequest.OwnedValues.class);
     assertThat(owned.wasRead(INFO.id())).as("the owner is kept alive").isFalse();
   }
 
-  /** Erased entries are in a copy until it is written anew. */
+  /** Erased entries are in a replica until it is rewritten. */
   @Test
   void aValueIsFoundBehindErasedOnes() throws Exception {
     for (int index = 1; index <= 3; index++) {

@@ -8,10 +8,10 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.persistence.JournalProtocol;
 import akka.persistence.Persistence;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.replica.memory.Promises;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.repair.ScrubSettings;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.ring.ChunkId;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The end of a node whose promises are damaged. */
+/** A node shuts down if its reservations and epoch grants are damaged. */
 final class PromiseLedgerTest extends ReplicaOnDisk {
 
   @Override
@@ -71,7 +71,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
 
   /** If the node were a member, the cluster could not create any chunk. */
   @Test
-  void aNodeThatCannotReadItsPromisesEnds() throws IOException {
+  void aNodeThatCannotReadItsPromisesShutsDown() throws IOException {
     promiseTwice();
     stop();
     deleteCommitLog();
@@ -81,7 +81,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aNodeWithoutAnyReadablePromiseEnds() throws IOException {
+  void aNodeWithoutAnyReadablePromiseShutsDown() throws IOException {
     promiseTwice();
     stop();
     deleteCommitLog();
@@ -112,7 +112,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     Scrubber.start(testKit.system(), published, Optional.empty(), settings, host);
     Awaitility.await().atMost(LIMIT).until(() -> Files.exists(promises().resolve("end")));
     // A claim is answered only after its promise is on the disk.
-    claim(COPY, new Epoch(7, 1));
+    claim(REPLICA, new Epoch(7, 1));
     stop();
     deleteCommitLog();
     start();
@@ -121,7 +121,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
 
   /** All promises in a damaged file may have been forgotten since. */
   @Test
-  void theFileIsWrittenAnewAlsoWithoutPromises() {
+  void theFileIsRewrittenAlsoWithoutPromises() {
     host.tell(ReplicaHost.PromisesDamaged.INSTANCE);
     Awaitility.await().atMost(LIMIT).ignoreExceptions().until(() -> !snapshots().isEmpty());
     restart();
@@ -130,7 +130,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
 
   /** Only the snapshot had the promises of the deleted events. */
   @Test
-  void aNodeThatLacksTheSnapshotOfDeletedPromisesEnds() {
+  void aNodeThatLacksTheSnapshotOfDeletedPromisesShutsDown() {
     promiseTwice();
     akka.actor.ActorSystem system = Adapter.toClassic(testKit.system());
     TestProbe<Object> done = testKit.createTestProbe();
@@ -147,17 +147,19 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
 
   /** Writes to the directory fail while it is away, as on a full disk. */
   @Test
-  void aNodeGoesOnWithItsPromisesAfterAWriteThatFailed() throws IOException {
+  void aNodeContinuesWithItsPromisesAfterAWriteThatFailed() throws IOException {
     promiseTwice();
-    // The journal may keep one file open: from now on that of the copy.
-    claim(COPY, new Epoch(7, 1));
+    // The journal may keep one file open: from now on that of the replica.
+    claim(REPLICA, new Epoch(7, 1));
     Path away = directory.resolve("away");
     Files.move(promises(), away);
     DomainName other = DomainName.of("other");
     ChunkId chunk = new ChunkInfo(other, 0, 2, false, false, 1).id();
-    TestProbe<ReplicaHost.Answered> answers = testKit.createTestProbe();
-    host.tell(new ReplicaHost.AskForCopy(chunk, 1, Optional.of(EPOCH), answers.ref()));
-    Awaitility.await().atMost(LIMIT).until(() -> FileJournal.trouble(testKit.system()).isPresent());
+    TestProbe<ReplicaHost.FindReplicaReply> answers = testKit.createTestProbe();
+    host.tell(new ReplicaHost.FindReplica(chunk, 1, Optional.of(EPOCH), answers.ref()));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> FileJournal.writeFailure(testKit.system()).isPresent());
     Files.move(away, promises());
 
     assertThat(answers.receiveMessage(LIMIT).answer().promised()).isEqualTo(EPOCH);
@@ -167,16 +169,16 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
   @Test
   void aPromiseThatWasGivenBeforeItWasOnTheDiskIsWrittenAllTheSame() {
     TestProbe<PromiseLedger.Command> ledger = testKit.createTestProbe();
-    PromiseKeeper keeper = new PromiseKeeper(new Promises(), Optional.of(ledger.ref()));
+    PromiseStore keeper = new PromiseStore(new Promises(), Optional.of(ledger.ref()));
     long first = keeper.promise(new Promises.Reserved(CHUNK.id(), EPOCH), () -> {});
-    ledger.expectMessageClass(PromiseLedger.Note.class);
+    ledger.expectMessageClass(PromiseLedger.Persist.class);
     Promises.Reserved late = new Promises.Reserved(ChunkId.of(0, DomainName.of("late")), EPOCH);
     List<String> steps = new ArrayList<>();
     long second = keeper.promise(late, () -> steps.add("answered"));
-    keeper.goOn(second);
-    keeper.received(new PromiseLedger.Noted(first));
-    ledger.expectMessage(new PromiseLedger.Note(Map.of(second, late)));
-    keeper.received(new PromiseLedger.Noted(second));
+    keeper.continueWithoutWaiting(second);
+    keeper.received(new PromiseLedger.Persisted(first));
+    ledger.expectMessage(new PromiseLedger.Persist(Map.of(second, late)));
+    keeper.received(new PromiseLedger.Persisted(second));
     assertThat(steps).containsExactly("answered");
     ledger.expectNoMessage();
   }
@@ -185,21 +187,21 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
   @Test
   void aNodeWhoseDiskCannotBeWrittenDoesNotPreventCreations() throws IOException {
     promiseTwice();
-    claim(COPY, new Epoch(7, 1));
+    claim(REPLICA, new Epoch(7, 1));
     Path away = directory.resolve("away");
     Files.move(promises(), away);
     ChunkId chunk = ChunkId.of(0, DomainName.of("other"));
-    TestProbe<ReplicaHost.Answered> answers = testKit.createTestProbe();
-    host.tell(new ReplicaHost.AskForCopy(chunk, 1, Optional.of(EPOCH), answers.ref()));
-    // A resent question is neither written nor answered again while its promise waits for the disk.
-    host.tell(new ReplicaHost.AskForCopy(chunk, 1, Optional.of(EPOCH), answers.ref()));
+    TestProbe<ReplicaHost.FindReplicaReply> answers = testKit.createTestProbe();
+    host.tell(new ReplicaHost.FindReplica(chunk, 1, Optional.of(EPOCH), answers.ref()));
+    // A resent request is neither written nor answered again while its promise waits for the disk.
+    host.tell(new ReplicaHost.FindReplica(chunk, 1, Optional.of(EPOCH), answers.ref()));
     ChunkId third = ChunkId.of(0, DomainName.of("third"));
-    host.tell(new ReplicaHost.AskForCopy(third, 2, Optional.of(EPOCH), answers.ref()));
+    host.tell(new ReplicaHost.FindReplica(third, 2, Optional.of(EPOCH), answers.ref()));
     assertThat(answers.receiveSeveralMessages(2, LIMIT))
         .allSatisfy(answered -> assertThat(answered.answer().promised()).isEqualTo(EPOCH))
-        .extracting(ReplicaHost.Answered::survey)
+        .extracting(ReplicaHost.FindReplicaReply::survey)
         .containsExactlyInAnyOrder(1L, 2L);
-    assertThat(FileJournal.trouble(testKit.system())).isPresent();
+    assertThat(FileJournal.writeFailure(testKit.system())).isPresent();
     Files.move(away, promises());
   }
 }

@@ -1,23 +1,23 @@
 package dev.ringo.replica;
 
-import dev.ringo.storage.blob.UnusedValueCleaner;
-import dev.ringo.storage.blob.ValueFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.ValueDigest;
+import dev.ringo.replica.BlobHost.BlockRead;
+import dev.ringo.replica.BlobHost.Pull;
+import dev.ringo.replica.BlobHost.Pulled;
+import dev.ringo.replica.BlobHost.ReadBlock;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
-import dev.ringo.replica.ValueHost.BlockRead;
-import dev.ringo.replica.ValueHost.Pull;
-import dev.ringo.replica.ValueHost.Pulled;
-import dev.ringo.replica.ValueHost.ReadBlock;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.OrphanBlobCleaner;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,21 +36,21 @@ final class PullOrderTest {
   private static final ChunkId CHUNK = ChunkId.of(0, DomainName.of("d"));
   private static final NodeId SELF = new NodeId(new RingPosition(1, 0));
   private static final NodeId OTHER = new NodeId(new RingPosition(2, 0));
-  private static final int AT_ONCE = 4;
+  private static final int PARALLELISM = 4;
 
   @TempDir private Path root;
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit testKit = ActorTestKit.create();
 
-  private final TestProbe<ValueHost.Command> source = testKit.createTestProbe();
+  private final TestProbe<BlobHost.Command> source = testKit.createTestProbe();
   private final TestProbe<Pulled> pulled = testKit.createTestProbe();
   private final byte[] bytes = {1, 2, 3};
 
-  private final ValueNodes nodes =
-      new ValueNodes() {
+  private final BlobNodes nodes =
+      new BlobNodes() {
         @Override
-        public Optional<ActorRef<ValueHost.Command>> hostOn(NodeId node) {
+        public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
           return Optional.of(source.ref());
         }
 
@@ -60,21 +60,21 @@ final class PullOrderTest {
         }
       };
 
-  private ActorRef<ValueHost.Command> host() {
-    ValueFiles files = new ValueFiles(root);
+  private ActorRef<BlobHost.Command> host() {
+    BlobFiles files = new BlobFiles(root);
     return testKit.spawn(
-        ValueHost.create(
-            SELF, files, nodes, AT_ONCE, new UnusedValueCleaner(directory -> Set.of())),
-        ValueHost.props());
+        BlobHost.create(
+            SELF, files, nodes, PARALLELISM, new OrphanBlobCleaner(directory -> Set.of())),
+        BlobHost.props());
   }
 
-  private ExternalValue value(int number) {
+  private BlobRef value(int number) {
     ValueDigest digest = new ValueDigest();
     digest.add(ByteBuffer.wrap(bytes));
     return digest.describe(new EntryId(number));
   }
 
-  private void pull(ActorRef<ValueHost.Command> host, int number, boolean forPut) {
+  private void pull(ActorRef<BlobHost.Command> host, int number, boolean forPut) {
     host.tell(new Pull(CHUNK, List.of(), value(number), List.of(), forPut, pulled.ref()));
   }
 
@@ -96,15 +96,15 @@ final class PullOrderTest {
   }
 
   @Test
-  void putsDoNotWaitForCopiesThatCatchUp() {
-    ActorRef<ValueHost.Command> host = host();
+  void putsDoNotWaitForReplicasThatCatchUp() {
+    ActorRef<BlobHost.Command> host = host();
     for (int number = 0; number < 10; number++) {
       pull(host, number, false);
     }
     List<ReadBlock> others = asks(2);
     assertThat(names(others)).containsExactlyInAnyOrder(value(0).name(), value(1).name());
     pull(host, 20, true);
-    // Until now, only a copy waited for this value. Now a put waits for it, too.
+    // Until now, only a replica waited for this value. Now a put waits for it, too.
     pull(host, 9, true);
     assertThat(names(asks(2))).containsExactlyInAnyOrder(value(20).name(), value(9).name());
     give(others.get(0));
@@ -112,8 +112,8 @@ final class PullOrderTest {
   }
 
   @Test
-  void copiesThatCatchUpAreNotKeptWaitingByPuts() {
-    ActorRef<ValueHost.Command> host = host();
+  void replicasThatCatchUpAreNotKeptWaitingByPuts() {
+    ActorRef<BlobHost.Command> host = host();
     for (int number = 0; number < 10; number++) {
       pull(host, number, true);
     }

@@ -2,86 +2,86 @@ package dev.ringo.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The conditions under which an unreadable copy may be given up. */
+/** The conditions under which an unreadable replica may be quarantined. */
 final class QuarantineTest {
 
   private static final ReplicaId A = replica(1);
   private static final ReplicaId B = replica(2);
   private static final ReplicaId C = replica(3);
   private static final ReplicaId D = replica(4);
-  private static final CopiesAt COPIES = list(1, A, B, C);
+  private static final ReplicaSetAt REPLICAS = list(1, A, B, C);
 
-  private final OtherCopies otherCopies = new OtherCopies(A, COPIES);
+  private final OtherReplicas otherReplicas = new OtherReplicas(A, REPLICAS);
 
   private static ReplicaId replica(long node) {
     return new ReplicaId(new NodeId(new RingPosition(node, 0)), 1, 1);
   }
 
-  private static CopiesAt list(long epoch, ReplicaId... members) {
-    return CopiesAt.first(new Epoch(epoch, 1), new Copies(List.of(members)));
+  private static ReplicaSetAt list(long epoch, ReplicaId... members) {
+    return ReplicaSetAt.first(new Epoch(epoch, 1), new ReplicaSet(List.of(members)));
   }
 
   @Test
   void onlyIfAllOthersCanBeRead() {
-    assertThat(otherCopies.others()).containsExactlyInAnyOrder(B, C);
-    otherCopies.answered(B, COPIES, 0);
-    assertThat(otherCopies.haveAll(none -> false)).isFalse();
-    otherCopies.answered(C, COPIES, 0);
-    assertThat(otherCopies.haveAll(none -> false)).isTrue();
-    otherCopies.forget();
-    assertThat(otherCopies.haveAll(none -> false)).isFalse();
+    assertThat(otherReplicas.others()).containsExactlyInAnyOrder(B, C);
+    otherReplicas.onReply(B, REPLICAS, 0);
+    assertThat(otherReplicas.haveAll(none -> false)).isFalse();
+    otherReplicas.onReply(C, REPLICAS, 0);
+    assertThat(otherReplicas.haveAll(none -> false)).isTrue();
+    otherReplicas.clearReplies();
+    assertThat(otherReplicas.haveAll(none -> false)).isFalse();
   }
 
-  /** This copy may have intact data where the other one is damaged. */
+  /** This replica may have intact data where the other one is damaged. */
   @Test
   void notWhileAnotherOneIsDamaged() {
-    otherCopies.answered(B, COPIES, 0);
-    otherCopies.answered(C, COPIES, 2);
-    assertThat(otherCopies.haveAll(none -> false)).isFalse();
-    otherCopies.answered(C, COPIES, 0);
-    assertThat(otherCopies.haveAll(none -> false)).isTrue();
+    otherReplicas.onReply(B, REPLICAS, 0);
+    otherReplicas.onReply(C, REPLICAS, 2);
+    assertThat(otherReplicas.haveAll(none -> false)).isFalse();
+    otherReplicas.onReply(C, REPLICAS, 0);
+    assertThat(otherReplicas.haveAll(none -> false)).isTrue();
   }
 
   @Test
-  void thoseOfTheNewestListCount() {
-    otherCopies.answered(B, list(2, A, B, D), 0);
-    otherCopies.answered(C, COPIES, 0);
-    assertThat(otherCopies.haveAll(none -> false)).isFalse();
-    assertThat(otherCopies.others()).containsExactlyInAnyOrder(B, D);
-    otherCopies.answered(D, COPIES, 0);
-    assertThat(otherCopies.haveAll(none -> false)).isTrue();
+  void thoseOfTheNewestReplicaSetCount() {
+    otherReplicas.onReply(B, list(2, A, B, D), 0);
+    otherReplicas.onReply(C, REPLICAS, 0);
+    assertThat(otherReplicas.haveAll(none -> false)).isFalse();
+    assertThat(otherReplicas.others()).containsExactlyInAnyOrder(B, D);
+    otherReplicas.onReply(D, REPLICAS, 0);
+    assertThat(otherReplicas.haveAll(none -> false)).isTrue();
   }
 
   @Test
-  void aCopyThatWasGivenUpInAForcedRecoveryMayHaveEntriesOfItsOwn() {
-    otherCopies.answered(B, list(2, B, C, D), 0);
-    assertThat(otherCopies.wentOnWithoutIt()).as("it was only replaced").isFalse();
+  void aReplicaThatWasForgottenInAForcedRecoveryMayHaveEntriesOfItsOwn() {
+    otherReplicas.onReply(B, list(2, B, C, D), 0);
+    assertThat(otherReplicas.wasExcludedByForcedRecovery()).as("it was only replaced").isFalse();
     LogPosition barrier = new LogPosition(new Epoch(3, 1), 9);
-    otherCopies.answered(B, new CopiesAt(barrier, new Copies(List.of(B)), barrier), 0);
-    assertThat(otherCopies.wentOnWithoutIt()).isTrue();
+    otherReplicas.onReply(B, new ReplicaSetAt(barrier, new ReplicaSet(List.of(B)), barrier), 0);
+    assertThat(otherReplicas.wasExcludedByForcedRecovery()).isTrue();
     LogPosition later = new LogPosition(new Epoch(3, 1), 12);
-    otherCopies.answered(B, new CopiesAt(later, new Copies(List.of(A, B)), barrier), 0);
-    assertThat(otherCopies.wentOnWithoutIt()).as("it has handed them in").isFalse();
+    otherReplicas.onReply(B, new ReplicaSetAt(later, new ReplicaSet(List.of(A, B)), barrier), 0);
+    assertThat(otherReplicas.wasExcludedByForcedRecovery()).as("it has handed them in").isFalse();
   }
 
-  /** Otherwise no copy would ever answer for the chunk, although one has all of it. */
+  /** Otherwise no replica would ever answer for the chunk, although one has all of it. */
   @Test
-  void whatIsGoneForGoodIsNotWaitedFor() {
-    assertThat(otherCopies.haveAll(all -> true)).isFalse();
-    otherCopies.answered(C, COPIES, 0);
-    assertThat(otherCopies.haveAll(C::equals)).isFalse();
-    assertThat(otherCopies.haveAll(B::equals)).isTrue();
-    otherCopies.answered(B, COPIES, 1);
-    assertThat(otherCopies.haveAll(B::equals)).isFalse();
+  void whatIsGonePermanentlyIsNotWaitedFor() {
+    assertThat(otherReplicas.haveAll(all -> true)).isFalse();
+    otherReplicas.onReply(C, REPLICAS, 0);
+    assertThat(otherReplicas.haveAll(C::equals)).isFalse();
+    assertThat(otherReplicas.haveAll(B::equals)).isTrue();
+    otherReplicas.onReply(B, REPLICAS, 1);
+    assertThat(otherReplicas.haveAll(B::equals)).isFalse();
   }
 }

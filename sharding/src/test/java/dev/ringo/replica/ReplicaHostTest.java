@@ -7,23 +7,23 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
+import dev.ringo.replica.Replica.ClaimReply;
+import dev.ringo.replica.ReplicaHost.ClaimReplica;
+import dev.ringo.replica.ReplicaHost.DropReplica;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.memory.Promises;
-import dev.ringo.replica.Replica.ClaimReply;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Claim;
-import dev.ringo.replication.Protocol.CopyGone;
 import dev.ringo.replication.Protocol.Granted;
+import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
-import dev.ringo.replica.ReplicaHost.ClaimCopy;
-import dev.ringo.replica.ReplicaHost.DropCopy;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
@@ -45,7 +45,7 @@ final class ReplicaHostTest {
   @AutoClose("shutdownTestKit")
   private final ActorTestKit testkit = ActorTestKit.create();
 
-  private final NavigableMap<ChunkId, PublishedCopy> published = new ConcurrentSkipListMap<>();
+  private final NavigableMap<ChunkId, PublishedReplica> published = new ConcurrentSkipListMap<>();
   private final Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
   private final ActorRef<ReplicaHost.Command> host =
       testkit.spawn(
@@ -69,20 +69,23 @@ final class ReplicaHostTest {
     return new Epoch(number, 7);
   }
 
-  private ClaimReply claim(ChunkInfo chunk, long copy, long epoch) {
-    Copies copies = new Copies(List.of(copy(copy)));
-    Claim claim = new Claim(copy(copy), epoch(epoch), chunk, CopiesAt.first(epoch(epoch), copies));
-    host.tell(new ClaimCopy(claim, replies.ref()));
+  private ClaimReply claim(ChunkInfo chunk, long replica, long epoch) {
+    ReplicaSet replicas = new ReplicaSet(List.of(copy(replica)));
+    Claim claim =
+        new Claim(copy(replica), epoch(epoch), chunk, ReplicaSetAt.first(epoch(epoch), replicas));
+    host.tell(new ClaimReplica(claim, replies.ref()));
     return replies.receiveMessage(LIMIT);
   }
 
-  private void drop(ChunkInfo chunk, long copy, long epoch) {
-    host.tell(new DropCopy(copy(copy), chunk.id(), epoch(epoch)));
+  private void drop(ChunkInfo chunk, long replica, long epoch) {
+    host.tell(new DropReplica(copy(replica), chunk.id(), epoch(epoch)));
   }
 
-  /** Each drop once counted as one of the last chunk, which then could never get a copy again. */
+  /**
+   * Each drop once counted as one of the last chunk, which then could never get a replica again.
+   */
   @Test
-  void manyCopiesThatAreDroppedAtOnceMakeRoomForOthers() {
+  void manyReplicasThatAreDroppedConcurrentlyMakeRoomForOthers() {
     List<ChunkInfo> chunks = IntStream.range(0, 20).mapToObj(ReplicaHostTest::chunk).toList();
     chunks.forEach(chunk -> assertThat(claim(chunk, 1, 1).reply()).isInstanceOf(Granted.class));
     chunks.forEach(chunk -> drop(chunk, 1, 1));
@@ -90,19 +93,19 @@ final class ReplicaHostTest {
 
     for (ChunkInfo chunk : chunks) {
       TestProbe<ClaimReply> probe = testkit.createTestProbe();
-      Copies copies = new Copies(List.of(copy(2)));
-      Claim claim = new Claim(copy(2), epoch(2), chunk, CopiesAt.first(epoch(2), copies));
-      // A claim gets no answer while the old copy is being deleted.
+      ReplicaSet replicas = new ReplicaSet(List.of(copy(2)));
+      Claim claim = new Claim(copy(2), epoch(2), chunk, ReplicaSetAt.first(epoch(2), replicas));
+      // A claim gets no reply while the old replica is being deleted.
       Awaitility.await()
           .atMost(LIMIT)
           .until(
               () -> {
-                host.tell(new ClaimCopy(claim, probe.ref()));
+                host.tell(new ClaimReplica(claim, probe.ref()));
                 return published.containsKey(chunk.id());
               });
       assertThat(published.get(chunk.id()).replica()).isEqualTo(copy(2));
       assertThat(published.get(chunk.id()).log().last()).isZero();
-      assertThat(claim(chunk, 1, 3).reply()).isInstanceOf(CopyGone.class);
+      assertThat(claim(chunk, 1, 3).reply()).isInstanceOf(ReplicaGone.class);
     }
   }
 
@@ -110,8 +113,8 @@ final class ReplicaHostTest {
   void aReplicaThatFailedIsStartedAgainFromItsJournal() {
     ChunkInfo chunk = chunk(200);
     claim(chunk, 1, 1);
-    TestProbe<ReplicaHost.Answered> answers = testkit.createTestProbe();
-    PublishedCopy before = published.get(chunk.id());
+    TestProbe<ReplicaHost.FindReplicaReply> answers = testkit.createTestProbe();
+    PublishedReplica before = published.get(chunk.id());
     akka.actor.ActorSystem system = Adapter.toClassic(testkit.system());
     system
         .actorSelection(host.path().child(chunk.id().toString()))
@@ -121,32 +124,32 @@ final class ReplicaHostTest {
         .until(
             () -> published.containsKey(chunk.id()) && !published.get(chunk.id()).equals(before));
 
-    host.tell(new ReplicaHost.AskForCopy(chunk.id(), 1, Optional.empty(), answers.ref()));
+    host.tell(new ReplicaHost.FindReplica(chunk.id(), 1, Optional.empty(), answers.ref()));
     assertThat(answers.receiveMessage(LIMIT).answer().found()).isPresent();
     assertThat(claim(chunk, 1, 2).reply()).isInstanceOf(Granted.class);
   }
 
-  /** All owners would otherwise be offered the lost copy again, which no claim may create. */
+  /** All owners would otherwise be offered the lost replica again, which no claim may create. */
   @Test
-  void aChunkCanBeCreatedAfterItsNodeEndedWhileItMadeTheFirstCopy() {
+  void aChunkCanBeCreatedAfterItsNodeStoppedWhileItMadeTheFirstReplica() {
     ChunkInfo chunk = chunk(300);
     NodeMemory.get(testkit.system()).promises().apply(new Promises.Made(chunk.id(), copy(0)));
-    TestProbe<ReplicaHost.Answered> answers = testkit.createTestProbe();
-    // The node finds at the first question that the copy is lost, and answers the second one.
-    host.tell(new ReplicaHost.AskForCopy(chunk.id(), 1, Optional.of(epoch(1)), answers.ref()));
-    host.tell(new ReplicaHost.AskForCopy(chunk.id(), 2, Optional.of(epoch(2)), answers.ref()));
+    TestProbe<ReplicaHost.FindReplicaReply> answers = testkit.createTestProbe();
+    // The node finds at the first request that the replica is lost, and answers the second one.
+    host.tell(new ReplicaHost.FindReplica(chunk.id(), 1, Optional.of(epoch(1)), answers.ref()));
+    host.tell(new ReplicaHost.FindReplica(chunk.id(), 2, Optional.of(epoch(2)), answers.ref()));
     ReplicaId offered = answers.receiveMessage(LIMIT).answer().replica();
     assertThat(claim(chunk, offered.copy(), 2).reply()).isInstanceOf(Granted.class);
-    assertThat(claim(chunk, 0, 3).reply()).isInstanceOf(CopyGone.class);
+    assertThat(claim(chunk, 0, 3).reply()).isInstanceOf(ReplicaGone.class);
   }
 
   @Test
-  void anotherCopyThanTheOneThatIsWantedIsDoubted() {
+  void anUnexpectedReplicaIsMarkedSuspect() {
     ChunkInfo chunk = chunk(100);
     claim(chunk, 1, 1);
-    Copies copies = new Copies(List.of(copy(2)));
-    Claim claim = new Claim(copy(2), epoch(2), chunk, CopiesAt.first(epoch(2), copies));
-    host.tell(new ClaimCopy(claim, replies.ref()));
+    ReplicaSet replicas = new ReplicaSet(List.of(copy(2)));
+    Claim claim = new Claim(copy(2), epoch(2), chunk, ReplicaSetAt.first(epoch(2), replicas));
+    host.tell(new ClaimReplica(claim, replies.ref()));
     Awaitility.await().atMost(LIMIT).until(() -> doubted.contains(chunk.id()));
     assertThat(published.get(chunk.id()).replica()).isEqualTo(copy(1));
   }

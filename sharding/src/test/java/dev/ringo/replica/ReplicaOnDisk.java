@@ -6,32 +6,32 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.replica.Replica.AppendReply;
-import dev.ringo.replica.Replica.ClaimReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.Replica.AppendReply;
+import dev.ringo.replica.Replica.ClaimReply;
+import dev.ringo.replica.ReplicaHost.ClaimReplica;
+import dev.ringo.replica.ReplicaHost.FindReplica;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
-import dev.ringo.replica.ReplicaHost.AskForCopy;
-import dev.ringo.replica.ReplicaHost.ClaimCopy;
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.log.Selection;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -57,27 +57,27 @@ public abstract class ReplicaOnDisk {
   public static final Duration LIMIT = Duration.ofMinutes(3);
   public static final NodeId NODE = new NodeId(new RingPosition(1, 0));
   public static final NodeStore STORE = new NodeStore(NODE, 1, true);
-  public static final ReplicaId COPY = new ReplicaId(NODE, 1, 1);
+  public static final ReplicaId REPLICA = new ReplicaId(NODE, 1, 1);
   public static final ChunkInfo CHUNK = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
   public static final Epoch EPOCH = new Epoch(3, 7);
 
   @TempDir public Path directory;
 
   public ActorTestKit testKit;
-  public NavigableMap<ChunkId, PublishedCopy> published;
+  public NavigableMap<ChunkId, PublishedReplica> published;
   public ActorRef<ReplicaHost.Command> host;
-  public ValueFiles files;
+  public BlobFiles files;
   public StorageLimit limit;
-  public TestProbe<ValueHost.Command> valueHost;
+  public TestProbe<BlobHost.Command> valueHost;
 
   @BeforeEach
   public void start() {
     testKit = systemOn(directory, settings());
     published = new ConcurrentSkipListMap<>();
     Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
-    files = new ValueFiles(directory);
+    files = new BlobFiles(directory);
     valueHost = testKit.createTestProbe();
-    Optional<LocalValues> values = Optional.of(new LocalValues(files, valueHost.ref()));
+    Optional<LocalBlobs> values = Optional.of(new LocalBlobs(files, valueHost.ref()));
     limit = new StorageLimit(1_000_000, true);
     host =
         testKit.spawn(
@@ -130,20 +130,25 @@ public abstract class ReplicaOnDisk {
     start();
   }
 
-  public ClaimReply claim(ReplicaId copy, Epoch epoch) {
-    return claim(new Claim(copy, epoch, chunk(), CopiesAt.first(epoch, new Copies(List.of(copy)))));
+  public ClaimReply claim(ReplicaId localReplica, Epoch epoch) {
+    return claim(
+        new Claim(
+            localReplica,
+            epoch,
+            chunk(),
+            ReplicaSetAt.first(epoch, new ReplicaSet(List.of(localReplica)))));
   }
 
   public ClaimReply claim(Claim claim) {
     TestProbe<ClaimReply> replies = testKit.createTestProbe();
     // A host that has just started does not answer before it has read its promises.
-    return awaitAnswer(replies, () -> host.tell(new ClaimCopy(claim, replies.ref())));
+    return awaitAnswer(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
   }
 
   public Survey.Answer ask(Optional<Epoch> creation) {
-    TestProbe<ReplicaHost.Answered> answers = testKit.createTestProbe();
+    TestProbe<ReplicaHost.FindReplicaReply> answers = testKit.createTestProbe();
     return awaitAnswer(
-            answers, () -> host.tell(new AskForCopy(chunk().id(), 1, creation, answers.ref())))
+            answers, () -> host.tell(new FindReplica(chunk().id(), 1, creation, answers.ref())))
         .answer();
   }
 
@@ -164,7 +169,7 @@ public abstract class ReplicaOnDisk {
   /** Appends entries after an index, each as an event of its own. */
   public void append(Epoch epoch, long previous, byte[]... entries) {
     TestProbe<AppendReply> replies = testKit.createTestProbe();
-    ActorRef<Replica.Append> replica = claim(COPY, epoch).replica();
+    ActorRef<Replica.Append> replica = claim(REPLICA, epoch).replica();
     LogPosition at = new LogPosition(previous == 0 ? Epoch.NONE : EPOCH, previous);
     for (byte[] entry : entries) {
       Batch batch = new Batch(epoch, at.index() + 1, 1, Batch.Kind.DATA, entry);
@@ -174,28 +179,28 @@ public abstract class ReplicaOnDisk {
     }
   }
 
-  /** Reports the committed index to a copy whose log ends at an index. */
+  /** Reports the commit index to a replica whose log ends at an index. */
   public void tellCommitted(Epoch epoch, long last, long committed) {
     TestProbe<AppendReply> replies = testKit.createTestProbe();
     Append append = new Append(epoch, new LogPosition(EPOCH, last), List.of(), committed);
-    claim(COPY, epoch).replica().tell(new Replica.Append(append, replies.ref()));
+    claim(REPLICA, epoch).replica().tell(new Replica.Append(append, replies.ref()));
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
   }
 
   public ReadReply read(String key) {
-    return read(Optional.of(COPY), key);
+    return read(Optional.of(REPLICA), key);
   }
 
   public ReadReply read(Optional<ReplicaId> replica, String key) {
-    PublishedCopy copy = published.get(CHUNK.id());
-    return CopyReader.answer(
-        copy,
-        new CopyReader.Read(
+    PublishedReplica localReplica = published.get(CHUNK.id());
+    return ReplicaReader.answer(
+        localReplica,
+        new ReplicaReader.Read(
             replica,
             CHUNK.id(),
             Selection.ofKey(key.getBytes(StandardCharsets.UTF_8), TimeSpan.ALWAYS),
             1,
-            copy.log().last(),
+            localReplica.log().last(),
             100,
             1_000_000,
             0,
@@ -245,13 +250,14 @@ public abstract class ReplicaOnDisk {
     }
   }
 
-  /** Asserts that the node neither uses its only copy, nor takes it for an empty one. */
+  /** Asserts that the node neither uses its only replica, nor mistakes it for an empty one. */
   public void assertUnreadable() {
     TestProbe<Boolean> answers = testKit.createTestProbe();
     Awaitility.await()
         .atMost(LIMIT)
         .until(
-            () -> awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllRead(answers.ref()))));
+            () ->
+                awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllLoaded(answers.ref()))));
     assertThat(published).isEmpty();
     assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).hasSize(1);
   }

@@ -7,19 +7,19 @@ import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.replica.Replica.ClaimReply;
-import dev.ringo.replica.ReplicaHost.ClaimCopy;
-import dev.ringo.replica.ReplicaHost.DropCopy;
+import dev.ringo.replica.ReplicaHost.ClaimReplica;
+import dev.ringo.replica.ReplicaHost.DropReplica;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Batch;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.ClaimRefused;
-import dev.ringo.replication.Protocol.CopyGone;
 import dev.ringo.replication.Protocol.Granted;
+import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
 import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
@@ -45,16 +45,16 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void itHasWhatItHadAndGoesOn() {
+  void itRecoversItsStateAndContinues() {
     append(EPOCH, 0, entry("a", "1"), entry("b", "2"), entry("a", "3"));
     assertThat(valuesOf("a")).containsExactly("1", "3");
 
     restart();
     Survey.Answer answer = ask(Optional.empty());
-    assertThat(answer.replica()).isEqualTo(COPY);
+    assertThat(answer.replica()).isEqualTo(REPLICA);
     assertThat(answer.found().orElseThrow().promised()).isEqualTo(EPOCH);
     assertThat(valuesOf("a")).containsExactly("1", "3");
-    assertThat(claim(COPY, new Epoch(2, 9)).reply()).isInstanceOf(ClaimRefused.class);
+    assertThat(claim(REPLICA, new Epoch(2, 9)).reply()).isInstanceOf(ClaimRefused.class);
 
     append(new Epoch(4, 7), 3, entry("a", "4"));
     restart();
@@ -66,13 +66,13 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   @Test
   void itAnswersAloneOnceItIsToldWhatIsCommitted() {
     append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
-    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_COPY);
+    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_REPLICA);
     tellCommitted(EPOCH, 2, 1);
     assertThat(read(Optional.empty(), "a").frames()).hasSize(1);
 
     restart();
     ask(Optional.empty());
-    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_COPY);
+    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_REPLICA);
     tellCommitted(new Epoch(4, 7), 2, 2);
     assertThat(read(Optional.empty(), "a").frames()).hasSize(2);
   }
@@ -81,26 +81,28 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     return testKit.<ClaimReply>createTestProbe().ref();
   }
 
-  /** The owner can create the chunk only if the node says that it has no copy. */
+  /** The owner can create the chunk only if the node says that it has no replica. */
   @Test
-  void itCanHaveACopyAfterTheDiskDidNotTakeTheFirstOne() throws IOException {
+  void aReplicaCanBeCreatedAfterAFailedFirstWrite() throws IOException {
     Path inTheWay = Files.createFile(directory.resolve(CHUNK.id().directoryName()));
     ReplicaId first = ask(Optional.of(EPOCH)).replica();
-    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(first)));
-    host.tell(new ClaimCopy(new Claim(first, EPOCH, CHUNK, copies), nobody()));
-    Awaitility.await().atMost(LIMIT).until(() -> FileJournal.trouble(testKit.system()).isPresent());
+    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(first)));
+    host.tell(new ClaimReplica(new Claim(first, EPOCH, CHUNK, replicas), nobody()));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> FileJournal.writeFailure(testKit.system()).isPresent());
     Files.delete(inTheWay);
 
     Epoch next = new Epoch(4, 7);
     Survey.Answer answer = ask(Optional.of(next));
     assertThat(answer.found()).isEmpty();
     assertThat(claim(answer.replica(), next).reply()).isInstanceOf(Granted.class);
-    assertThat(FileJournal.trouble(testKit.system())).isEmpty();
+    assertThat(FileJournal.writeFailure(testKit.system())).isEmpty();
   }
 
-  /** Otherwise the node would not compare its other copies with those of others. */
+  /** Otherwise the node would not compare its other replicas with those of others. */
   @Test
-  void aCopyThatTheDiskCannotReadIsNotWaitedForAfterAStart() throws IOException {
+  void aReplicaThatTheDiskCannotReadIsNotWaitedForAfterAStart() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     stop();
     Path data = directory.resolve(CHUNK.id().directoryName()).resolve("data");
@@ -112,7 +114,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void entriesThatWereCutOffStayCutOff() {
+  void entriesThatWereTruncatedStayTruncated() {
     append(EPOCH, 0, entry("a", "1"), entry("a", "never committed"), entry("a", "nor this"));
     append(new Epoch(4, 7), 1, entry("a", "2"));
     assertThat(valuesOf("a")).containsExactly("1", "2");
@@ -124,21 +126,21 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aDroppedReplicaIsNeverMadeAgainAndAnotherOneIs() {
+  void aDroppedReplicaIsNeverRecreatedAndAnotherOneIs() {
     append(EPOCH, 0, entry("a", "1"));
-    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
-    // This answer comes only after the drop is recorded on disk.
+    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
+    // This reply comes only after the drop is recorded on disk.
     testKit
         .createTestProbe()
         .awaitAssert(
             LIMIT,
             () -> {
-              assertThat(claim(COPY, new Epoch(4, 1)).reply()).isInstanceOf(CopyGone.class);
+              assertThat(claim(REPLICA, new Epoch(4, 1)).reply()).isInstanceOf(ReplicaGone.class);
               return null;
             });
 
     restart();
-    assertThat(claim(COPY, new Epoch(5, 1)).reply()).isInstanceOf(CopyGone.class);
+    assertThat(claim(REPLICA, new Epoch(5, 1)).reply()).isInstanceOf(ReplicaGone.class);
     assertThat(ask(Optional.empty()).found()).isEmpty();
     assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(2, 1)).reply())
         .isInstanceOf(ClaimRefused.class);
@@ -148,7 +150,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aCopyThatCouldNotBeErasedIsErasedLaterAndMakesRoomForAnother() throws IOException {
+  void aReplicaThatCouldNotBeErasedIsErasedLaterAndMakesRoomForAnother() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     Path obstacle = directory.resolve("rdomain-" + CHUNK.id()).resolve("index");
     Files.createDirectories(obstacle.resolve("any"));
@@ -156,7 +158,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
         .expect(
             testKit.system(),
             () -> {
-              host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+              host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
               return null;
             });
     Files.delete(obstacle.resolve("any"));
@@ -168,7 +170,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aReplicaWhoseFilesWereLostIsNeverMadeAgainAndAnotherOneIs() throws IOException {
+  void aReplicaWhoseFilesWereLostIsNeverRecreatedAndAnotherOneIs() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     stop();
     Path lost = directory.resolve("rdomain-" + CHUNK.id());
@@ -179,60 +181,74 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     start();
     TestProbe<ClaimReply> replies = testKit.createTestProbe();
     Claim claim =
-        new Claim(COPY, new Epoch(9, 1), CHUNK, CopiesAt.first(EPOCH, new Copies(List.of(COPY))));
-    // The first claims get no answer, until the node has recorded that the files are lost.
-    ClaimReply reply = awaitAnswer(replies, () -> host.tell(new ClaimCopy(claim, replies.ref())));
-    assertThat(reply.reply()).isInstanceOf(CopyGone.class);
+        new Claim(
+            REPLICA,
+            new Epoch(9, 1),
+            CHUNK,
+            ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
+    // The first claims get no reply, until the node has recorded that the files are lost.
+    ClaimReply reply =
+        awaitAnswer(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
+    assertThat(reply.reply()).isInstanceOf(ReplicaGone.class);
     assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(9, 1)).reply())
         .isInstanceOf(Granted.class);
   }
 
   @Test
-  void aPromiseOfAChunkThatItDoesNotHaveStands() {
+  void aReservationSurvivesARestart() {
     assertThat(ask(Optional.of(new Epoch(5, 1))).promised()).isEqualTo(new Epoch(5, 1));
 
     restart();
     assertThat(ask(Optional.empty()).promised()).isEqualTo(new Epoch(5, 1));
-    assertThat(claim(COPY, new Epoch(4, 1)).reply()).isInstanceOf(ClaimRefused.class);
+    assertThat(claim(REPLICA, new Epoch(4, 1)).reply()).isInstanceOf(ClaimRefused.class);
   }
 
   /** Damages several bytes of the event's trailer, which is needed to read the event. */
   @Test
-  void aCopyThatCannotBeReadIsLeftUntilItMayBePutAside() throws IOException {
+  void aReplicaThatCannotBeReadIsLeftUntilItMayBeQuarantined() throws IOException {
     append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
     for (int at = 16; at < 40; at += 5) {
       damage("the second", at);
     }
     start();
-    TestProbe<ReplicaHost.Answered> nothing = testKit.createTestProbe();
-    host.tell(new ReplicaHost.AskForCopy(CHUNK.id(), 1, Optional.empty(), nothing.ref()));
+    TestProbe<ReplicaHost.FindReplicaReply> nothing = testKit.createTestProbe();
+    host.tell(new ReplicaHost.FindReplica(CHUNK.id(), 1, Optional.empty(), nothing.ref()));
     nothing.expectNoMessage(Duration.ofMillis(300));
 
-    Path copy = directory.resolve("rdomain-" + CHUNK.id());
-    Path value = Files.writeString(copy.resolve("value-1-00000002"), "may be the last there is");
-    host.tell(new ReplicaHost.PutAside(CHUNK.id()));
+    Path replica = directory.resolve("rdomain-" + CHUNK.id());
+    Path value = Files.writeString(replica.resolve("value-1-00000002"), "may be the last there is");
+    host.tell(new ReplicaHost.QuarantineReplica(CHUNK.id()));
     TestProbe<ClaimReply> replies = testKit.createTestProbe();
     Claim claim =
-        new Claim(COPY, new Epoch(9, 1), CHUNK, CopiesAt.first(EPOCH, new Copies(List.of(COPY))));
-    ClaimReply reply = awaitAnswer(replies, () -> host.tell(new ClaimCopy(claim, replies.ref())));
-    assertThat(reply.reply()).isInstanceOf(CopyGone.class);
+        new Claim(
+            REPLICA,
+            new Epoch(9, 1),
+            CHUNK,
+            ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
+    ClaimReply reply =
+        awaitAnswer(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
+    assertThat(reply.reply()).isInstanceOf(ReplicaGone.class);
     assertThat(directory.toFile().list()).anyMatch(name -> name.startsWith("damaged."));
-    assertThat(copy.toFile().list()).containsExactly("value-1-00000002");
-    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("quarantined");
+    assertThat(replica.toFile().list()).containsExactly("value-1-00000002");
+    assertThatThrownBy(() -> LocalReplicaInventory.blobNamesIn(replica))
+        .hasMessageContaining("quarantined");
 
-    // The disk does not take the next copy at once.
-    Path inTheWay = Files.createDirectories(copy.resolve("info").resolve("any"));
+    // The first attempt to write the next replica fails.
+    Path inTheWay = Files.createDirectories(replica.resolve("info").resolve("any"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
-    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(next)));
-    host.tell(new ClaimCopy(new Claim(next, new Epoch(9, 1), CHUNK, copies), nobody()));
-    Awaitility.await().atMost(LIMIT).until(() -> FileJournal.trouble(testKit.system()).isPresent());
+    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(next)));
+    host.tell(new ClaimReplica(new Claim(next, new Epoch(9, 1), CHUNK, replicas), nobody()));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> FileJournal.writeFailure(testKit.system()).isPresent());
     Files.delete(inTheWay);
     Files.delete(inTheWay.getParent());
     ReplicaId last = ask(Optional.empty()).replica();
     assertThat(claim(last, new Epoch(9, 2)).reply()).isInstanceOf(Granted.class);
 
     assertThat(value).hasContent("may be the last there is");
-    assertThatThrownBy(() -> LocalCopies.namesIn(copy)).hasMessageContaining("quarantined");
+    assertThatThrownBy(() -> LocalReplicaInventory.blobNamesIn(replica))
+        .hasMessageContaining("quarantined");
     restart();
     assertThat(ask(Optional.empty()).replica()).isEqualTo(last);
   }
@@ -243,7 +259,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 48})
-  void aCopyWithoutAnyReadableEventIsNotTakenForAnEmptyOne(int from) throws IOException {
+  void aReplicaWithoutAnyReadableEventIsNotMistakenForAnEmptyOne(int from) throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     Path value = Files.writeString(data().resolveSibling("value-1-00000002"), "the last one");
     stop();
@@ -254,11 +270,11 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(value).exists();
   }
 
-  /** No other copy has to vouch for it, as it has nothing to lose. */
+  /** No other replica has to vouch for it, as it has nothing to lose. */
   @Test
-  void theDamagedFileOfADroppedCopyIsNotInTheWayOfAnotherCopy() throws IOException {
+  void theDamagedFileOfADroppedReplicaIsNotInTheWayOfAnotherReplica() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
-    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
     String id = CHUNK.id().directoryName();
     Awaitility.await().atMost(LIMIT).until(() -> !FileJournal.mayHaveEvents(testKit.system(), id));
     stop();
@@ -271,15 +287,15 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aCopyThatCannotBeReadAfterAFailedWriteDoesNotCountUntilItCan() throws IOException {
+  void aReplicaThatCannotBeReadAfterAFailedWriteDoesNotCountUntilItCan() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     restart();
     ask(Optional.empty());
     StoreHealth health = StoreHealth.get(testKit.system());
     assertThat(health.unread(published::containsKey)).isEmpty();
     Path away = Files.move(data(), directory.resolve("away"));
-    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(COPY)));
-    host.tell(new ClaimCopy(new Claim(COPY, new Epoch(4, 7), CHUNK, copies), nobody()));
+    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
+    host.tell(new ClaimReplica(new Claim(REPLICA, new Epoch(4, 7), CHUNK, replicas), nobody()));
     Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).size() == 1);
     assertThat(published).isEmpty();
 
@@ -290,7 +306,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aWrongByteInATrailerIsMendedWhenARunningNodeReadsTheFileAgain() throws IOException {
+  void aWrongByteInATrailerIsRepairedWhenARunningNodeReadsTheFileAgain() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     int first = (int) Files.size(data());
     append(EPOCH, 1, entry("a", "2"), entry("a", "3"));
@@ -302,7 +318,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     host.tell(new ReplicaHost.Reload(CHUNK.id()));
     Awaitility.await()
         .atMost(LIMIT)
-        .until(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));
+        .until(() -> published.values().stream().anyMatch(replica -> replica.stored() != before));
     assertThat(valuesOf("a")).containsExactly("1", "2", "3");
     assertThat(data()).hasBinaryContent(whole);
   }
@@ -323,9 +339,9 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void whoseKeyIsLostMayBeUnderAnyKey() throws IOException {
+  void anEntryWithALostKeyMayBelongToAnyKey() throws IOException {
     append(EPOCH, 0, entry("a", "the first"), entry("key of the second", "2"), entry("c", "3"));
-    // The damage is in the head, whose CRC covers the length of the key.
+    // The damage is in the header, whose CRC covers the length of the key.
     damage("key of the second", -5);
 
     start();
@@ -337,13 +353,14 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   private List<Batch> fetch(long from) {
-    PublishedCopy copy = published.get(CHUNK.id());
-    return CopyReader.batches(copy, new CopyReader.Fetch(COPY, CHUNK.id(), from, 3, null));
+    PublishedReplica replica = published.get(CHUNK.id());
+    return ReplicaReader.batches(
+        replica, new ReplicaReader.Fetch(REPLICA, CHUNK.id(), from, 3, null));
   }
 
-  /** The entry that blocks the filling of another copy is reported until it is repaired. */
+  /** The entry that blocks another replica's catch-up is reported until it is repaired. */
   @Test
-  void itSaysWhichEntryKeepsItFromBeingCopied() throws IOException {
+  void itReportsTheEntryThatBlocksReplication() throws IOException {
     append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("c", "the third"));
     Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
     byte[] before = Files.readAllBytes(data);

@@ -1,21 +1,21 @@
 package dev.ringo.replica;
 
 import static dev.ringo.replica.ReplicaOnDisk.CHUNK;
-import static dev.ringo.replica.ReplicaOnDisk.COPY;
 import static dev.ringo.replica.ReplicaOnDisk.EPOCH;
+import static dev.ringo.replica.ReplicaOnDisk.REPLICA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.MemoryEntries;
-import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.replication.Batch;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.PersistedEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,8 +31,8 @@ final class ReplicaStateTest {
   private final ReplicaState state = new ReplicaState(limit, new MemoryEntries());
 
   private void fillWithLongKeys() {
-    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(COPY)));
-    state.apply(new PersistedEvent(new Claimed(COPY, EPOCH, CHUNK, copies)));
+    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
+    state.apply(new PersistedEvent(new Claimed(REPLICA, EPOCH, CHUNK, replicas)));
     Random random = new Random(1);
     for (int i = 0; i < KEYS; i++) {
       byte[] key = new byte[KEY_BYTES];

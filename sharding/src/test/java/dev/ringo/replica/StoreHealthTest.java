@@ -3,8 +3,8 @@ package dev.ringo.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.client.internal.UnmergedNodes;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.client.internal.NodesWithMore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,16 +17,17 @@ import org.junit.jupiter.api.Test;
 
 final class StoreHealthTest extends ReplicaOnDisk {
 
-  /** The cluster was said to be well though one of its copies could not be read. */
+  /** Regression: the cluster was reported healthy although a replica was unreadable. */
   @Test
-  void aCopyThatCannotBeReadIsCounted() throws IOException {
+  void aReplicaThatCannotBeReadIsCounted() throws IOException {
     append(EPOCH, 0, entry("k", "v"));
     stop();
     deleteCommitLog();
     Path data = directory.resolve("rdomain-" + CHUNK.id()).resolve("data");
     Path away = directory.resolve("away");
     Files.move(data, away);
-    // A link can be replaced in one step. A copy whose file is absent for a moment counts as lost.
+    // A link can be replaced in one step. A replica whose file is absent for a moment counts as
+    // lost.
     Files.createSymbolicLink(data, Files.createDirectory(directory.resolve("no-file")));
     start();
     StoreHealth health = StoreHealth.get(testKit.system());
@@ -37,11 +38,11 @@ final class StoreHealthTest extends ReplicaOnDisk {
     assertThat(valuesOf("k")).containsExactly("v");
   }
 
-  /** Otherwise a get would say "not found" of a value that only this copy has. */
+  /** Otherwise a get would say "not found" of a value that only this replica has. */
   @Test
-  void aCopyThatCannotBeReadMayHaveValuesToHandIn() {
+  void aReplicaThatCannotBeReadMayHaveValuesToMerge() {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      NodesWithMore nodes = new NodesWithMore(ClusterView.get(cluster.system(0)));
+      UnmergedNodes nodes = new UnmergedNodes(ClusterView.get(cluster.system(0)));
       Callable<List<String>> withMore = () -> LocalCluster.await(nodes.of(CHUNK.domain(), LIMIT));
       Awaitility.await().atMost(LIMIT).until(withMore, List::isEmpty);
       StoreHealth.get(cluster.system(0)).unread(CHUNK.id(), true);
@@ -49,15 +50,15 @@ final class StoreHealthTest extends ReplicaOnDisk {
     }
   }
 
-  /** Only other copies still have the entry, which operators have to learn. */
+  /** Only other replicas still have the entry, which operators have to learn. */
   @Test
-  void aCopyThatCannotBeMendedIsTroubleAsLongAsItIsDamaged() {
+  void anIrreparableReplicaIsReportedWhileItIsDamaged() {
     StoreHealth health = StoreHealth.get(testKit.system());
     assertThat(health.report(List.of()).trouble()).isEmpty();
     health.unreadable(CHUNK.id(), "entry 3 cannot be read");
     assertThat(health.report(List.of()).trouble()).contains("entry 3 cannot be read");
     assertThat(health.unreadable()).containsExactly(CHUNK.id());
-    health.intact(CHUNK.id());
+    health.markIntact(CHUNK.id());
     assertThat(health.report(List.of()).trouble()).isEmpty();
   }
 }

@@ -1,9 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.storage.log.TableChanges;
-import dev.ringo.storage.log.TableEntry;
-import dev.ringo.storage.log.TableLog;
-import dev.ringo.storage.log.TablePlace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
@@ -11,6 +7,10 @@ import dev.ringo.format.Frame;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.storage.log.TableChanges;
+import dev.ringo.storage.log.TableEntry;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.storage.log.WatchPosition;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,32 +43,34 @@ final class TableChangesTest {
   /** The watcher paused for a moment, in which a key was deleted and the log compacted. */
   @Test
   void aWatcherThatMissesOneCompactionIsNotReset() {
-    TableChanges changes = TableChanges.of(compactedOnce(), RUNS, 3, TablePlace.behind(1), 100_000);
+    TableChanges changes =
+        TableChanges.of(compactedOnce(), RUNS, 3, WatchPosition.after(1), 100_000);
     assertThat(changes.isReset()).isFalse();
     assertThat(changes.changes()).extracting(TableEntry::version).containsExactly(2L, 3L);
   }
 
-  /** A copy that was filled later does not know earlier deletions that were dropped already. */
+  /** A replica that caught up later does not know earlier deletions that were dropped already. */
   @Test
-  void aCopyThatWasFedWhatWasLeftTellsAnewWhoMayMissADeletion() {
+  void aReplicaBuiltFromACompactedLogResetsWatchersThatMayMissADeletion() {
     TableLog fed = new TableLog(10);
     for (Batch batch : compacted().read(RUNS, 1, 3, 3, 100_000)) {
       fed = fed.plus(batch, 0);
     }
-    TableChanges anew = TableChanges.of(fed, RUNS, 3, TablePlace.behind(1), 100_000);
-    assertThat(anew.isReset()).isTrue();
-    TableChanges changes = TableChanges.of(fed, RUNS, 3, anew.place(), 100_000);
+    TableChanges again = TableChanges.of(fed, RUNS, 3, WatchPosition.after(1), 100_000);
+    assertThat(again.isReset()).isTrue();
+    TableChanges changes = TableChanges.of(fed, RUNS, 3, again.position(), 100_000);
     assertThat(changes.changes()).extracting(TableEntry::version).containsExactly(3L);
-    assertThat(changes.place()).isEqualTo(TablePlace.behind(3));
+    assertThat(changes.position()).isEqualTo(WatchPosition.after(3));
   }
 
   @Test
-  void whoWatchesOneKeyIsToldOfADeletionWhoseTombstoneIsGone() {
+  void aKeyWatcherSeesADeletionWhoseTombstoneIsGone() {
     TableChanges changes =
-        TableChanges.ofKey(compacted(), RUNS, 3, TablePlace.behind(1), KEY, 100_000);
+        TableChanges.ofKey(compacted(), RUNS, 3, WatchPosition.after(1), KEY, 100_000);
     assertThat(changes.isReset()).isFalse();
     assertThat(changes.changes()).singleElement().matches(TableEntry::isTombstone);
-    assertThat(TableChanges.ofKey(compacted(), RUNS, 3, TablePlace.START, KEY, 100_000).changes())
+    assertThat(
+            TableChanges.ofKey(compacted(), RUNS, 3, WatchPosition.START, KEY, 100_000).changes())
         .isEmpty();
   }
 
@@ -85,7 +87,7 @@ final class TableChangesTest {
     for (int question = 0; question < 3; question++) {
       watcher.ask(log, RUNS, 3, 100_000, 1);
     }
-    assertThat(watcher.timesAnew()).isZero();
+    assertThat(watcher.resets()).isZero();
     watcher.check(3, Map.of("\2", "", "\3", ""));
   }
 }

@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.storage.log.TableLog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.storage.log.TableLog;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +19,8 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * A random history of a table's log and its copies, which are fed, compacted, cut and restarted.
- * The state of each copy is compared with the result of all entries.
+ * A random history of a table's log and its replicas, which are replicated to, compacted, truncated
+ * and restarted. The state of each replica is compared with the result of all entries.
  */
 final class TableHistory {
 
@@ -31,41 +31,41 @@ final class TableHistory {
   /** An entry of the log. {@code key} is null if the entry has no data. */
   private record Item(Epoch epoch, String key, String value, byte[] frame) {}
 
-  /** A copy of the log, which is a member or is still being filled. */
-  private static final class Copy {
+  /** A replica of the log, which is a member or is still catching up. */
+  private static final class Replica {
     private EpochRuns runs = EpochRuns.EMPTY;
     private TableLog log = new TableLog(8);
     private boolean isMember = true;
 
-    /** The committed index when the copy was created. */
+    /** The commit index when the replica was created. */
     private long begun;
 
     private long heldByAll;
 
-    /** The indexes of the copy's lists of copies, from its first claim and from its log. */
+    /** The indexes of the replica's replica sets, from its first claim and from its log. */
     private final TreeSet<Long> lists = new TreeSet<>();
   }
 
   private final Random random;
   private final boolean keepsTombstones;
   private final List<Item> log = new ArrayList<>();
-  private final List<Copy> copies = new ArrayList<>();
+  private final List<Replica> replicas = new ArrayList<>();
   private final List<TableWatcher> watchers = new ArrayList<>();
   private Epoch epoch = new Epoch(1, 1);
   private long committed;
   private int compactions;
-  private int compactedFeeds;
+  private int compactedCatchUps;
 
   /**
    * Creates a history.
    *
-   * @param keepsTombstones whether tombstones stay while a copy may need them, as is right
+   * @param keepsTombstones whether tombstones stay while a replica may need them, as is right
    */
   TableHistory(long seed, boolean keepsTombstones) {
     this.random = new Random(seed);
     this.keepsTombstones = keepsTombstones;
     for (int i = 0; i < MEMBERS; i++) {
-      copies.add(new Copy());
+      replicas.add(new Replica());
     }
     barrier();
   }
@@ -74,20 +74,20 @@ final class TableHistory {
     return compactions;
   }
 
-  int compactedFeeds() {
-    return compactedFeeds;
+  int compactedCatchUps() {
+    return compactedCatchUps;
   }
 
   void run(int steps) {
     for (int i = 0; i < steps; i++) {
       step();
       commit();
-      copies.forEach(this::check);
+      replicas.forEach(this::check);
       watch();
     }
   }
 
-  /** Lets watchers ask random copies, which may not know the latest committed index. */
+  /** Lets watchers ask random replicas, which may not know the latest commit index. */
   private void watch() {
     if (random.nextInt(20) == 0) {
       Optional<String> key =
@@ -95,11 +95,11 @@ final class TableHistory {
       watchers.add(new TableWatcher(key, 1 + random.nextInt(100)));
     }
     for (TableWatcher watcher : watchers) {
-      Copy copy = copies.get(random.nextInt(copies.size()));
-      if (copy.log.isComplete() && random.nextInt(watcher.pause()) == 0) {
-        long known = Math.min(committed, copy.log.last()) - random.nextInt(3);
-        int most = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : Integer.MAX_VALUE;
-        long end = watcher.ask(copy.log, copy.runs, known, 1 + random.nextInt(400), most);
+      Replica replica = replicas.get(random.nextInt(replicas.size()));
+      if (replica.log.isComplete() && random.nextInt(watcher.pause()) == 0) {
+        long known = Math.min(committed, replica.log.last()) - random.nextInt(3);
+        int max = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : Integer.MAX_VALUE;
+        long end = watcher.ask(replica.log, replica.runs, known, 1 + random.nextInt(400), max);
         if (end > 0) {
           Map<String, String> values = new HashMap<>();
           stateAt(end).forEach((key, item) -> values.put(key, item.value()));
@@ -116,17 +116,17 @@ final class TableHistory {
 
   private void step() {
     int what = random.nextInt(100);
-    Copy copy = copies.get(random.nextInt(copies.size()));
+    Replica replica = replicas.get(random.nextInt(replicas.size()));
     if (what < 30) {
       append();
     } else if (what < 75) {
-      feed(copy);
+      replicate(replica);
     } else if (what < 88) {
-      compact(copy);
+      compact(replica);
     } else if (what < 92) {
       takeOver();
     } else if (what < 96) {
-      copy.log = copy.log.content().log();
+      replica.log = replica.log.content().log();
     } else {
       replace();
     }
@@ -154,48 +154,50 @@ final class TableHistory {
     log.add(new Item(epoch, null, null, frame));
   }
 
-  /** Feeds a copy, from the owner or from another copy that has more. */
-  private void feed(Copy copy) {
-    long from = copy.log.last() + 1;
+  /** Sends entries to a replica, from the owner or from another replica that has more. */
+  private void replicate(Replica replica) {
+    long from = replica.log.last() + 1;
     if (from > log.size()) {
       return;
     }
     int bytes = 1 + random.nextInt(400);
-    List<Copy> sources =
-        copies.stream()
-            .filter(other -> other != copy && other.log.last() >= Math.max(from, copy.begun))
+    List<Replica> sources =
+        replicas.stream()
+            .filter(other -> other != replica && other.log.last() >= Math.max(from, replica.begun))
             .toList();
     List<Batch> batches =
         sources.isEmpty() || random.nextInt(3) == 0
-            ? List.of(from > copy.begun ? fromOwner(from) : NOTHING)
-            : fromCopy(sources.get(random.nextInt(sources.size())), from, copy.begun, bytes);
+            ? List.of(from > replica.begun ? fromOwner(from) : NOTHING)
+            : fromReplica(sources.get(random.nextInt(sources.size())), from, replica.begun, bytes);
     for (Batch batch : batches) {
       if (!batch.epoch().equals(Epoch.NONE)) {
-        take(copy, batch);
+        take(replica, batch);
       }
     }
   }
 
-  private void take(Copy copy, Batch batch) {
-    compactedFeeds += batch.kind() == Batch.Kind.COMPACTED ? 1 : 0;
-    copy.log = copy.log.plus(batch, Math.min(committed, copy.log.last()));
-    copy.runs = copy.runs.plus(batch.epoch(), batch.count());
-    if (batch.kind().listsCopies()) {
-      copy.lists.add(batch.first());
+  private void take(Replica replica, Batch batch) {
+    compactedCatchUps += batch.kind() == Batch.Kind.COMPACTED ? 1 : 0;
+    replica.log = replica.log.plus(batch, Math.min(committed, replica.log.last()));
+    replica.runs = replica.runs.plus(batch.epoch(), batch.count());
+    if (batch.kind().hasReplicaSet()) {
+      replica.lists.add(batch.first());
     }
-    assertThat(copy.log.last()).isEqualTo(copy.runs.last());
+    assertThat(replica.log.last()).isEqualTo(replica.runs.last());
   }
 
-  private static List<Batch> fromCopy(Copy source, long from, long liveUpTo, int bytes) {
+  private static List<Batch> fromReplica(Replica source, long from, long liveUpTo, int bytes) {
     List<Batch> batches = source.log.read(source.runs, from, source.log.last(), liveUpTo, bytes);
     assertThat(batches.get(0).first()).isEqualTo(from);
     return batches;
   }
 
-  /** Returns entries as an owner sends them: recent ones of one epoch, and only to a near copy. */
+  /**
+   * Returns entries as an owner sends them: recent ones of one epoch, and only to a near replica.
+   */
   private Batch fromOwner(long from) {
     Item first = log.get((int) from - 1);
-    boolean isThere = copies.stream().noneMatch(other -> other.log.compactedTo() >= from);
+    boolean isThere = replicas.stream().noneMatch(other -> other.log.compactedTo() >= from);
     if (!isThere) {
       return NOTHING;
     }
@@ -204,8 +206,8 @@ final class TableHistory {
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int count = 0;
-    int most = 1 + random.nextInt(4);
-    for (int i = (int) from - 1; i < log.size() && count < most; i++) {
+    int max = 1 + random.nextInt(4);
+    for (int i = (int) from - 1; i < log.size() && count < max; i++) {
       Item item = log.get(i);
       if (item.key() == null || !item.epoch().equals(first.epoch())) {
         break;
@@ -218,64 +220,65 @@ final class TableHistory {
 
   private void commit() {
     long[] lasts =
-        copies.stream()
-            .filter(copy -> copy.isMember)
+        replicas.stream()
+            .filter(replica -> replica.isMember)
             .mapToLong(c -> c.log.last())
             .sorted()
             .toArray();
     committed = Math.max(committed, lasts[lasts.length - (lasts.length / 2 + 1)]);
-    copies.stream()
-        .filter(copy -> copy.log.last() >= committed)
-        .forEach(copy -> copy.isMember = true);
-    while (copies.stream().filter(copy -> copy.isMember).count() > MEMBERS) {
-      Copy slowest =
-          copies.stream()
-              .filter(copy -> copy.isMember)
+    replicas.stream()
+        .filter(replica -> replica.log.last() >= committed)
+        .forEach(replica -> replica.isMember = true);
+    while (replicas.stream().filter(replica -> replica.isMember).count() > MEMBERS) {
+      Replica slowest =
+          replicas.stream()
+              .filter(replica -> replica.isMember)
               .min((a, b) -> Long.compare(a.log.last(), b.log.last()))
               .orElseThrow();
-      copies.remove(slowest);
+      replicas.remove(slowest);
     }
   }
 
-  /** Compacts a copy, up to the index that all copies had when it last heard of them. */
-  private void compact(Copy copy) {
-    long all = copies.stream().mapToLong(other -> other.log.last()).min().orElseThrow();
+  /** Compacts a replica, up to the index that all replicas had when it last heard of them. */
+  private void compact(Replica replica) {
+    long all = replicas.stream().mapToLong(other -> other.log.last()).min().orElseThrow();
     if (random.nextBoolean()) {
-      copy.heldByAll = Math.max(copy.heldByAll, Math.min(all, committed));
+      replica.heldByAll = Math.max(replica.heldByAll, Math.min(all, committed));
     }
-    long known = Math.min(committed, copy.log.last()) - random.nextInt(3);
-    long before = copy.log.compactedTo();
-    copy.log = copy.log.compacted(known, keepsTombstones ? copy.heldByAll : Long.MAX_VALUE);
-    compactions += copy.log.compactedTo() > before ? 1 : 0;
+    long known = Math.min(committed, replica.log.last()) - random.nextInt(3);
+    long before = replica.log.compactedTo();
+    replica.log =
+        replica.log.compacted(known, keepsTombstones ? replica.heldByAll : Long.MAX_VALUE);
+    compactions += replica.log.compactedTo() > before ? 1 : 0;
   }
 
-  /** Begins an epoch with an owner that lacks some uncommitted entries. The copies drop these. */
+  /** Begins an epoch with an owner that lacks some uncommitted entries. The replicas drop these. */
   private void takeOver() {
     long left = committed + random.nextInt((int) (log.size() - committed) + 1);
     while (log.size() > left) {
       log.remove(log.size() - 1);
     }
-    for (Copy copy : copies) {
-      copy.log = copy.log.upTo(Math.min(left, copy.log.last()));
-      copy.runs = copy.runs.upTo(copy.log.last());
-      copy.lists.tailSet(copy.log.last(), false).removeIf(list -> list > left);
+    for (Replica replica : replicas) {
+      replica.log = replica.log.upTo(Math.min(left, replica.log.last()));
+      replica.runs = replica.runs.upTo(replica.log.last());
+      replica.lists.tailSet(replica.log.last(), false).removeIf(list -> list > left);
     }
     epoch = epoch.next(1);
     barrier();
   }
 
-  /** Replaces a lost member by an empty copy, which has to be filled. */
+  /** Replaces a lost member by an empty replica, which has to catch up. */
   private void replace() {
-    if (copies.stream().filter(copy -> !copy.isMember).count() < 2) {
-      Copy fresh = new Copy();
+    if (replicas.stream().filter(replica -> !replica.isMember).count() < 2) {
+      Replica fresh = new Replica();
       fresh.isMember = false;
       fresh.begun = committed;
-      fresh.lists.add(newestListAt(committed));
-      copies.add(fresh);
+      fresh.lists.add(newestReplicaSetAt(committed));
+      replicas.add(fresh);
     }
   }
 
-  private long newestListAt(long index) {
+  private long newestReplicaSetAt(long index) {
     for (long at = index; at > 0; at--) {
       if (log.get((int) at - 1).key() == null) {
         return at;
@@ -284,26 +287,26 @@ final class TableHistory {
     return 0;
   }
 
-  /** Checks that a member votes by the last list of copies in its log. */
-  private void checkList(Copy copy) {
-    if (copy.isMember && copy.log.last() > 0) {
-      assertThat(copy.lists.last()).isEqualTo(newestListAt(copy.log.last()));
+  /** Checks that a member votes by the last replica set in its log. */
+  private void checkReplicaSet(Replica replica) {
+    if (replica.isMember && replica.log.last() > 0) {
+      assertThat(replica.lists.last()).isEqualTo(newestReplicaSetAt(replica.log.last()));
     }
   }
 
-  private void check(Copy copy) {
-    checkList(copy);
-    if (!copy.log.isComplete()) {
+  private void check(Replica replica) {
+    checkReplicaSet(replica);
+    if (!replica.log.isComplete()) {
       return;
     }
-    long floor = copy.log.settled();
-    long at = floor + random.nextInt((int) (copy.log.last() - floor) + 1);
-    compare(copy, at);
-    compare(copy, copy.log.last());
-    Map<String, Item> newest = stateAt(copy.log.last());
+    long floor = replica.log.settled();
+    long at = floor + random.nextInt((int) (replica.log.last() - floor) + 1);
+    compare(replica, at);
+    compare(replica, replica.log.last());
+    Map<String, Item> newest = stateAt(replica.log.last());
     List<Item> live = newest.values().stream().filter(item -> item.value() != null).toList();
-    assertThat(copy.log.entries()).isEqualTo(live.size());
-    assertThat(copy.log.entryBytes())
+    assertThat(replica.log.entries()).isEqualTo(live.size());
+    assertThat(replica.log.entryBytes())
         .isEqualTo(live.stream().mapToLong(item -> item.frame().length).sum());
   }
 
@@ -315,19 +318,20 @@ final class TableHistory {
     return state;
   }
 
-  private void compare(Copy copy, long at) {
+  private void compare(Replica replica, long at) {
     Map<String, Item> state = stateAt(at);
     for (int i = 0; i < KEYS; i++) {
       String key = "k" + i;
       Item expected = state.get(key);
       String value = expected == null ? null : expected.value();
       String found =
-          copy.log
+          replica
+              .log
               .get(key.getBytes(UTF_8), at)
               .filter(entry -> !entry.isTombstone())
               .map(entry -> new String(entry.frame().value(), UTF_8))
               .orElse(null);
-      assertThat(found).as("%s at %s of %s", key, at, copy.log.last()).isEqualTo(value);
+      assertThat(found).as("%s at %s of %s", key, at, replica.log.last()).isEqualTo(value);
     }
   }
 }

@@ -8,19 +8,19 @@ import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.PersistedEvent;
-import dev.ringo.storage.log.TableLog;
+import dev.ringo.replica.ReplicaHost.DropReplica;
+import dev.ringo.replica.ReplicaHost.QuarantineReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.Protocol.CopyGone;
 import dev.ringo.replication.Protocol.Granted;
+import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.replica.ReplicaHost.DropCopy;
-import dev.ringo.replica.ReplicaHost.PutAside;
+import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.TableLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The copy of a table after its node ended at an unfortunate moment. */
+/** The replica of a table after its node ended at an unfortunate moment. */
 final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   private static final ChunkInfo PARTITION = ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 4);
@@ -76,7 +76,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   /** The next start has to delete them, as there may never be another write. */
   @Test
-  void olderSnapshotsAreDeletedAtTheNextStartIfTheNodeEndedBefore() throws Exception {
+  void olderSnapshotsAreDeletedAtTheNextStartIfTheNodeStoppedBefore() throws Exception {
     Path newest = compacted();
     stop();
     Files.copy(newest, newest.resolveSibling("snapshot-1-1"));
@@ -95,7 +95,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aCopyThatLostTheEventAfterItsSnapshotIsNotUsed() throws IOException {
+  void aReplicaThatLostTheEventAfterItsSnapshotIsNotUsed() throws IOException {
     Path data = withEventAfterSnapshot();
     stop();
     deleteCommitLog();
@@ -105,7 +105,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aCopyThatLostTheEventBeforeADeletionIsNotUsed() throws IOException {
+  void aReplicaThatLostTheEventBeforeADeletionIsNotUsed() throws IOException {
     Path data = withEventAfterSnapshot();
     long end = Files.size(data);
     // Each start deletes the events of the snapshot again.
@@ -130,27 +130,29 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(valueIn("c")).isEqualTo("after the snapshot");
   }
 
-  private void putAside(ReplicaId copy, ChunkInfo served, Epoch epoch) {
-    host.tell(new PutAside(PARTITION.id(), Optional.of(new PutAside.Rival(copy, served, epoch))));
+  private void quarantine(ReplicaId replicaId, ChunkInfo served, Epoch epoch) {
+    host.tell(
+        new QuarantineReplica(
+            PARTITION.id(), Optional.of(new QuarantineReplica.Conflict(replicaId, served, epoch))));
   }
 
   @Test
-  void aCopyOfAnotherCreationKeepsItsFilesAndMakesRoom() throws IOException {
+  void aReplicaOfAnotherCreationKeepsItsFilesAndMakesRoom() throws IOException {
     append(EPOCH, 0, entry("a", "of the other part"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
     Epoch later = EPOCH.next(1);
-    putAside(next, PARTITION, later);
-    putAside(COPY, PARTITION, new Epoch(1, 1));
-    assertThat(claim(COPY, EPOCH).reply()).isInstanceOf(Granted.class);
+    quarantine(next, PARTITION, later);
+    quarantine(REPLICA, PARTITION, new Epoch(1, 1));
+    assertThat(claim(REPLICA, EPOCH).reply()).isInstanceOf(Granted.class);
 
-    putAside(COPY, PARTITION, later);
+    quarantine(REPLICA, PARTITION, later);
     Awaitility.await()
         .atMost(LIMIT)
         .until(
             () -> directory.toFile().list((in, name) -> name.startsWith("damaged.")).length == 1);
     assertThat(((Granted) claim(next, later).reply()).log().last()).isZero();
     restart();
-    assertThat(claim(COPY, later).reply()).isInstanceOf(CopyGone.class);
+    assertThat(claim(REPLICA, later).reply()).isInstanceOf(ReplicaGone.class);
     assertThat(((Granted) claim(next, later).reply()).log().last()).isZero();
     Path aside =
         directory.toFile().listFiles((in, name) -> name.startsWith("damaged."))[0].toPath();
@@ -160,17 +162,17 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aCopyThatRefusedToGiveWayIsErasedWhenItIsDropped() {
+  void aReplicaThatRefusedQuarantineIsErasedWhenDropped() {
     append(EPOCH, 0, entry("a", "1"));
-    putAside(COPY, PARTITION, new Epoch(1, 1));
-    host.tell(new DropCopy(COPY, PARTITION.id(), EPOCH));
+    quarantine(REPLICA, PARTITION, new Epoch(1, 1));
+    host.tell(new DropReplica(REPLICA, PARTITION.id(), EPOCH));
     Awaitility.await().atMost(LIMIT).until(() -> published.get(PARTITION.id()) == null);
     assertThat(claim(new ReplicaId(NODE, 1, 2), EPOCH.next(1)).reply()).isInstanceOf(Granted.class);
     assertThat(directory.toFile().list()).noneMatch(name -> name.startsWith("damaged."));
   }
 
   @Test
-  void eventsWithoutTheSnapshotBeforeThemAreNoCopy() {
+  void eventsWithoutTheSnapshotBeforeThemAreNoReplica() {
     TableState state = new TableState(new TableSettings(10, 1_000), new StorageLimit(1_000, true));
     Batch batch = new Batch(EPOCH, 41, 1, Batch.Kind.DATA, entry("a", "1"));
     assertThatThrownBy(() -> state.apply(new PersistedEvent(new Appended(40, List.of(batch)))))
@@ -200,7 +202,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   /** The default dispatcher of a node serves its connections. */
   @Test
-  void theCopyIsReadOnThreadsOfItsOwn() throws IOException {
+  void theReplicaIsReadOnThreadsOfItsOwn() throws IOException {
     compacted();
     stop();
     start();

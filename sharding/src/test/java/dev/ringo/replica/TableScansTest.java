@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.TableLog;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.TableLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Test;
 final class TableScansTest {
 
   private static final ChunkInfo INFO = ChunkInfo.ofTable(DomainName.of("t"), 0, 2, 1);
-  private static final ReplicaId COPY = new ReplicaId(NodeId.random(), 1, 1);
+  private static final ReplicaId REPLICA = new ReplicaId(NodeId.random(), 1, 1);
   private static final Epoch EPOCH = new Epoch(1, 7);
   private static final int KEYS = 50;
   private static final int VALUE = 1000;
 
-  private final Map<ChunkId, PublishedCopy> published = new HashMap<>();
+  private final Map<ChunkId, PublishedReplica> published = new HashMap<>();
   private final TableScans scans = new TableScans(published::get, 10L * VALUE);
   private TableLog log = new TableLog(10);
 
@@ -49,18 +49,18 @@ final class TableScansTest {
       long index = log.last() + 1;
       log = log.plus(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
-    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(COPY)));
+    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, log.last());
     published.put(
         INFO.id(),
-        new PublishedCopy(
-            COPY, INFO, copies, EPOCH, runs, log.last(), log.last(), 0, false, 0, log));
+        new PublishedReplica(
+            REPLICA, INFO, replicas, EPOCH, runs, log.last(), log.last(), 0, false, 0, log));
   }
 
   private TablePage page(long scan, int from, long nowNanos) {
     return scans.page(
         new TableScanRequest(
-            Optional.of(COPY), INFO.id(), scan, from, false, 5 * VALUE, log.last(), 1, null),
+            Optional.of(REPLICA), INFO.id(), scan, from, false, 5 * VALUE, log.last(), 1, null),
         nowNanos);
   }
 
@@ -87,21 +87,21 @@ final class TableScansTest {
   }
 
   @Test
-  void whatIsKeptThoughItWasOverwrittenIsBounded() {
+  void retainedOverwrittenEntriesAreBounded() {
     TablePage first = page(0, 0, 0);
     overwrite(5, 2);
-    scans.forget(0);
+    scans.evict(0);
     TablePage second = page(first.scan(), first.next(), 0);
     assertThat(second.status()).isEqualTo(ReadStatus.OK);
     overwrite(5, 3);
-    scans.forget(0);
-    assertThat(page(second.scan(), second.next(), 0).status()).isEqualTo(ReadStatus.NO_COPY);
+    scans.evict(0);
+    assertThat(page(second.scan(), second.next(), 0).status()).isEqualTo(ReadStatus.NO_REPLICA);
   }
 
   @Test
-  void oneThatNobodyGoesOnWithIsForgotten() {
+  void anIdleScanIsEvicted() {
     TablePage first = page(0, 0, 0);
-    scans.forget(Duration.ofMinutes(1).toNanos());
-    assertThat(page(first.scan(), first.next(), 0).status()).isEqualTo(ReadStatus.NO_COPY);
+    scans.evict(Duration.ofMinutes(1).toNanos());
+    assertThat(page(first.scan(), first.next(), 0).status()).isEqualTo(ReadStatus.NO_REPLICA);
   }
 }

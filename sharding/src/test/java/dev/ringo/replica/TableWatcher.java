@@ -1,14 +1,14 @@
 package dev.ringo.replica;
 
-import dev.ringo.storage.log.TableChanges;
-import dev.ringo.storage.log.TableEntry;
-import dev.ringo.storage.log.TableLog;
-import dev.ringo.storage.log.TablePlace;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.storage.log.TableChanges;
+import dev.ringo.storage.log.TableEntry;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.storage.log.WatchPosition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,22 +21,22 @@ final class TableWatcher {
   private final int pause;
   private final Map<String, String> values = new HashMap<>();
   private final Map<String, Long> versions = new HashMap<>();
-  private TablePlace place = TablePlace.START;
+  private WatchPosition place = WatchPosition.START;
 
   /**
-   * The highest committed index of an answer so far. The watcher may have missed values that were
+   * The highest commit index of a reply so far. The watcher may have missed values that were
    * overwritten before it.
    */
   private long newest;
 
-  private int anew;
+  private int again;
   private int whole;
 
   /**
    * Creates a watcher that knows nothing yet.
    *
    * @param only the key to watch; empty for all keys
-   * @param pause average number of steps between two questions
+   * @param pause average number of steps between two requests
    */
   TableWatcher(Optional<String> only, int pause) {
     this.only = only;
@@ -47,21 +47,21 @@ final class TableWatcher {
     return pause;
   }
 
-  int timesAnew() {
-    return anew;
+  int resets() {
+    return again;
   }
 
-  int timesWhole() {
+  int timesCaughtUp() {
     return whole;
   }
 
   /**
-   * Asks a copy for the next changes.
+   * Asks a replica for the next changes.
    *
-   * @param most changes to apply; the watcher continues after the last of them
+   * @param max changes to apply; the watcher continues after the last of them
    * @return the index up to which the watcher now has all changes, or 0 if there are more
    */
-  long ask(TableLog log, EpochRuns runs, long committed, int maxBytes, int most) {
+  long ask(TableLog log, EpochRuns runs, long committed, int maxBytes, int max) {
     long end = Math.max(committed, log.settled());
     if (!place.isBefore(end)) {
       return 0;
@@ -72,28 +72,33 @@ final class TableWatcher {
                     TableChanges.ofKey(log, runs, committed, place, key.getBytes(UTF_8), maxBytes))
             .orElseGet(() -> TableChanges.of(log, runs, committed, place, maxBytes));
     if (changes.isReset()) {
-      anew += place.equals(TablePlace.START) ? 0 : 1;
+      again += place.equals(WatchPosition.START) ? 0 : 1;
       values.clear();
       versions.clear();
     } else {
-      assertThat(changes.place().next()).isGreaterThan(place.next());
+      assertThat(changes.position().next()).isGreaterThan(place.next());
     }
     newest = Math.max(newest, end);
-    if (most < changes.changes().size()) {
-      changes.changes().subList(0, most).forEach(this::take);
-      place = placeAfter(changes, changes.changes().get(most - 1));
+    if (max < changes.changes().size()) {
+      changes.changes().subList(0, max).forEach(this::take);
+      place = positionAfter(changes, changes.changes().get(max - 1));
       return 0;
     }
     changes.changes().forEach(this::take);
-    place = changes.place();
+    place = changes.position();
     return place.next() > end && end == newest ? end : 0;
   }
 
-  private TablePlace placeAfter(TableChanges changes, TableEntry change) {
+  private WatchPosition positionAfter(TableChanges changes, TableEntry change) {
     TableWatchReply news =
         new TableWatchReply(
-            1, ReadStatus.OK, changes.isReset(), List.of(), changes.place(), changes.isWhole());
-    return news.placeAfter(place, new TableValue(change.version(), change.frames()));
+            1,
+            ReadStatus.OK,
+            changes.isReset(),
+            List.of(),
+            changes.position(),
+            changes.isCaughtUp());
+    return news.positionAfter(place, new TableValue(change.version(), change.frames()));
   }
 
   private void take(TableEntry change) {

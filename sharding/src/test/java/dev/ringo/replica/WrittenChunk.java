@@ -1,7 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.format.file.ChunkFile;
-import dev.ringo.storage.log.PersistedEvent;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -10,34 +8,36 @@ import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
 import dev.ringo.replication.ReplicaLog.Event;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.storage.log.PersistedEvent;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A copy of a chunk that a test writes to the directory of a journal, event by event. */
+/** A replica of a chunk that a test writes to the directory of a journal, event by event. */
 public final class WrittenChunk {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Epoch EPOCH = new Epoch(3, 7);
-  private static final ReplicaId COPY = new ReplicaId(new NodeId(new RingPosition(1, 0)), 1, 1);
+  private static final ReplicaId REPLICA = new ReplicaId(new NodeId(new RingPosition(1, 0)), 1, 1);
 
   private final ChunkInfo info;
   private final ActorRef<Event> writer;
@@ -50,7 +50,7 @@ public final class WrittenChunk {
   }
 
   /**
-   * Creates a copy with its first event.
+   * Creates a replica with its first event.
    *
    * @param system its journal is in the directory
    */
@@ -61,7 +61,9 @@ public final class WrittenChunk {
         system.spawn(
             Writer.create(PersistenceId.ofUniqueId(info.id().directoryName()), written.ref()));
     WrittenChunk chunk = new WrittenChunk(info, writer, written);
-    chunk.write(new Claimed(COPY, EPOCH, info, CopiesAt.first(EPOCH, new Copies(List.of(COPY)))));
+    chunk.write(
+        new Claimed(
+            REPLICA, EPOCH, info, ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)))));
     return chunk;
   }
 
@@ -69,7 +71,9 @@ public final class WrittenChunk {
     return ChunkFile.of(nodeDirectory, info.domain(), info.number());
   }
 
-  /** Cuts the log after an index, and appends entries with equal keys and values, in one event. */
+  /**
+   * Truncates the log after an index, and appends entries with equal keys and values, in one event.
+   */
   public void append(long keep, String... entries) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (String entry : entries) {
@@ -80,9 +84,9 @@ public final class WrittenChunk {
   }
 
   /** Appends an entry whose value is in a separate file, in one event. */
-  public void append(long keep, ExternalValue value) {
+  public void append(long keep, BlobRef value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(value.note());
+    bytes.writeBytes(value.metadataFrame());
     bytes.writeBytes(value.frame(EntryId.at(1_000), new byte[] {'k'}));
     Batch batch = new Batch(EPOCH, keep + 1, 1, Batch.Kind.DATA, bytes.toByteArray());
     write(new Appended(keep, List.of(batch)));

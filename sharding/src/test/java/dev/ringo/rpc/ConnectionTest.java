@@ -26,7 +26,7 @@ final class ConnectionTest {
   }
 
   @Test
-  void membersThatConnectAtOnceChooseTheSameChannel() {
+  void membersThatConnectSimultaneouslyChooseTheSameChannel() {
     long now = System.nanoTime();
     ofLow.opened(byLow);
     ofLow.accepted(byHigh, now);

@@ -8,7 +8,7 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import dev.ringo.client.internal.LocalCluster;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableValues;
 import io.netty.channel.Channel;
@@ -117,8 +117,8 @@ class DataTransportTest {
     TestProbe<Connector.Port> asker = TestProbe.create(system);
     DataTransport.get(system);
     ActorRefResolver.get(system)
-        .<Connector.AskForPort>resolveActorRef("akka://ringo/system/" + Connector.NAME)
-        .tell(new Connector.AskForPort(Cluster.get(system).selfMember().address(), asker.ref()));
+        .<Connector.GetPort>resolveActorRef("akka://ringo/system/" + Connector.NAME)
+        .tell(new Connector.GetPort(Cluster.get(system).selfMember().address(), asker.ref()));
     return asker.receiveMessage(LIMIT);
   }
 
@@ -133,7 +133,7 @@ class DataTransportTest {
   }
 
   @Test
-  void whatHasNoConnectionYetOrIsHereArrivesAllTheSame() {
+  void messagesArriveLocallyAndWithoutAConnection() {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       ActorSystem<Void> here = cluster.system(1);
       TestProbe<TableValues> probe = TestProbe.create(cluster.system(0));
@@ -191,7 +191,7 @@ class DataTransportTest {
   }
 
   @Test
-  void whoDoesNotKnowTheTokenIsNotListenedTo() throws IOException {
+  void aPeerWithoutTheTokenIsRejected() throws IOException {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of("ringo.transport.port", 0))) {
       Connector.Port told = portOf(cluster.system(0));
 

@@ -19,12 +19,12 @@ class TransportSettingsTest {
   void itListensWhereTheClusterPortIs() {
     assertThat(of("").host()).isEqualTo("10.1.2.3");
     assertThat(of("akka.remote.artery.bind.hostname = 0.0.0.0").host()).isEqualTo("0.0.0.0");
-    assertThat(of("").isOn()).isTrue();
+    assertThat(of("").isEnabled()).isTrue();
   }
 
   @Test
   void whatIsEncryptedStaysSo() {
-    assertThat(of("akka.remote.artery.transport = tls-tcp").isOn()).isFalse();
+    assertThat(of("akka.remote.artery.transport = tls-tcp").isEnabled()).isFalse();
   }
 
   @Test

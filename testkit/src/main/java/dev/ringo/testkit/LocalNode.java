@@ -29,7 +29,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** A single run of a node of a {@link RingoCluster}. A restarted node is another object. */
 public final class LocalNode {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Settings that differ from the program's. */
   private static final Map<String, Object> FOR_TESTS =
@@ -37,7 +37,7 @@ public final class LocalNode {
           "akka.remote.artery.advanced.test-mode", "on",
           // The seed nodes in an application's own configuration belong to its real cluster.
           "akka.cluster.seed-nodes", List.of(),
-          // A killed node must not leave the cluster in an orderly way.
+          // A killed node must not leave the cluster gracefully.
           "akka.coordinated-shutdown.run-by-actor-system-terminate", "off");
 
   private final NodeOptions options;
@@ -53,14 +53,14 @@ public final class LocalNode {
     system = ActorSystem.create(Behaviors.empty(), "ringo", config);
   }
 
-  /** Starts the node, and joins the nodes at some addresses, or begins a cluster without any. */
+  /** Starts the node and joins the given addresses, or forms a new cluster if there are none. */
   void join(List<Address> addresses) {
     RingoStore.start(system);
     Cluster.get(system).joinSeedNodes(addresses.isEmpty() ? List.of(address()) : addresses);
     try {
-      Awaitility.await().atMost(LIMIT).until(() -> get(RingoStore.isReady(system)));
+      Awaitility.await().atMost(TIMEOUT).until(() -> get(RingoStore.isReady(system)));
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("node " + id() + " was not ready within " + LIMIT, e);
+      throw new IllegalStateException("node " + id() + " was not ready within " + TIMEOUT, e);
     }
     String host = options.address().host();
     int port = get(Gateway.bind(system, RingoClient.get(system), host, 0)).getPort();
@@ -68,7 +68,7 @@ public final class LocalNode {
   }
 
   private static <T> T get(CompletionStage<T> step) {
-    return step.toCompletableFuture().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    return step.toCompletableFuture().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   NodeOptions options() {
@@ -101,14 +101,18 @@ public final class LocalNode {
     return !system.getWhenTerminated().toCompletableFuture().isDone();
   }
 
-  /** Ends the node abruptly: it does not leave the cluster. */
+  /** Terminates the node abruptly, without leaving the cluster. */
   public void kill() {
     system.terminate();
-    awaitEnd(LIMIT);
+    awaitTermination(TIMEOUT);
   }
 
-  /** Waits until the node has ended, and returns its {@link ExitCode}. */
-  public int awaitEnd(Duration limit) {
+  /**
+   * Waits for the node to terminate, and returns its {@link ExitCode}.
+   *
+   * @throws IllegalStateException on timeout
+   */
+  public int awaitTermination(Duration limit) {
     try {
       Awaitility.await().atMost(limit).until(() -> !isAlive());
     } catch (ConditionTimeoutException e) {
@@ -126,8 +130,8 @@ public final class LocalNode {
   }
 
   /** Drops all messages to and from another node, or stops doing so. */
-  void cutFrom(LocalNode other, boolean cut) {
-    Blackhole.set(system, other.address(), cut);
+  void setPartitioned(LocalNode other, boolean isPartitioned) {
+    Blackhole.set(system, other.address(), isPartitioned);
   }
 
   @Override

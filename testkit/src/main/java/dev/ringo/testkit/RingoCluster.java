@@ -28,8 +28,8 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A Ringo cluster in the test's JVM, for tests of applications that use Ringo. Each node is an
- * actor system with copies and a gateway. Nodes have numbers, from 0 on, which they keep when they
- * are restarted. Every call blocks until its effect is complete, or fails after a time limit.
+ * actor system with replicas and a gateway. Nodes have numbers, from 0 on, which they keep when
+ * they are restarted. Every call blocks until its effect is complete, or fails after a timeout.
  *
  * <pre>
  *   try (RingoCluster cluster = RingoCluster.start(3)) {
@@ -40,8 +40,8 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 public final class RingoCluster implements AutoCloseable {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final Duration ANSWER = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
   static {
     NodeLog.configureIfMissing();
@@ -60,20 +60,20 @@ public final class RingoCluster implements AutoCloseable {
 
   /** Starts nodes in memory, with settings of the form {@code KEY=VALUE}. */
   public static RingoCluster start(int nodes, String... settings) {
-    return new RingoCluster(Optional.empty(), settings).started(nodes);
+    return new RingoCluster(Optional.empty(), settings).startNodes(nodes);
   }
 
   /** Starts nodes on disk, in a temporary directory that {@link #close} deletes. */
   public static RingoCluster startOnDisk(int nodes, String... settings) {
     try {
       Path directory = Files.createTempDirectory("ringo-cluster");
-      return new RingoCluster(Optional.of(directory), settings).started(nodes);
+      return new RingoCluster(Optional.of(directory), settings).startNodes(nodes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private RingoCluster started(int count) {
+  private RingoCluster startNodes(int count) {
     try {
       for (int i = 0; i < count; i++) {
         add();
@@ -147,15 +147,16 @@ public final class RingoCluster implements AutoCloseable {
     throw new IllegalArgumentException("unknown node " + id);
   }
 
-  /** Ends a node abruptly: it does not leave the cluster. */
+  /** Terminates a node abruptly, without leaving the cluster. */
   public void crash(int node) {
     node(node).kill();
   }
 
   /**
-   * Starts a crashed node with its former id, address and, on disk, copies.
+   * Restarts a crashed node with its previous id, address and, if on disk, replicas.
    *
    * @param more settings in addition to those of the cluster
+   * @throws IllegalStateException if the node is still running
    */
   public synchronized void restart(int node, String... more) {
     NodeOptions last = node(node).options();
@@ -166,22 +167,26 @@ public final class RingoCluster implements AutoCloseable {
     nodes.set(node, start(last.id(), last.directory(), last.address(), all));
   }
 
-  /** Cuts a node off from the others until {@link #heal}. They remove it after some seconds. */
-  public void cut(int node) {
+  /** Isolates a node from the others until {@link #heal}. They remove it after a few seconds. */
+  public void isolate(int node) {
     LocalNode alone = node(node);
     for (LocalNode other : running().filter(one -> !one.equals(alone)).toList()) {
-      alone.cutFrom(other, true);
-      other.cutFrom(alone, true);
+      alone.setPartitioned(other, true);
+      other.setPartitioned(alone, true);
     }
   }
 
-  /** Undoes all cuts. Nodes that have ended need a {@link #restart}. */
+  /** Heals all network partitions. Nodes that have terminated need a {@link #restart}. */
   public synchronized void heal() {
-    running().forEach(node -> nodes.forEach(other -> node.cutFrom(other, false)));
+    running().forEach(node -> nodes.forEach(other -> node.setPartitioned(other, false)));
   }
 
-  /** Waits until all copies are complete and on the right nodes. Fails after two minutes. */
-  public void awaitInOrder() {
+  /**
+   * Waits until the cluster is healthy and all running nodes are on the ring.
+   *
+   * @throws IllegalStateException after two minutes, or if all nodes have crashed
+   */
+  public void awaitHealthy() {
     RingoClient client =
         running()
             .findFirst()
@@ -190,22 +195,22 @@ public final class RingoCluster implements AutoCloseable {
     String[] sentence = {"no answer"};
     try {
       Awaitility.await()
-          .atMost(LIMIT)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(200))
           .ignoreExceptions()
           .until(
               () -> {
                 ClusterHealth health =
                     client
-                        .health(ANSWER)
+                        .health(REPLY_TIMEOUT)
                         .toCompletableFuture()
-                        .get(2 * ANSWER.toMillis(), TimeUnit.MILLISECONDS);
-                sentence[0] = health.sentence();
+                        .get(2 * REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                sentence[0] = health.summary();
                 return health.state() == ClusterHealth.State.OK
                     && health.nodes() == running().count();
               });
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("not healthy within " + LIMIT + ": " + sentence[0], e);
+      throw new IllegalStateException("not healthy within " + TIMEOUT + ": " + sentence[0], e);
     }
   }
 

@@ -65,7 +65,7 @@ final class DesignCardTest {
             "ringo.ring.rebalance-delay=100ms",
             "ringo.http.timeout.create=60s",
             "ringo.http.timeout.put=60s");
-    cluster.awaitInOrder();
+    cluster.awaitHealthy();
   }
 
   @Test
@@ -94,7 +94,8 @@ final class DesignCardTest {
     ChunkId chunk = chunk("tree", 0);
     eventually(
         () -> {
-          List<ChunkStatus> replicas = await(cluster.client(0).copiesOf(chunk, TIMEOUT)).copies();
+          List<ChunkStatus> replicas =
+              await(cluster.client(0).replicasOf(chunk, TIMEOUT)).replicas();
           assertThat(replicas).extracting(ChunkStatus::entries).containsExactly(1L, 1L, 1L);
           List<String> tree = entityTree(hostOf(chunk), chunk);
           assertThat(tree).filteredOn(line -> line.contains(ARROW + "replica-")).hasSize(NODES);
@@ -157,8 +158,8 @@ final class DesignCardTest {
         () ->
             assertThat(RawHttp.send(cluster.node(0), "DELETE", member, "").body())
                 .contains("Leaving " + added.address()));
-    added.awaitEnd(TIMEOUT);
-    cluster.awaitInOrder();
+    added.awaitTermination(TIMEOUT);
+    cluster.awaitHealthy();
 
     put(domain(moved), "after");
     eventually(() -> assertThat(hostOf(chunk(moved, 0))).isNotEqualTo(added));
@@ -236,7 +237,8 @@ final class DesignCardTest {
   }
 
   private static List<String> subtree(List<String> tree, String name) {
-    List<String> rest = tree.stream().dropWhile(line -> !line.contains(ARROW + name + " ")).toList();
+    List<String> rest =
+        tree.stream().dropWhile(line -> !line.contains(ARROW + name + " ")).toList();
     Stream<String> descendants =
         rest.stream().skip(1).takeWhile(line -> line.indexOf(ARROW) > rest.get(0).indexOf(ARROW));
     return Stream.concat(rest.stream().limit(1), descendants).toList();

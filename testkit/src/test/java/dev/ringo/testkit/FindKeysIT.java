@@ -6,14 +6,14 @@ import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
-import dev.ringo.client.KeysResult;
-import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
+import dev.ringo.client.PutResult.Stored;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class FindKeysIT {
 
   private static final int KEYS = 2_000;
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
 
   private static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
@@ -46,8 +46,9 @@ final class FindKeysIT {
           cluster
               .client(0)
               .domain("people", Codec.utf8(), Codec.utf8())
-              .withGets(GetOptions.within(PATIENCE));
-      assertThat(join(domain.create(CreateOptions.within(PATIENCE)))).isInstanceOf(Created.class);
+              .withGets(GetOptions.within(AWAIT_TIMEOUT));
+      assertThat(join(domain.create(CreateOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(Created.class);
       List<String> before = IntStream.range(0, KEYS).mapToObj(FindKeysIT::key).toList();
       Source<Pair<String, String>, NotUsed> shuffled =
           Source.range(0, KEYS - 1).map(i -> Pair.create(key(i * 7 % KEYS), "value"));

@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.client.Codec;
-import dev.ringo.http.exchange.Right;
-import dev.ringo.http.exchange.Route;
+import dev.ringo.client.FetchResult.Present;
 import dev.ringo.http.auth.Token;
+import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.exchange.Route;
 import dev.ringo.node.Main;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeOptions;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.client.FetchResult.Present;
 import dev.ringo.testkit.harness.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
  * this test pass; add another one when a format changes.
  *
  * <p>{@code format-1.zip} contains the data directory of a single node that was not shut down, a
- * plain backup, a compressed backup in the legacy encryption format, and three proofs. The node had:
+ * plain backup, a compressed backup in the legacy encryption format, and three proofs. The node
+ * had:
  *
  * <ul>
  *   <li>{@code events}: a domain with five chunks, a blob and an idempotency key
@@ -135,9 +136,9 @@ final class FormatCompatibilityTest {
     assertThat(token.rights())
         .isEqualTo(
             Map.of(
-                Right.READ, List.of("people"),
-                Right.APPEND, List.of("events"),
-                Right.WRITE, List.of("sessions")));
+                Permission.READ, List.of("people"),
+                Permission.APPEND, List.of("events"),
+                Permission.WRITE, List.of("sessions")));
   }
 
   @Test

@@ -35,7 +35,7 @@ final class MemberRemovalIT {
 
   /** Stores a value with a single replica, and returns the number of the node that has it. */
   private static int storeOnce(RingoCluster cluster) {
-    cluster.awaitInOrder();
+    cluster.awaitHealthy();
     LocalNode node = cluster.node(0);
     String created =
         RawHttp.send(node, "POST", "/mon/data/once?create&nrepl=0&timeout=60000", "").body();
@@ -53,7 +53,7 @@ final class MemberRemovalIT {
 
       assertThat(operate(other, leaving.address(), "leave")).startsWith("200");
 
-      leaving.awaitEnd(TIMEOUT);
+      leaving.awaitTermination(TIMEOUT);
       awaitRemoval(other, leaving.address());
       assertThat(RawHttp.get(other, "/mon/data/once/key?single")).isEqualTo("value");
       assertThat(RawHttp.get(other, "/mon/ring/health")).contains("\"missing_nodes\":[]");
@@ -64,12 +64,14 @@ final class MemberRemovalIT {
   void downingTheOnlyReplicaNeedsConfirmation() {
     try (RingoCluster cluster =
         RingoCluster.start(
-            2, "ringo.failure-detection.stable-after=1h", "ringo.failure-detection.detect-process-exit=off")) {
+            2,
+            "ringo.failure-detection.stable-after=1h",
+            "ringo.failure-detection.detect-process-exit=off")) {
       int holder = storeOnce(cluster);
       Address lost = cluster.node(holder).address();
       LocalNode other = cluster.node(1 - holder);
       eventually(() -> assertThat(RawHttp.get(other, "/mon/data")).contains("once"));
-      cluster.cut(holder);
+      cluster.isolate(holder);
       cluster.crash(holder);
 
       eventually(

@@ -8,8 +8,8 @@ import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
-import dev.ringo.client.WriteResult.Written;
 import dev.ringo.client.WriteResult;
+import dev.ringo.client.WriteResult.Written;
 import dev.ringo.testkit.harness.LiveHeap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,10 +35,10 @@ final class OverwritesIT {
   private static final long LIVE_BYTES = (long) KEYS * (key(0).length + VALUE_SIZE);
 
   /**
-   * Three times the live data, and the overhead of a partition's copy: its last batches, which are
-   * compacted at 1 MiB, in memory and in files; ids; and a file that is not worth compacting.
+   * Three times the live data, and the overhead of a partition's replica: its last batches, which
+   * are compacted at 1 MiB, in memory and in files; ids; and a file that is not worth compacting.
    */
-  private static final long MOST_BYTES = 3 * LIVE_BYTES + 4 * 1024 * 1024;
+  private static final long MAX_BYTES = 3 * LIVE_BYTES + 4 * 1024 * 1024;
 
   @Test
   void aTableTakesWhatItsLiveDataTakeHoweverOftenTheyAreOverwritten() throws IOException {
@@ -46,21 +46,21 @@ final class OverwritesIT {
       RingoClient client = cluster.client(0);
       Table<byte[], byte[]> table = create(client);
       overwrite(table, 0);
-      cluster.awaitInOrder();
+      cluster.awaitHealthy();
       cluster.crash(2);
       long pid = ProcessHandle.current().pid();
       long before = LiveHeap.bytes(pid);
 
       IntStream.rangeClosed(1, ROUNDS).forEach(round -> overwrite(table, round));
 
-      assertThat((LiveHeap.bytes(pid) - before) / 2).as("heap").isLessThanOrEqualTo(MOST_BYTES);
+      assertThat((LiveHeap.bytes(pid) - before) / 2).as("heap").isLessThanOrEqualTo(MAX_BYTES);
       for (int node = 0; node < 2; node++) {
-        assertThat(bytesOnDisk(cluster.node(node))).as("disk").isLessThanOrEqualTo(MOST_BYTES);
+        assertThat(bytesOnDisk(cluster.node(node))).as("disk").isLessThanOrEqualTo(MAX_BYTES);
       }
       // Without compaction, the node keeps in its files all that the others send it.
       cluster.restart(2, "ringo.table.compaction-threshold=1GiB");
-      cluster.awaitInOrder();
-      assertThat(bytesOnDisk(cluster.node(2))).as("sent").isBetween(LIVE_BYTES, MOST_BYTES);
+      cluster.awaitHealthy();
+      assertThat(bytesOnDisk(cluster.node(2))).as("sent").isBetween(LIVE_BYTES, MAX_BYTES);
       for (int key = 0; key < KEYS; key++) {
         assertThat(table.fetch(key(key)).toCompletableFuture().join())
             .isInstanceOfSatisfying(

@@ -14,7 +14,7 @@ import java.io.PrintStream;
 final class PackagesTest {
 
   @ArchTest
-  static final ArchRule noneDependsOnItselfInACircle =
+  static final ArchRule packagesHaveNoCycles =
       slices().matching("dev.ringo.(**)").should().beFreeOfCycles();
 
   /** Several processes share the output of {@code start-nodes}, and printf writes word by word. */

@@ -2,14 +2,14 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.client.Codec;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.client.GetOptions;
 import dev.ringo.testkit.harness.ApplicationMember;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -21,34 +21,34 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 final class PartialPartitionIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
 
   private static <T> T await(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(6, TimeUnit.MINUTES);
   }
 
   @Test
-  void onlyTheStoreThatIsCutFromTheOthersIsLost() throws Exception {
+  void onlyTheStoreThatIsIsolatedFromTheOthersIsLost() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(3);
         ApplicationMember application = ApplicationMember.join(cluster.joining())) {
-      assertThat(await(application.client().awaitNodes(PATIENCE))).isTrue();
+      assertThat(await(application.client().awaitNodes(AWAIT_TIMEOUT))).isTrue();
       Domain<String, String> archive =
           application
               .client()
               .domain("archive", Codec.utf8(), Codec.utf8())
-              .withPuts(PutOptions.within(PATIENCE))
-              .withGets(GetOptions.within(PATIENCE));
+              .withPuts(PutOptions.within(AWAIT_TIMEOUT))
+              .withGets(GetOptions.within(AWAIT_TIMEOUT));
       int owner = cluster.indexOf(((Created) await(archive.create())).owner().id());
       assertThat(await(archive.put("k", "before"))).isInstanceOf(Stored.class);
 
-      cluster.cut(owner);
-      assertThat(cluster.node(owner).awaitEnd(PATIENCE)).isEqualTo(ExitCode.DOWNED);
+      cluster.isolate(owner);
+      assertThat(cluster.node(owner).awaitTermination(AWAIT_TIMEOUT)).isEqualTo(ExitCode.DOWNED);
       assertThat(await(archive.put("k", "after"))).isInstanceOf(Stored.class);
       assertThat(((Found<String>) await(archive.get("k"))).values())
           .containsExactly("before", "after");
       cluster.heal();
       cluster.restart(owner);
-      cluster.awaitInOrder();
+      cluster.awaitHealthy();
       assertThat(((Found<String>) await(archive.get("k"))).values())
           .containsExactly("before", "after");
     }

@@ -11,8 +11,8 @@ import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.PutResult;
+import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.testkit.harness.ApplicationMember;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@link RingoCluster}, which applications use in their tests. */
+/** The guarantees of {@link RingoCluster}, which applications use in their tests. */
 @Tag("system")
 final class RingoClusterIT {
 
@@ -54,7 +54,7 @@ final class RingoClusterIT {
       assertThat(await(other.put("k", "after"))).isInstanceOf(Stored.class);
       cluster.restart(owner);
       assertThat(cluster.node(owner).id()).isEqualTo(created.owner().id());
-      cluster.awaitInOrder();
+      cluster.awaitHealthy();
       assertThat(((Found<String>) await(archive(cluster.client(owner)).get("k"))).values())
           .containsExactly("before", "after");
 
@@ -65,7 +65,7 @@ final class RingoClusterIT {
   }
 
   @Test
-  void anApplicationJoinsWithoutCopies() throws Exception {
+  void anApplicationJoinsWithoutReplicas() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(1, "ringo.domain.replicas=1")) {
       assertThat(await(archive(cluster.client(0)).create())).isInstanceOf(Created.class);
       try (ApplicationMember application = ApplicationMember.join(cluster.joining())) {
@@ -102,7 +102,7 @@ final class RingoClusterIT {
   }
 
   @Test
-  void onDiskAllNodesMayCrashAndLongValuesAreReadThroughHandlesToo() throws Exception {
+  void onDiskAllNodesMayCrashAndBlobsAreReadThroughHandlesToo() throws Exception {
     Path directory;
     String text = "x".repeat(700_000);
     try (RingoCluster cluster = RingoCluster.startOnDisk(2, "ringo.domain.replicas=2")) {

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Codec;
-import dev.ringo.client.GetOptions;
-import dev.ringo.ring.DomainName;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.NotUpdated;
 import dev.ringo.client.UpdateResult.Updated;
+import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ final class TableSumIT {
 
   private static final int AFTER = 50;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final DomainName TABLE = DomainName.of("sums");
   private static final String KEY = "k";
 
@@ -44,8 +44,8 @@ final class TableSumIT {
     return cluster
         .client(node)
         .table(TABLE, Codec.utf8(), Codec.json(Integer.class))
-        .withWriteTimeout(PATIENCE)
-        .withGets(GetOptions.within(PATIENCE));
+        .withWriteTimeout(AWAIT_TIMEOUT)
+        .withGets(GetOptions.within(AWAIT_TIMEOUT));
   }
 
   private static <T> T await(CompletionStage<T> stage) throws Exception {
@@ -64,16 +64,16 @@ final class TableSumIT {
   private static int ownerOf(RingoCluster cluster) {
     ChunkStatus owner =
         Awaitility.await("an owner that is not moving")
-            .atMost(PATIENCE)
-            .until(() -> ownersCopy(cluster), Optional::isPresent)
+            .atMost(AWAIT_TIMEOUT)
+            .until(() -> ownersReplica(cluster), Optional::isPresent)
             .orElseThrow();
     return cluster.indexOf(owner.node().id());
   }
 
   /** Reads the key first, as an owner stops when there are no requests. */
-  private static Optional<ChunkStatus> ownersCopy(RingoCluster cluster) throws Exception {
+  private static Optional<ChunkStatus> ownersReplica(RingoCluster cluster) throws Exception {
     await(sums(cluster, 0).fetch(KEY));
-    return await(cluster.client(0).copiesOf(TABLE, PATIENCE)).stream()
+    return await(cluster.client(0).replicasOf(TABLE, AWAIT_TIMEOUT)).stream()
         .filter(ChunkStatus::owner)
         .findFirst();
   }
@@ -85,12 +85,12 @@ final class TableSumIT {
   @Test
   void eachUpdateCountsOnce() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(NODES)) {
-      TableOptions options = TableOptions.within(PATIENCE).withPartitions(1);
+      TableOptions options = TableOptions.within(AWAIT_TIMEOUT).withPartitions(1);
       assertThat(await(cluster.client(0).table(TABLE).create(options)))
           .isInstanceOf(TableCreated.class);
       List<CompletableFuture<UpdateResult<Integer>>> all = new ArrayList<>();
       for (int round = 0; round < ROUNDS; round++) {
-        cluster.awaitInOrder();
+        cluster.awaitHealthy();
         int owner = ownerOf(cluster);
         List<CompletableFuture<UpdateResult<Integer>>> answered = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
@@ -101,7 +101,7 @@ final class TableSumIT {
           }
         }
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .pollInterval(Duration.ofMillis(5))
             .until(() -> answered.stream().anyMatch(TableSumIT::isDone));
         cluster.crash(owner);

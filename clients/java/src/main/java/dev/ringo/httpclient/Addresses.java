@@ -31,7 +31,7 @@ final class Addresses {
         return of(uri.getScheme(), uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());
       }
     } catch (IllegalArgumentException malformed) {
-      // The message below says what is right.
+      // Reported below.
     }
     throw new IllegalArgumentException(
         "'" + address + "' is not a valid node address: use HOST:15000 or https://HOST:15000");
@@ -67,7 +67,7 @@ final class Addresses {
     return Stream.of(List.of(current), found, given).flatMap(List::stream).distinct().toList();
   }
 
-  /** Trusts the authorities in a file only. */
+  /** Trusts only the certificate authorities in a file. */
   static SSLContext trusting(Path file) {
     try (InputStream content = Files.newInputStream(file)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Puts of many values, some hundred with each request. */
+/** Bulk puts, with a few hundred values per request. */
 final class Batches {
 
-  private static final int MOST_ITEMS = 500;
-  private static final int MOST_BYTES = 1024 * 1024;
+  private static final int MAX_ITEMS = 500;
+  private static final int MAX_BYTES = 1024 * 1024;
 
   /** The type of items that have their own idempotency keys. */
   private static final String LINES = "application/x-ndjson";
@@ -40,21 +40,21 @@ final class Batches {
 
   private final Gateways gateways;
   private final GatewayRequest request;
-  private final Duration limit;
+  private final Duration timeout;
   private final List<PutResult> results = new ArrayList<>();
   private final List<Item> batch = new ArrayList<>();
   private int size;
   private String type = "application/octet-stream";
 
   /** The idempotency key of the batch. */
-  private String once = "";
+  private String batchKey = "";
 
-  /** The last answers to the batch, up to an item that cannot be read. */
+  /** The last replies to the batch, up to an item that cannot be read. */
   private List<PutResult> answers = new ArrayList<>();
 
-  Batches(Gateways gateways, String path, Duration limit) {
+  Batches(Gateways gateways, String path, Duration timeout) {
     this.gateways = gateways;
-    this.limit = limit;
+    this.timeout = timeout;
     request = GatewayRequest.of("POST", path).with("batch", "");
   }
 
@@ -78,7 +78,7 @@ final class Batches {
   }
 
   private void add(Item item) {
-    if (batch.size() == MOST_ITEMS || size + item.bytes().length > MOST_BYTES) {
+    if (batch.size() == MAX_ITEMS || size + item.bytes().length > MAX_BYTES) {
       send();
     }
     batch.add(item);
@@ -93,18 +93,18 @@ final class Batches {
   /** Sends the batch. An item that cannot be read ends it, and the rest is a new batch. */
   private void send() {
     while (!batch.isEmpty()) {
-      boolean isSure;
+      boolean isDefinite;
       answers = new ArrayList<>();
-      once = UUID.randomUUID().toString();
+      batchKey = UUID.randomUUID().toString();
       try {
-        isSure = gateways.call(filled(), limit, this::readAnswers);
+        isDefinite = gateways.call(buildRequest(), timeout, this::readAnswers);
       } catch (ReadException failed) {
-        isSure = failed.isSurelyNotDone;
+        isDefinite = failed.hadNoEffect;
         if (answers.isEmpty()) {
           answers.addAll(Collections.nCopies(batch.size(), new NotStored(failed.failure())));
         }
       }
-      if (!isSure
+      if (!isDefinite
           && answers.get(answers.size() - 1) instanceof NotStored last
           && BROKEN_BODY.contains(last.failure().code())) {
         // Another attempt may have got further, so a new batch could store the rest twice.
@@ -113,7 +113,7 @@ final class Batches {
       for (int item = 0; item < answers.size(); item++) {
         // Another attempt may have stored what the last one could not.
         results.add(
-            answers.get(item) instanceof NotStored not && !isSure
+            answers.get(item) instanceof NotStored not && !isDefinite
                 ? new Unknown(not.failure(), keyOf(item))
                 : answers.get(item));
       }
@@ -122,26 +122,26 @@ final class Batches {
     size = 0;
   }
 
-  private GatewayRequest filled() {
+  private GatewayRequest buildRequest() {
     ByteArrayOutputStream body = new ByteArrayOutputStream(size);
     batch.forEach(item -> body.writeBytes(item.bytes()));
     return request
         .withHeader("Content-Type", type)
-        .withHeader("Idempotency-Key", once)
+        .withHeader("Idempotency-Key", batchKey)
         .withBody(RequestBody.of(body.toByteArray()));
   }
 
   private String keyOf(int item) {
-    return batch.get(item).ownKey().orElse(once + "/" + item);
+    return batch.get(item).ownKey().orElse(batchKey + "/" + item);
   }
 
   /**
-   * Reads the answers, and fails if an item may be stored by another attempt. Returns whether
-   * earlier attempts surely did nothing.
+   * Reads the replies, and fails if an item may be stored by another attempt. Returns whether
+   * earlier attempts definitely had no effect.
    */
   private boolean readAnswers(GatewayResponse reply) throws IOException {
     List<PutResult> found = new ArrayList<>();
-    ReadException passing = null;
+    ReadException retryable = null;
     boolean isAtFailure = false;
     byte[] text = reply.readUntil('\n');
     while (text.length > 0 && Json.parse(text) instanceof List<?> answer) {
@@ -149,10 +149,10 @@ final class Batches {
       if (isAtFailure) {
         ReadException failed = ReadException.of(reply.status, reply.headers, text);
         found.add(
-            failed.isSurelyNotDone
+            failed.hadNoEffect
                 ? new NotStored(failed.failure())
                 : new Unknown(failed.failure(), keyOf(found.size())));
-        passing = failed.failure().isPassing() ? failed : passing;
+        retryable = failed.failure().isRetryable() ? failed : retryable;
       } else {
         found.add(new Stored((String) answer.get(3)));
       }
@@ -160,11 +160,11 @@ final class Batches {
     }
     reply.readAllBytes();
     if (text.length == 0 || (found.size() < batch.size() && !isAtFailure)) {
-      throw ReadException.cutOff();
+      throw ReadException.truncated();
     }
     answers = found;
-    if (passing != null) {
-      throw passing;
+    if (retryable != null) {
+      throw retryable;
     }
     return reply.isSurelyFirst;
   }

@@ -8,8 +8,8 @@ public sealed interface DeleteResult {
   record NotDeleted(Failure failure) implements DeleteResult {}
 
   /**
-   * The domain or table may be deleted, now or later, or not. Look whether it exists before you
-   * delete it again: others may have created it anew.
+   * The outcome is unknown: the domain or table may have been deleted, or may be deleted later.
+   * Check whether it exists before retrying, since another client may have recreated it.
    */
   record UnknownDeletion(Failure failure) implements DeleteResult {}
 }

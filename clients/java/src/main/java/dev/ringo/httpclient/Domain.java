@@ -22,14 +22,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A named set of keys and values, to which values are only added. */
+/** A named, append-only collection of keys and values. */
 public final class Domain<K, V> {
 
-  private static final long BYTES_A_SECOND = 512 * 1024;
+  private static final long MIN_BYTES_PER_SECOND = 512 * 1024;
   private static final Duration UNKNOWN_LENGTH = Duration.ofMinutes(1);
 
-  /** The gateway sends a sign of life every few seconds while there is nothing new. */
-  static final Duration SILENCE = Duration.ofSeconds(15);
+  /** The gateway sends a heartbeat every few seconds while idle. */
+  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
 
   /** A time after that of all entries, in seconds since 1970. */
   private static final String AFTER_ALL = "4294967295";
@@ -43,7 +43,7 @@ public final class Domain<K, V> {
   /** Parameters of all reads of values. */
   private final Map<String, String> reads;
 
-  /** An entry of a domain. {@code next} is the place behind it, to go on from later. */
+  /** An entry of a domain. {@code next} is the cursor from which to resume after it. */
   public record Entry<K, V>(K key, V value, String id, Instant time, String next) {}
 
   /** A value to put, with its key. */
@@ -79,9 +79,10 @@ public final class Domain<K, V> {
   }
 
   /**
-   * Returns the domain as its nearest copy has it: quicker, but the newest values may be missing.
+   * Returns a view that reads from the nearest replica. It is faster, but may miss the newest
+   * values.
    */
-  public Domain<K, V> fromAnyCopy() {
+  public Domain<K, V> fromAnyReplica() {
     return withReads("read", "any");
   }
 
@@ -114,7 +115,10 @@ public final class Domain<K, V> {
    * @param replicas the total number of replicas, 1 to 100
    */
   public CreateResult create(int replicas) {
-    return create(GatewayRequest.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
+    return create(
+        GatewayRequest.of("POST", path)
+            .with("create", "")
+            .with("replicas", Integer.toString(replicas)));
   }
 
   private CreateResult create(GatewayRequest request) {
@@ -128,17 +132,18 @@ public final class Domain<K, V> {
     }
   }
 
-  /** Deletes the domain with all of its values, for good. */
+  /** Permanently deletes the domain and all of its values. */
   public DeleteResult delete() {
     return delete(gateways, path, settings.writeTimeout());
   }
 
-  static DeleteResult delete(Gateways gateways, String path, Duration limit) {
+  static DeleteResult delete(Gateways gateways, String path, Duration timeout) {
     try {
-      gateways.call(GatewayRequest.of("DELETE", path).once(), limit, GatewayResponse::readAllBytes);
+      gateways.call(
+          GatewayRequest.of("DELETE", path).once(), timeout, GatewayResponse::readAllBytes);
       return new Deleted();
     } catch (ReadException failed) {
-      return failed.isSurelyNotDone
+      return failed.hadNoEffect
           ? new NotDeleted(failed.failure())
           : new UnknownDeletion(failed.failure());
     }
@@ -170,7 +175,7 @@ public final class Domain<K, V> {
   }
 
   private static Duration uploadTime(long length) {
-    return length < 0 ? UNKNOWN_LENGTH : Duration.ofSeconds(length / BYTES_A_SECOND);
+    return length < 0 ? UNKNOWN_LENGTH : Duration.ofSeconds(length / MIN_BYTES_PER_SECOND);
   }
 
   private PutResult putBody(K key, RequestBody body, String idempotencyKey) {
@@ -187,13 +192,13 @@ public final class Domain<K, V> {
     try {
       return new Stored((String) acknowledged(request, more).get(3));
     } catch (ReadException failed) {
-      return failed.isSurelyNotDone
+      return failed.hadNoEffect
           ? new NotStored(failed.failure())
           : new Unknown(failed.failure(), idempotencyKey);
     }
   }
 
-  /** Adds many values of up to 1 MiB, quickly. The results come in the order of the items. */
+  /** Adds many values of up to 1 MiB each in batches. Results are in the order of the items. */
   public List<PutResult> putAll(List<Item<K, V>> items) {
     Batches batches = new Batches(gateways, path, settings.writeTimeout());
     for (Item<K, V> item : items) {
@@ -237,7 +242,7 @@ public final class Domain<K, V> {
     try {
       return new ValueListDecoder(reply).readAll().stream().map(values::decode).toList();
     } catch (EOFException e) {
-      throw ReadException.cutOff();
+      throw ReadException.truncated();
     }
   }
 
@@ -252,12 +257,12 @@ public final class Domain<K, V> {
   }
 
   interface ValueCall<V> {
-    ValueResult<V> make() throws ReadException;
+    ValueResult<V> call() throws ReadException;
   }
 
   static <V> ValueResult<V> valueOf(ValueCall<V> call) {
     try {
-      return call.make();
+      return call.call();
     } catch (ReadException failed) {
       return failed.failure().code().equals("no-such-key")
           ? new ValueResult.Missing<>()
@@ -266,8 +271,7 @@ public final class Domain<K, V> {
   }
 
   /**
-   * Reads the first value of a key as it comes, for large values. A lost connection goes on where
-   * it was.
+   * Streams the first value of a key, for large values. The stream resumes after a lost connection.
    */
   public InputStream open(K key) throws ReadException {
     return new ValueStream(gateways, read(pathOf(key)).with("single", ""), settings);
@@ -292,10 +296,12 @@ public final class Domain<K, V> {
   static <K> Stream<K> keys(
       Gateways gateways, Settings settings, String path, String prefix, String after, Codec<K> keys)
       throws ReadException {
-    GatewayRequest request = GatewayRequest.of("GET", path).with("keys", "").withQuoted("prefix=" + prefix);
-    Duration limit = settings.readTimeout();
-    Listing.Place place = line -> "after=" + line.get("path");
-    return Listing.open(gateways, request, after, limit, limit, place, line -> keyOf(line, keys));
+    GatewayRequest request =
+        GatewayRequest.of("GET", path).with("keys", "").withQuoted("prefix=" + prefix);
+    Duration timeout = settings.readTimeout();
+    Listing.Cursor cursor = line -> "after=" + line.get("path");
+    return Listing.open(
+        gateways, request, after, timeout, timeout, cursor, line -> keyOf(line, keys));
   }
 
   static <K> K keyOf(Map<?, ?> line, Codec<K> keys) {
@@ -307,15 +313,15 @@ public final class Domain<K, V> {
     return entries("0:1");
   }
 
-  /** The entries from a place on, which is the {@code next} of another entry. */
+  /** Returns the entries from a cursor, which is the {@code next} of another entry. */
   public Stream<Entry<K, V>> entries(String from) throws ReadException {
     return entries(from, read(path), settings.readTimeout());
   }
 
   /**
-   * The place behind the newest entry, to go on from later.
+   * Returns the cursor after the newest entry.
    *
-   * @param from a place before it: the nearer, the less there is to look through
+   * @param from an earlier cursor; the closer it is, the less is scanned
    */
   public String end(String from) throws ReadException {
     GatewayRequest request =
@@ -331,7 +337,7 @@ public final class Domain<K, V> {
             byte[] text = reply.readUntil('\n');
             Map<?, ?> line = text.length == 0 ? Map.of() : Json.object(text);
             if (line.isEmpty()) {
-              throw ReadException.cutOff();
+              throw ReadException.truncated();
             } else if (Boolean.FALSE.equals(line.get("end"))) {
               throw ReadException.of(reply.status, reply.headers, text);
             } else if (line.containsKey("end")) {
@@ -342,19 +348,21 @@ public final class Domain<K, V> {
         });
   }
 
-  /** The entries from a place on, and new ones as they come, until you close the stream. */
+  /**
+   * Streams the entries from a cursor, then new ones as they arrive, until the stream is closed.
+   */
   public Stream<Entry<K, V>> follow(String from) throws ReadException {
-    return entries(from, read(path).with("follow", ""), SILENCE);
+    return entries(from, read(path).with("follow", ""), IDLE_TIMEOUT);
   }
 
-  private Stream<Entry<K, V>> entries(String from, GatewayRequest request, Duration pause)
+  private Stream<Entry<K, V>> entries(String from, GatewayRequest request, Duration idleTimeout)
       throws ReadException {
     return Listing.open(
             gateways,
             request.withHeader("Accept", "application/x-ndjson"),
             "from=" + from,
             settings.readTimeout(),
-            pause,
+            idleTimeout,
             line -> "from=" + line.get("next"),
             line -> line)
         .filter(line -> line.containsKey("path"))
@@ -376,7 +384,7 @@ public final class Domain<K, V> {
     return path + "/" + GatewayRequest.segment(keys.encode(key));
   }
 
-  /** The answer to a write, {@code ["ok", …]}. */
+  /** The reply to a write, {@code ["ok", …]}. */
   private List<?> acknowledged(GatewayRequest request, Duration more) throws ReadException {
     return gateways.call(
         request,

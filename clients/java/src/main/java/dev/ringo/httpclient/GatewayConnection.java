@@ -52,7 +52,8 @@ final class GatewayConnection implements AutoCloseable {
   /** The TCP socket. Unlike a TLS socket, it can be closed while a write is blocked. */
   private final Socket socket;
 
-  private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(CONFIG, null, UTF_8.newEncoder());
+  private final DefaultBHttpClientConnection http =
+      new DefaultBHttpClientConnection(CONFIG, null, UTF_8.newEncoder());
   private volatile boolean timedOut;
   private boolean keepAlive;
 

@@ -86,7 +86,7 @@ public record GatewayRequest(
     return new GatewayRequest(method, target, headers, body, false);
   }
 
-  /** A name or key as it stands in a path. */
+  /** Encodes a name or key as a path segment. */
   static String segment(byte[] name) {
     if (name.length == 0) {
       throw new IllegalArgumentException("A name or key must not be empty");

@@ -156,7 +156,7 @@ public final class GatewayResponse extends InputStream {
         case INTERRUPTED ->
             new ReadException("interrupted", "Reading the response was interrupted", false);
         case TIMEOUT -> new ReadException("timeout", "Timed out reading the response", false);
-        default -> ReadException.cutOff();
+        default -> ReadException.truncated();
       };
     } finally {
       reading.unlock();

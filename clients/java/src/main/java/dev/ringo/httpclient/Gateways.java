@@ -13,64 +13,68 @@ import java.util.concurrent.atomic.AtomicReference;
 /** The nodes of a cluster: sends each request to one of them, and to the next if it fails. */
 final class Gateways {
 
-  private static final Duration DISCOVERY_PAUSE = Duration.ofMinutes(1);
-  private static final Duration DISCOVERY_LIMIT = Duration.ofSeconds(5);
-  private static final Duration LONGEST_GATEWAY_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration DISCOVERY_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MAX_GATEWAY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final long FIRST_PAUSE = 50;
-  private static final long LONGEST_PAUSE = 1000;
+  private static final long MIN_BACKOFF_MILLIS = 50;
+  private static final long MAX_BACKOFF_MILLIS = 1000;
 
   private final GatewayTransport transport;
   private final Settings settings;
-  private final List<URI> given;
+  private final List<URI> seeds;
   private final GatewaySelector selector;
   private final AtomicReference<Instant> nextDiscovery = new AtomicReference<>(Instant.MIN);
 
-  /** Reads what is wanted of a reply. A failure may lead to another attempt. */
-  interface Reading<T> {
+  /** Parses a response. A failure may cause a retry. */
+  interface ResponseParser<T> {
     T of(GatewayResponse reply) throws IOException;
   }
 
   Gateways(Settings settings) {
     this.settings = settings;
-    // Whoever names an authority expects that the token is encrypted.
+    // A caller that configures a CA expects the token to be encrypted.
     String scheme = settings.authority().isPresent() ? "https" : "http";
-    given = settings.addresses().stream().map(address -> Addresses.of(address, scheme)).toList();
-    selector = new GatewaySelector(given);
-    transport = new GatewayTransport(settings.authority().map(Addresses::trusting), CONNECT_TIMEOUT);
+    seeds = settings.addresses().stream().map(address -> Addresses.of(address, scheme)).toList();
+    selector = new GatewaySelector(seeds);
+    transport =
+        new GatewayTransport(settings.authority().map(Addresses::trusting), CONNECT_TIMEOUT);
   }
 
-  /** Makes attempts until one succeeds, fails for good, or the time is up. */
-  <T> T call(GatewayRequest request, Duration limit, Reading<T> reading) throws ReadException {
-    long end = System.nanoTime() + limit.toNanos();
-    boolean isSurelyNotDone = true;
-    for (long pause = FIRST_PAUSE; ; pause = Math.min(LONGEST_PAUSE, 2 * pause)) {
-      long left = Math.max(1, (end - System.nanoTime()) / 1_000_000);
-      // A node that is silent must not use up the time of the others.
+  /** Retries until an attempt succeeds, fails permanently, or the timeout expires. */
+  <T> T call(GatewayRequest request, Duration timeout, ResponseParser<T> parser)
+      throws ReadException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    boolean hadNoEffect = true;
+    for (long backoff = MIN_BACKOFF_MILLIS; ; backoff = Math.min(MAX_BACKOFF_MILLIS, 2 * backoff)) {
+      long left = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
+      // An unresponsive node must not use up the whole timeout.
       boolean hasOthers = selector.hasAlternatives() && request.canRepeat();
       URI address = selector.current();
       try {
         Duration part = Duration.ofMillis(hasOthers ? (left + 1) / 2 : left);
-        GatewayResponse reply = open(address, request, part, end);
-        reply.isSurelyFirst = isSurelyNotDone;
-        T found = read(reply, reading);
+        GatewayResponse reply = open(address, request, part, deadline);
+        reply.isSurelyFirst = hadNoEffect;
+        T found = read(reply, parser);
         discover(address);
         return found;
       } catch (ReadException failed) {
-        isSurelyNotDone &= failed.isSurelyNotDone;
+        hadNoEffect &= failed.hadNoEffect;
         boolean isRedirect = selector.follow(failed.redirect);
-        if (!isRedirect && failed.isOfNode()) {
-          // The next call has to go on elsewhere, too, if this call cannot be repeated.
+        if (!isRedirect && failed.shouldFailOver()) {
+          // Fail over even if this call cannot be retried, for the sake of the next call.
           selector.reportFailure(address);
         }
         long wait =
             Math.max(
                 failed.retryAfter.toMillis(),
-                ThreadLocalRandom.current().nextLong(pause / 2, pause));
-        boolean canRepeat = request.canRepeat() || failed.isSurelyNotDone;
-        left = (end - System.nanoTime()) / 1_000_000;
-        if (!(isRedirect || failed.failure().isPassing()) || !canRepeat || wait + pause >= left) {
-          throw isSurelyNotDone == failed.isSurelyNotDone ? failed : failed.afterUnknown();
+                ThreadLocalRandom.current().nextLong(backoff / 2, backoff));
+        boolean canRetry = request.canRepeat() || failed.hadNoEffect;
+        left = (deadline - System.nanoTime()) / 1_000_000;
+        if (!(isRedirect || failed.failure().isRetryable())
+            || !canRetry
+            || wait + backoff >= left) {
+          throw hadNoEffect == failed.hadNoEffect ? failed : failed.afterUnknown();
         }
         sleep(wait);
       } catch (IOException unreadable) {
@@ -82,9 +86,9 @@ final class Gateways {
   /**
    * Reads a reply, and closes it if it is not read to its end, as its connection would stay open.
    */
-  private static <T> T read(GatewayResponse reply, Reading<T> reading) throws IOException {
+  private static <T> T read(GatewayResponse reply, ResponseParser<T> parser) throws IOException {
     try {
-      return reading.of(reply);
+      return parser.of(reply);
     } catch (IOException | RuntimeException failed) {
       reply.close();
       throw failed;
@@ -94,12 +98,13 @@ final class Gateways {
   /**
    * Sends a request.
    *
-   * @param limit for the head of the reply, and for each of its parts
-   * @param end of the time for the whole reply, in nanoseconds
+   * @param timeout timeout for the response headers and for each part of the body
+   * @param deadline deadline for the whole response, in nanoseconds
    */
-  private GatewayResponse open(URI address, GatewayRequest request, Duration limit, long end) throws IOException {
+  private GatewayResponse open(URI address, GatewayRequest request, Duration timeout, long deadline)
+      throws IOException {
     // The gateway answers before the client gives up.
-    long ofGateway = Math.min(limit.toMillis() * 9 / 10 + 1, LONGEST_GATEWAY_TIMEOUT.toMillis());
+    long ofGateway = Math.min(timeout.toMillis() * 9 / 10 + 1, MAX_GATEWAY_TIMEOUT.toMillis());
     GatewayRequest timed = request.with("timeout", Long.toString(ofGateway));
     GatewayRequest authorized =
         settings
@@ -109,7 +114,8 @@ final class Gateways {
             .map(timed::withToken)
             .orElse(timed);
     GatewayResponse reply =
-        send(address, authorized, limit).within(new TimeBudget(limit, OptionalLong.of(end)));
+        send(address, authorized, timeout)
+            .within(new TimeBudget(timeout, OptionalLong.of(deadline)));
     int status = reply.status;
     if (status >= 300 && status < 400) {
       reply.close();
@@ -185,27 +191,29 @@ final class Gateways {
     return failed;
   }
 
-  /** Learns the other nodes, if they are reached as this node is: by their names, at one port. */
+  /**
+   * Discovers the other nodes, if they are addressed like this one: by host name, on the same port.
+   */
   private void discover(URI address) {
     Instant now = Instant.now();
     Instant next = nextDiscovery.get();
-    if (now.isBefore(next) || !nextDiscovery.compareAndSet(next, now.plus(DISCOVERY_PAUSE))) {
+    if (now.isBefore(next) || !nextDiscovery.compareAndSet(next, now.plus(DISCOVERY_INTERVAL))) {
       return;
     }
     ForkJoinPool.commonPool()
         .execute(
             () -> {
               try {
-                long end = System.nanoTime() + DISCOVERY_LIMIT.toNanos();
+                long deadline = System.nanoTime() + DISCOVERY_TIMEOUT.toNanos();
                 GatewayRequest request = GatewayRequest.of("GET", "/mon/ring/nodes");
-                GatewayResponse reply = open(address, request, DISCOVERY_LIMIT, end);
+                GatewayResponse reply = open(address, request, DISCOVERY_TIMEOUT, deadline);
                 List<URI> found =
                     Addresses.ofNodes(address, (List<?>) Json.parse(reply.readAllBytes()));
                 if (!found.isEmpty()) {
-                  selector.update(found, given);
+                  selector.update(found, seeds);
                 }
               } catch (IOException failed) {
-                // The addresses that are known still serve. The next attempt is made in a minute.
+                // Keep using the known addresses, and retry in a minute.
               }
             });
   }

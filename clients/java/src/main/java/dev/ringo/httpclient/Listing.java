@@ -16,68 +16,69 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** A list or watch as a stream of its items, which goes on where it was after a lost connection. */
+/** A listing or watch as a stream of items, which resumes after a lost connection. */
 final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
 
-  /** The parameter with which a request goes on after an item. */
-  interface Place extends Function<Map<?, ?>, String> {}
+  /** The query parameter that resumes a request after an item. */
+  interface Cursor extends Function<Map<?, ?>, String> {}
 
-  /** Milliseconds before a list that was cut off goes on. */
-  private static final long RESUME_PAUSE = 200;
+  /** Delay before a truncated listing is resumed, in milliseconds. */
+  private static final long RESUME_DELAY_MILLIS = 200;
 
   private final Gateways gateways;
   private final GatewayRequest request;
-  private final Duration limit;
-  private final Duration pause;
-  private final Place place;
+  private final Duration timeout;
+  private final Duration idleTimeout;
+  private final Cursor cursor;
   private final boolean isWatch;
   private String next;
   private GatewayResponse reply;
 
-  /** The time of the first failure since the last item or sign of life. */
+  /** The time of the first failure since the last item or heartbeat. */
   private OptionalLong failingSince = OptionalLong.empty();
 
   private Listing(
       Gateways gateways,
       GatewayRequest request,
       String next,
-      Duration limit,
-      Duration pause,
-      Place place) {
+      Duration timeout,
+      Duration idleTimeout,
+      Cursor cursor) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
     this.gateways = gateways;
     this.request = request;
     this.next = next;
-    this.limit = limit;
-    this.pause = pause;
-    this.place = place;
+    this.timeout = timeout;
+    this.idleTimeout = idleTimeout;
+    this.cursor = cursor;
     isWatch = request.headers().containsValue("text/event-stream");
   }
 
   /**
-   * Opens a list, so that its first failure is told at once.
+   * Opens a listing eagerly, so that a failure to connect is reported immediately.
    *
-   * @param next the parameter with which it begins, or empty
-   * @param pause until its next item
-   * @param place is null if the list cannot go on
+   * @param next the initial cursor parameter, or empty
+   * @param idleTimeout the maximum wait for the next item
+   * @param cursor null if the listing cannot be resumed
    */
   static <T> Stream<T> open(
       Gateways gateways,
       GatewayRequest request,
       String next,
-      Duration limit,
-      Duration pause,
-      Place place,
+      Duration timeout,
+      Duration idleTimeout,
+      Cursor cursor,
       Function<Map<?, ?>, T> item)
       throws ReadException {
-    Listing listing = new Listing(gateways, request, next, limit, pause, place);
+    Listing listing = new Listing(gateways, request, next, timeout, idleTimeout, cursor);
     listing.connect();
     return StreamSupport.stream(listing, false).onClose(() -> listing.reply.close()).map(item);
   }
 
   private void connect() throws ReadException {
     UnaryOperator<GatewayRequest> from = given -> next.isEmpty() ? given : given.withQuoted(next);
-    reply = gateways.call(from.apply(request), limit, opened -> opened.withIdleTimeout(pause));
+    reply =
+        gateways.call(from.apply(request), timeout, opened -> opened.withIdleTimeout(idleTimeout));
   }
 
   @Override
@@ -102,19 +103,19 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
       try {
         Map<?, ?> item = isWatch ? event() : line();
         failingSince = OptionalLong.empty();
-        if (place != null && !item.isEmpty()) {
-          next = place.apply(item);
+        if (cursor != null && !item.isEmpty()) {
+          next = cursor.apply(item);
         }
         return item;
       } catch (ReadException failed) {
         reply.close();
         long now = System.nanoTime();
         failingSince = OptionalLong.of(failingSince.orElse(now));
-        boolean isTooLate = now - failingSince.getAsLong() > limit.toNanos();
-        if (place == null || !failed.failure().isPassing() || isTooLate) {
+        boolean isTooLate = now - failingSince.getAsLong() > timeout.toNanos();
+        if (cursor == null || !failed.failure().isRetryable() || isTooLate) {
           throw failed;
         }
-        Gateways.sleep(RESUME_PAUSE);
+        Gateways.sleep(RESUME_DELAY_MILLIS);
         connect();
       }
     }
@@ -124,7 +125,7 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
   private Map<?, ?> line() throws IOException {
     byte[] text = reply.readUntil('\n');
     if (text.length == 0) {
-      throw ReadException.cutOff();
+      throw ReadException.truncated();
     }
     Map<?, ?> line = Json.object(text);
     if (!line.containsKey("end")) {
@@ -150,7 +151,7 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
       } else if (fields.containsKey("event")) {
         break;
       } else if (reply.isAtEnd()) {
-        throw ReadException.cutOff();
+        throw ReadException.truncated();
       }
     }
     byte[] data = fields.get("data").getBytes(UTF_8);

@@ -13,9 +13,9 @@ public sealed interface PutResult {
   record NotStored(Failure failure) implements PutResult {}
 
   /**
-   * The value may be stored, now or later, or not.
+   * The outcome is unknown: the value may have been stored, or may be stored later.
    *
-   * @param idempotencyKey puts the same value again safely, for ten minutes
+   * @param idempotencyKey makes it safe to retry the put for ten minutes
    */
   record Unknown(Failure failure, String idempotencyKey) implements PutResult {}
 }

@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A request without the wanted answer, and the end of a stream that cannot go on. */
+/** Thrown when a request fails or a stream cannot be resumed. */
 public final class ReadException extends IOException {
 
   private static final long serialVersionUID = 1;
 
   private final transient Failure failure;
 
-  /** Whether the request surely did nothing. */
-  final boolean isSurelyNotDone;
+  /** Whether the request definitely had no effect. */
+  final boolean hadNoEffect;
 
   /** The version that the key of a table has, if a condition did not hold. */
   long version;
@@ -26,26 +26,28 @@ public final class ReadException extends IOException {
   /** The address that a redirect names. */
   String redirect = "";
 
-  ReadException(String code, String message, boolean isSurelyNotDone) {
+  ReadException(String code, String message, boolean hadNoEffect) {
     super(message + " (" + code + ")");
     failure = new Failure(code, message);
-    this.isSurelyNotDone = isSurelyNotDone;
+    this.hadNoEffect = hadNoEffect;
   }
 
   public Failure failure() {
     return failure;
   }
 
-  /** Whether another node may do better. */
-  boolean isOfNode() {
-    return failure.isPassing() || failure.code().equals("outcome-unknown");
+  /** Whether the request may succeed on another node. */
+  boolean shouldFailOver() {
+    return failure.isRetryable() || failure.code().equals("outcome-unknown");
   }
 
-  static ReadException cutOff() {
+  static ReadException truncated() {
     return new ReadException("cut-off", "The reply was cut off. Try again", false);
   }
 
-  /** This failure of a last attempt, if an earlier attempt may have done something. */
+  /**
+   * Returns this failure with an unknown outcome, because an earlier attempt may have taken effect.
+   */
   ReadException afterUnknown() {
     ReadException failed = new ReadException(failure.code(), failure.message(), false);
     failed.version = version;
@@ -61,17 +63,17 @@ public final class ReadException extends IOException {
   /** The exception of a reply. */
   static ReadException of(int status, HttpHeaders headers, byte[] body) {
     String text = new String(body, UTF_8);
-    Object said = Json.parseOr(body, text);
-    if (said instanceof List<?> list && list.size() > 1 && "error".equals(list.get(0))) {
-      said =
+    Object parsed = Json.parseOr(body, text);
+    if (parsed instanceof List<?> list && list.size() > 1 && "error".equals(list.get(0))) {
+      parsed =
           list.size() == 2
               ? list.get(1)
               : Map.of("code", list.get(1), "message", String.valueOf(list.get(2)));
     }
     String result = headers.firstValue("Ringo-Result").orElse("");
-    Map<?, ?> fields = said instanceof Map<?, ?> map ? map : Map.of();
-    String code = fields.get("code") instanceof String given ? given : codeOf(status, said);
-    String message = String.valueOf(fields.containsKey("message") ? fields.get("message") : said);
+    Map<?, ?> fields = parsed instanceof Map<?, ?> map ? map : Map.of();
+    String code = fields.get("code") instanceof String given ? given : codeOf(status, parsed);
+    String message = String.valueOf(fields.containsKey("message") ? fields.get("message") : parsed);
     if (result.equals("no-such-domain")) {
       code = result;
       message = "The domain does not exist: create it first";
@@ -79,7 +81,7 @@ public final class ReadException extends IOException {
       message = "The reply is not Ringo's: is this the address of a node? Status " + status;
     }
     boolean isFault = code.equals("unexpected-reply") || code.equals("internal");
-    boolean isRefused = status < 500 && !isFault && !new Failure(code, message).isPassing();
+    boolean isRefused = status < 500 && !isFault && !new Failure(code, message).isRetryable();
     boolean isNotDone = isRefused || status == 429 || result.equals("not-stored");
     ReadException failed = new ReadException(code, message, isNotDone);
     failed.version = fields.get("version") instanceof Long version ? version : 0;
@@ -91,8 +93,8 @@ public final class ReadException extends IOException {
   }
 
   /** The codes of the Erlang gateway's errors, which are sentences. */
-  private static String codeOf(int status, Object said) {
-    return switch (String.valueOf(said)) {
+  private static String codeOf(int status, Object parsed) {
+    return switch (String.valueOf(parsed)) {
       case "domain already exists" -> "domain-exists";
       case "Domain doesn't exist", "Unknown domain" -> "no-such-domain";
       case "Key not found" -> "no-such-key";

@@ -6,11 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The client: the nodes of one cluster, over HTTP. Any number of threads can share it, and nothing
- * has to be closed.
+ * An HTTP client for one cluster. It is thread-safe and does not need to be closed.
  *
- * <p>Its calls wait for the answer. They repeat requests by themselves until there is one or the
- * time is up.
+ * <p>Calls block, and retry automatically until they get a response or time out.
  */
 public final class Ringo {
 
@@ -23,8 +21,8 @@ public final class Ringo {
   }
 
   /**
-   * Connects to nodes, such as {@code https://10.0.0.1:15000}. The client finds the others by
-   * itself if they have the same port.
+   * Connects to nodes, such as {@code https://10.0.0.1:15000}. The client discovers the others if
+   * they have the same port.
    */
   public static Ringo connect(String... addresses) {
     return connect(Settings.of(addresses));
@@ -54,7 +52,7 @@ public final class Ringo {
 
   /**
    * The state of the cluster: {@code state} is {@code ok} or says what is wrong, {@code sentence}
-   * says the same for people.
+   * is a human-readable summary.
    */
   public Map<?, ?> health() throws ReadException {
     return json("/mon/ring/health", Map.class);

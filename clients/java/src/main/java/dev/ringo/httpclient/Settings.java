@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The addresses, the access rights and the limits of a client.
+ * The addresses, credentials and timeouts of a client.
  *
  * @param addresses of nodes, such as {@code https://10.0.0.1:15000}
- * @param authority the file with the certificate authority of the nodes; without it, that of Java
- *     counts
+ * @param authority the file with the certificate authority of the nodes; by default, the JVM's
+ *     trust store is used
  * @param writeTimeout for a write with all of its attempts
  * @param readTimeout for a read with all of its attempts, and for the next part of a stream
  */
@@ -31,8 +31,8 @@ public record Settings(
   }
 
   /**
-   * The token is that of the environment's RINGO_TOKEN, the authority that of RINGO_CA, if they are
-   * set.
+   * Creates settings with the token from the environment variable RINGO_TOKEN and the CA file from
+   * RINGO_CA, if set.
    */
   public static Settings of(String... addresses) {
     return new Settings(
@@ -50,8 +50,8 @@ public record Settings(
   }
 
   /**
-   * Trusts the nodes' own authority, their file {@code ca.crt}, and makes {@code https} the scheme
-   * of addresses that have none.
+   * Trusts the nodes' certificate authority, their file {@code ca.crt}, and makes {@code https} the
+   * scheme of addresses that have none.
    */
   public Settings withAuthority(Path file) {
     return new Settings(addresses, token, Optional.of(file), writeTimeout, readTimeout);

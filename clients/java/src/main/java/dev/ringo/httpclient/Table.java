@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** A map whose values change. Every operation on a key happens at one moment, for all callers. */
+/** A mutable map. Operations on a key are linearizable. */
 public final class Table<K, V> {
 
-  /** The place at which a watch begins with what is there. */
+  /** The cursor at which a watch starts with the table's current contents. */
   public static final String START = "start";
 
   private final Gateways gateways;
@@ -50,7 +50,10 @@ public final class Table<K, V> {
    * @param replicas the total number of replicas, 1 to 100
    */
   public CreateResult create(int replicas) {
-    return create(GatewayRequest.of("POST", path).with("create", "").with("replicas", Integer.toString(replicas)));
+    return create(
+        GatewayRequest.of("POST", path)
+            .with("create", "")
+            .with("replicas", Integer.toString(replicas)));
   }
 
   private CreateResult create(GatewayRequest request) {
@@ -64,7 +67,7 @@ public final class Table<K, V> {
     }
   }
 
-  /** Deletes the table with all of its keys, for good. */
+  /** Permanently deletes the table and all its keys. */
   public DeleteResult drop() {
     return Domain.delete(gateways, path, settings.writeTimeout());
   }
@@ -74,8 +77,8 @@ public final class Table<K, V> {
     return get(GatewayRequest.of("GET", pathOf(key)));
   }
 
-  /** The same from the nearest copy: quicker, but the value may be an older one. */
-  public ValueResult<V> getFromAnyCopy(K key) {
+  /** Reads a key from the nearest replica. This is faster, but the value may be stale. */
+  public ValueResult<V> getFromAnyReplica(K key) {
     return get(GatewayRequest.of("GET", pathOf(key)).with("read", "any"));
   }
 
@@ -88,13 +91,13 @@ public final class Table<K, V> {
     return new ValueResult.Found<>(values.decode(reply.readAllBytes()), Long.parseLong(version));
   }
 
-  /** Sets a key, whatever it holds. */
+  /** Sets a key unconditionally. */
   public WriteResult put(K key, V value) {
     return write(withValue(GatewayRequest.of("PUT", pathOf(key)), value));
   }
 
   /**
-   * Sets a key if it has a version.
+   * Sets a key if it has the given version.
    *
    * @param version 0 if the key must have no value
    */
@@ -110,16 +113,20 @@ public final class Table<K, V> {
     return write(GatewayRequest.of("DELETE", pathOf(key)));
   }
 
-  /** Deletes a key if it has a version. */
+  /** Deletes a key if it has the given version. */
   public WriteResult deleteIf(long version, K key) {
-    return write(GatewayRequest.of("DELETE", pathOf(key)).withHeader("If-Match", "\"" + version + "\""));
+    return write(
+        GatewayRequest.of("DELETE", pathOf(key)).withHeader("If-Match", "\"" + version + "\""));
   }
 
   private GatewayRequest withValue(GatewayRequest request, V value) {
     return request.withBody(RequestBody.of(values.encode(value)));
   }
 
-  /** Repeats a write only if it was surely not done: somebody may have changed the key since. */
+  /**
+   * Retries a write only if it definitely had no effect, since the key may have changed in the
+   * meantime.
+   */
   private WriteResult write(GatewayRequest request) {
     try {
       return new Written(
@@ -131,13 +138,13 @@ public final class Table<K, V> {
       if (failed.failure().code().equals("version-conflict")) {
         return new Conflict(failed.version);
       }
-      return failed.isSurelyNotDone
+      return failed.hadNoEffect
           ? new NotWritten(failed.failure())
           : new UnknownWrite(failed.failure());
     }
   }
 
-  /** All keys with their values, in no order. If the stream breaks off, begin again. */
+  /** Streams all keys and values, unordered. A failed stream cannot be resumed. */
   public Stream<Item<K, V>> entries() throws ReadException {
     return Listing.open(
         gateways,
@@ -168,7 +175,7 @@ public final class Table<K, V> {
     return watchAt(path, from);
   }
 
-  /** The changes of a key after a version. Version 0 begins with the value of now. */
+  /** The changes of a key after a version. Version 0 begins with the current value. */
   public Stream<TableChange<K, V>> watch(K key, long version) throws ReadException {
     return watchAt(pathOf(key), Long.toString(version));
   }
@@ -176,10 +183,12 @@ public final class Table<K, V> {
   private Stream<TableChange<K, V>> watchAt(String watched, String from) throws ReadException {
     return Listing.open(
         gateways,
-        GatewayRequest.of("GET", watched).with("watch", "").withHeader("Accept", "text/event-stream"),
+        GatewayRequest.of("GET", watched)
+            .with("watch", "")
+            .withHeader("Accept", "text/event-stream"),
         "from=" + from,
         settings.readTimeout(),
-        Domain.SILENCE,
+        Domain.IDLE_TIMEOUT,
         event -> "from=" + event.get("next"),
         this::change);
   }

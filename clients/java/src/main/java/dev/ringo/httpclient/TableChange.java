@@ -2,7 +2,7 @@ package dev.ringo.httpclient;
 
 import java.util.function.Predicate;
 
-/** A change of a table. {@code next} is the place behind it, from which a later watch goes on. */
+/** A change to a table. {@code next} is the cursor from which a later watch can resume. */
 public sealed interface TableChange<K, V> {
 
   String next();
@@ -11,9 +11,12 @@ public sealed interface TableChange<K, V> {
 
   record Deleted<K, V>(K key, long version, String next) implements TableChange<K, V> {}
 
-  /** All that was there when the watch began has come. */
+  /** Everything that existed when the watch started has been delivered. */
   record CaughtUp<K, V>(String next) implements TableChange<K, V> {}
 
-  /** The watch was away for too long: forget the keys that this covers. Those that exist follow. */
+  /**
+   * The watch fell too far behind: discard the keys that this covers. Those that still exist
+   * follow.
+   */
   record Reset<K, V>(Predicate<K> covers, String next) implements TableChange<K, V> {}
 }

@@ -3,14 +3,14 @@ package dev.ringo.httpclient;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The first value of a key as it comes. A lost connection goes on where it was. */
+/** Streams the first value of a key, and resumes after a lost connection. */
 final class ValueStream extends InputStream {
 
   private final Gateways gateways;
   private final GatewayRequest request;
   private final Settings settings;
   private GatewayResponse reply;
-  private long place;
+  private long position;
   private long lastFailure = -1;
 
   ValueStream(Gateways gateways, GatewayRequest request, Settings settings) throws ReadException {
@@ -19,7 +19,9 @@ final class ValueStream extends InputStream {
     this.settings = settings;
     reply =
         gateways.call(
-            request, settings.readTimeout(), opened -> opened.withIdleTimeout(settings.readTimeout()));
+            request,
+            settings.readTimeout(),
+            opened -> opened.withIdleTimeout(settings.readTimeout()));
   }
 
   @Override
@@ -33,21 +35,22 @@ final class ValueStream extends InputStream {
     while (true) {
       try {
         int size = reply.read(target, offset, length);
-        place += Math.max(0, size);
+        position += Math.max(0, size);
         return size;
       } catch (ReadException failed) {
-        if (!failed.failure().isPassing() || place == lastFailure) {
+        if (!failed.failure().isRetryable() || position == lastFailure) {
           throw failed;
         }
-        lastFailure = place;
-        goOn(failed);
+        lastFailure = position;
+        resume(failed);
       }
     }
   }
 
-  private void goOn(ReadException failed) throws ReadException {
+  private void resume(ReadException failed) throws ReadException {
     String tag = reply.headers.firstValue("ETag").orElseThrow(() -> failed);
-    GatewayRequest rest = request.withHeader("Range", "bytes=" + place + "-").withHeader("If-Range", tag);
+    GatewayRequest rest =
+        request.withHeader("Range", "bytes=" + position + "-").withHeader("If-Range", tag);
     reply =
         gateways.call(
             rest, settings.readTimeout(), opened -> opened.withIdleTimeout(settings.readTimeout()));

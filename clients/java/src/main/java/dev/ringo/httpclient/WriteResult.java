@@ -14,6 +14,9 @@ public sealed interface WriteResult {
   /** Nothing was changed and never will be. */
   record NotWritten(Failure failure) implements WriteResult {}
 
-  /** The write may be done, now or later, or not. Read the key before you write again. */
+  /**
+   * The outcome is unknown: the write may have been applied, or may be applied later. Read the key
+   * before retrying.
+   */
   record UnknownWrite(Failure failure) implements WriteResult {}
 }

@@ -1,5 +1,5 @@
 /**
  * The HTTP client for Java programs outside the cluster. {@link dev.ringo.httpclient.Ringo} is the
- * start.
+ * entry point.
  */
 package dev.ringo.httpclient;

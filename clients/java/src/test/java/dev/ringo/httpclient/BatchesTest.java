@@ -80,7 +80,7 @@ final class BatchesTest {
   }
 
   @Test
-  void itemsAfterACutAreSentAnewOnlyIfNoEarlierAttemptMayHaveStoredThem() throws Exception {
+  void itemsAfterATruncationAreResentOnlyIfNoEarlierAttemptMayHaveStoredThem() throws Exception {
     String cut =
         """
         ["error","body-cut-off","Cut off."]

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A program that makes the calls of the scenarios, each a line of JSON, and prints the answers. */
+/** A program that makes the calls of the scenarios, each a line of JSON, and prints the replies. */
 final class Driver {
 
   private final Map<String, Object> call;
@@ -97,7 +97,8 @@ final class Driver {
   }
 
   private Domain<byte[], byte[]> chosen(Domain<byte[], byte[]> domain) {
-    Domain<byte[], byte[]> chosen = call.containsKey("any_replica") ? domain.fromAnyCopy() : domain;
+    Domain<byte[], byte[]> chosen =
+        call.containsKey("any_replica") ? domain.fromAnyReplica() : domain;
     if (call.get("since") instanceof Long since) {
       chosen = chosen.since(Instant.ofEpochSecond(since));
     }
@@ -110,7 +111,12 @@ final class Driver {
     byte[] key = given("key");
     byte[] value = given("value");
     switch ((String) call.get("call")) {
-      case "create" -> created(call.get("replicas") instanceof Long n ? domain.create(n.intValue()) : domain.create(), "domain-exists");
+      case "create" ->
+          created(
+              call.get("replicas") instanceof Long n
+                  ? domain.create(n.intValue())
+                  : domain.create(),
+              "domain-exists");
       case "delete" -> deleted(domain.delete());
       case "put" ->
           put(
@@ -170,10 +176,15 @@ final class Driver {
     byte[] value = given("value");
     Object version = call.get("version");
     switch ((String) call.get("call")) {
-      case "create_table" -> created(call.get("replicas") instanceof Long n ? table.create(n.intValue()) : table.create(), "table-exists");
+      case "create_table" ->
+          created(
+              call.get("replicas") instanceof Long n ? table.create(n.intValue()) : table.create(),
+              "table-exists");
       case "delete_table" -> deleted(table.drop());
       case "get_key" ->
-          value(call.containsKey("any_replica") ? table.getFromAnyCopy(key) : table.get(key), true);
+          value(
+              call.containsKey("any_replica") ? table.getFromAnyReplica(key) : table.get(key),
+              true);
       case "put_key" ->
           written(
               version == null ? table.put(key, value) : table.putIf((Long) version, key, value));

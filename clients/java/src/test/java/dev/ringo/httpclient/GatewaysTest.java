@@ -95,7 +95,7 @@ final class GatewaysTest {
 
   @Test
   void anAuthorityMakesAnAddressWithoutASchemeEncrypted(@TempDir Path directory) throws Exception {
-    // An empty file is a list of no authorities.
+    // An empty file contains no CA certificates.
     Path authority = Files.createFile(directory.resolve("ca.crt"));
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       node.setSoTimeout(60_000);

@@ -1,11 +1,11 @@
 package dev.ringo.reader;
 
-import dev.ringo.format.backup.BackupManifest.Dataset;
-import dev.ringo.format.backup.BackupManifest.StoredObject;
-import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.format.FrameDecoder;
+import dev.ringo.format.codec.FrameDecoder;
+import dev.ringo.format.backup.BackupManifest;
+import dev.ringo.format.backup.BackupManifest.Dataset;
+import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.format.file.Erasure;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * An object of a backup, whose format {@code docs/decisions/0019-backup.md} lays down.
+ * An object of a backup, whose format {@code docs/decisions/0019-backup.md} specifies.
  *
  * @param keyFile the file with the key that decrypts it; empty if there is none
  * @param erased the keys that were erased before the backup, and may still be in the object
@@ -34,11 +34,11 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
   private static final String SHA = "\\p{XDigit}{64}";
 
-  /** The name of a backup's list: its time and its SHA-256. */
-  private static final String LIST = "[\\dTZ:.-]+-" + SHA;
+  /** The name of a backup's manifest: its time and its SHA-256. */
+  private static final String MANIFEST_NAME = "[\\dTZ:.-]+-" + SHA;
 
   /** The end of a domain that the backup could not read. */
-  private record Lacking(String message) implements Part {
+  private record MissingTail(String message) implements Part {
 
     @Override
     public Stream<Entry> entries(Consumer<String> missing) {
@@ -71,7 +71,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     try (Stream<Path> backups = Files.list(directory.resolve(BACKUPS))) {
       newest =
           backups
-              .filter(file -> file.getFileName().toString().matches(LIST))
+              .filter(file -> file.getFileName().toString().matches(MANIFEST_NAME))
               .max(Path::compareTo)
               .orElseThrow(() -> new NoSuchFileException(directory + " has no complete backup"));
     }
@@ -90,7 +90,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
       parts.add(new BackupPart(file, object.entries(), keyFile, erased));
     }
     if (manifest.incomplete().contains(String.valueOf(dataset.fields().get("path")))) {
-      parts.add(new Lacking(newest + " is missing the last entries of " + domain));
+      parts.add(new MissingTail(newest + " is missing the last entries of " + domain));
     }
     return parts;
   }
@@ -131,7 +131,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     return EntryStreams.of(new Frames(missing));
   }
 
-  /** Reads frame after frame. The file ends with one that is no entry. */
+  /** Reads frame after frame. The file ends with one that is not an entry. */
   private final class Frames implements EntryStreams.Source {
 
     private final Consumer<String> missing;
@@ -148,7 +148,9 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
         if (in.isEmpty()) {
           in = Optional.of(open(Path.of(file), keyFile));
         }
-        for (Frame frame = FrameDecoder.read(in.get()); !frame.has(Frame.SKIP); frame = FrameDecoder.read(in.get())) {
+        for (Frame frame = FrameDecoder.read(in.get());
+            !frame.has(Frame.SKIP);
+            frame = FrameDecoder.read(in.get())) {
           read++;
           if (!erased.has(frame)) {
             return Optional.of(new BackedUpEntry(frame));

@@ -4,7 +4,7 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.ErasureList;
-import dev.ringo.format.file.StoredValue;
+import dev.ringo.format.file.StoredBlob;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaLog;
@@ -21,15 +21,15 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The entries of a chunk, read from its best copy. Those that it lacks come from another one.
+ * The entries of a chunk, read from its best replica. Those that it lacks come from another one.
  *
- * <p>A closed copy has all entries. Without one, the copy whose log has the newest end is the best,
- * as for an election of an owner.
+ * <p>A closed replica has all entries. Without one, the replica whose log has the newest end is the
+ * best, as for an election of an owner.
  */
 final class ChunkEntries implements EntryStreams.Source {
 
-  /** A copy whose events are read, and the shape of its log. */
-  private record Copy(ChunkFile file, EpochRuns shape) {}
+  /** A replica whose events are read, and the epoch history of its log. */
+  private record Replica(ChunkFile file, EpochRuns epochRuns) {}
 
   private final NodeFiles files;
   private final ChunkPart part;
@@ -38,22 +38,22 @@ final class ChunkEntries implements EntryStreams.Source {
   private final List<Path> directories;
   private final ErasureList erased = new ErasureList();
 
-  /** Copies that nothing was read of yet. */
+  /** Replicas that have not been opened yet. */
   private final List<Path> unread;
 
-  private final List<CopyCursor> cursors = new ArrayList<>();
+  private final List<ReplicaCursor> cursors = new ArrayList<>();
 
-  /** All copies that are open, to be closed. */
+  /** All replicas that are open, to be closed. */
   private final List<ChunkFile> open = new ArrayList<>();
 
-  private final Optional<Copy> best;
+  private final Optional<Replica> best;
   private final Optional<ChunkInfo> info;
-  private CopyCursor current;
+  private ReplicaCursor current;
 
   /** The next entry, from 1. */
   private long index = 1;
 
-  /** The first of the entries before the index that no copy has; 0 if there are none. */
+  /** The first of the entries before the index that no replica has; 0 if there are none. */
   private long firstMissing;
 
   ChunkEntries(NodeFiles files, ChunkPart part, DomainName domain, Consumer<String> missing)
@@ -62,48 +62,50 @@ final class ChunkEntries implements EntryStreams.Source {
     this.part = part;
     this.domain = domain;
     this.missing = missing;
-    this.directories = files.copiesOf(domain, part.number());
+    this.directories = files.replicasOf(domain, part.number());
     this.unread = new ArrayList<>(directories);
     for (Path node : files.nodes()) {
-      erased.addThoseOf(node);
+      erased.loadFrom(node);
     }
     best = findBest();
     info = open.stream().flatMap(file -> file.info().stream()).findFirst();
   }
 
-  private Optional<Copy> findBest() {
-    List<Copy> found = new ArrayList<>();
-    while (!unread.isEmpty() && found.stream().noneMatch(copy -> copy.file().log().isClosed())) {
+  private Optional<Replica> findBest() {
+    List<Replica> found = new ArrayList<>();
+    while (!unread.isEmpty()
+        && found.stream().noneMatch(replica -> replica.file().log().isClosed())) {
       read().ifPresent(found::add);
     }
-    Optional<Copy> newest =
+    Optional<Replica> newest =
         found.stream()
             .max(
-                Comparator.comparing((Copy copy) -> copy.file().log().isClosed())
-                    .thenComparing(copy -> copy.shape().lastPosition()));
-    newest.ifPresent(copy -> current = cursorOf(copy, copy));
+                Comparator.comparing((Replica replica) -> replica.file().log().isClosed())
+                    .thenComparing(replica -> replica.epochRuns().lastPosition()));
+    newest.ifPresent(replica -> current = cursorOf(replica, replica));
     found.stream()
-        .filter(copy -> !copy.equals(newest.get()))
-        .forEach(copy -> cursorOf(copy, newest.get()));
+        .filter(replica -> !replica.equals(newest.get()))
+        .forEach(replica -> cursorOf(replica, newest.get()));
     return newest;
   }
 
-  /** Reads the next copy; empty if it cannot be read, or was dropped. */
-  private Optional<Copy> read() {
+  /** Reads the next replica; empty if it cannot be read, or was dropped. */
+  private Optional<Replica> read() {
     try {
       ChunkFile file = ChunkFile.read(unread.remove(0), progress -> {});
       open.add(file);
-      return Optional.of(new Copy(file, file.shape()))
-          .filter(copy -> file.info().isPresent() || copy.shape().last() > 0);
+      return Optional.of(new Replica(file, file.epochRuns()))
+          .filter(replica -> file.info().isPresent() || replica.epochRuns().last() > 0);
     } catch (IOException | RuntimeException e) {
-      // Another copy may have all entries, and otherwise they are reported.
+      // Another replica may have all entries, and otherwise they are reported.
       return Optional.empty();
     }
   }
 
-  private CopyCursor cursorOf(Copy copy, Copy ofBest) {
-    long end = ofBest.shape().last();
-    CopyCursor cursor = new CopyCursor(copy.file(), copy.shape().commonWith(ofBest.shape()), end);
+  private ReplicaCursor cursorOf(Replica replica, Replica ofBest) {
+    long end = ofBest.epochRuns().last();
+    ReplicaCursor cursor =
+        new ReplicaCursor(replica.file(), replica.epochRuns().commonWith(ofBest.epochRuns()), end);
     cursors.add(cursor);
     return cursor;
   }
@@ -129,7 +131,7 @@ final class ChunkEntries implements EntryStreams.Source {
         }
       } else {
         index = lost.getAsLong();
-        if (!moveToAnotherCopy()) {
+        if (!moveToAnotherReplica()) {
           firstMissing = firstMissing == 0 ? index : firstMissing;
           index++;
         }
@@ -137,12 +139,12 @@ final class ChunkEntries implements EntryStreams.Source {
     }
   }
 
-  /** Goes on with a copy that has the entry at the index, or knows that it is no user's. */
-  private boolean moveToAnotherCopy() throws IOException {
+  /** Switches to a replica that has the entry at the index, or knows that it is not user data. */
+  private boolean moveToAnotherReplica() throws IOException {
     while (!unread.isEmpty()) {
-      read().ifPresent(copy -> cursorOf(copy, best.get()));
+      read().ifPresent(replica -> cursorOf(replica, best.get()));
     }
-    for (CopyCursor cursor : cursors) {
+    for (ReplicaCursor cursor : cursors) {
       if (cursor.moveTo(index).orElse(0) != index) {
         current = cursor;
         return true;
@@ -179,7 +181,7 @@ final class ChunkEntries implements EntryStreams.Source {
       reportChunk("may be missing entries from " + index + " on, as no replica reaches its end");
     }
     boolean hasNext = part.isLast() && log.isClosed();
-    if (hasNext && files.copiesOf(domain, part.number() + 1).isEmpty()) {
+    if (hasNext && files.replicasOf(domain, part.number() + 1).isEmpty()) {
       missing.accept(
           "%s: the chunks from %d on have no replica in %s"
               .formatted(domain, part.number() + 1, part.nodes()));
@@ -197,7 +199,7 @@ final class ChunkEntries implements EntryStreams.Source {
     }
   }
 
-  /** An entry whose long value any of the copies may have. */
+  /** An entry whose blob any of the replicas may have. */
   private final class StoredEntry implements Entry {
 
     private final EntryReader.Entry entry;
@@ -223,23 +225,23 @@ final class ChunkEntries implements EntryStreams.Source {
 
     @Override
     public byte[] value() {
-      return entry.external().isPresent() ? longValue(entry.external().get()) : entry.value();
+      return entry.external().isPresent() ? readBlob(entry.external().get()) : entry.value();
     }
 
-    private byte[] longValue(StoredValue value) {
-      String wrong = "";
+    private byte[] readBlob(StoredBlob value) {
+      String lastError = "";
       for (Path directory : directories) {
         try {
           return value.in(directory).bytes();
         } catch (DamagedEntryException | UncheckedIOException e) {
-          wrong = e.getMessage();
+          lastError = e.getMessage();
         }
       }
       throw new UncheckedIOException(
           new IOException(
               ("%s chunk %d: the large value of entry %d is damaged or missing in all replicas:"
-            + " %s")
-                  .formatted(domain, part.number(), entry.index(), wrong)));
+                      + " %s")
+                  .formatted(domain, part.number(), entry.index(), lastError)));
     }
   }
 }

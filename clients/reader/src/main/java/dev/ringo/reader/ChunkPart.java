@@ -1,7 +1,7 @@
 package dev.ringo.reader;
 
 import dev.ringo.format.TimeSpan;
-import dev.ringo.format.file.IndexHead;
+import dev.ringo.format.file.IndexHeader;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,22 +14,22 @@ import java.util.stream.Stream;
 /**
  * A chunk.
  *
- * @param nodes directories of nodes, which may have copies
+ * @param nodes directories of nodes, which may have replicas
  * @param domain the name under which the domain is kept, a character for each byte
  * @param isLast whether no node had a later chunk
  */
 record ChunkPart(List<String> nodes, String domain, long number, boolean isLast) implements Part {
 
-  /** Whether there may be entries of a time, as far as an index says. */
+  /** Whether the chunk may have entries in a time range, according to its index. */
   boolean mayHave(TimeSpan wanted) {
-    for (Path copy : files().copiesOf(new DomainName(domain), number)) {
+    for (Path replica : files().replicasOf(new DomainName(domain), number)) {
       try {
-        Optional<TimeSpan> known = IndexHead.secondsOf(copy);
+        Optional<TimeSpan> known = IndexHeader.secondsOf(replica);
         if (known.isPresent()) {
           return known.get().since() < wanted.until() && wanted.since() < known.get().until();
         }
       } catch (IOException e) {
-        // Another copy may have an index, and otherwise the entries say it.
+        // Try another replica's index, or fall back to scanning the entries.
       }
     }
     return true;

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The entries of a domain in the files of nodes, which may be running, or in the newest backup of a
- * directory. Each entry comes once, however many copies there are. Deleted, expired and erased ones
- * do not come, but a backup keeps those that were erased after it, or that expired after the last
- * full backup. The last entries may not be acknowledged yet.
+ * Reads a domain's entries from the files of nodes, which may be running, or from the newest backup
+ * of a directory. Each entry is returned once, however many replicas there are. Deleted, expired
+ * and erased ones are omitted, but a backup keeps those that were erased after it, or that expired
+ * after the last full backup. The last entries may not be acknowledged yet.
  *
  * <pre>
  *   DomainReader events = DomainReader.open("events", Path.of("data"));
@@ -31,7 +31,7 @@ public final class DomainReader {
   /**
    * Finds a domain.
    *
-   * @param paths nodes' directories, directories that have such, or one directory of backups
+   * @param paths node directories, their parent directories, or one backup directory
    * @throws java.nio.file.NoSuchFileException if there is no such domain
    */
   public static DomainReader open(String domain, Path... paths) throws IOException {
@@ -48,7 +48,8 @@ public final class DomainReader {
   /**
    * Finds a domain in the newest backup of a directory, which is encrypted.
    *
-   * @param keyFile the one of {@code ringo backup --key-file}, which is also read where parts are
+   * @param keyFile the key file given to {@code ringo backup --key-file}, which must also exist
+   *     wherever the parts are read
    * @throws java.nio.file.NoSuchFileException if there is no such domain
    */
   public static DomainReader openBackup(String domain, Path directory, Path keyFile)
@@ -57,11 +58,11 @@ public final class DomainReader {
   }
 
   /**
-   * Returns a reader of the entries of a time, by the clocks of their writers. It does not read
-   * full chunks that have none of them.
+   * Returns a reader of the entries in a time range, by the clocks of their writers. It does not
+   * read full chunks that have none of them.
    *
-   * @param since the first time; {@link Instant#MIN} for all entries before
-   * @param until the end, which is not included; {@link Instant#MAX} for all entries after
+   * @param since the first time; {@link Instant#MIN} for no lower bound
+   * @param until the end, which is not included; {@link Instant#MAX} for no upper bound
    */
   public DomainReader between(Instant since, Instant until) {
     TimeSpan span = new TimeSpan(secondFrom(since), secondFrom(until));
@@ -86,7 +87,7 @@ public final class DomainReader {
 
   /**
    * Returns all entries in their order, and throws an UncheckedIOException if any are missing. A
-   * parallel stream reads several parts at once.
+   * parallel stream reads several parts concurrently.
    */
   public Stream<Entry> entries() {
     return parts.stream().flatMap(Part::entries);
@@ -95,7 +96,7 @@ public final class DomainReader {
   /**
    * Returns all entries that can be read.
    *
-   * @param missing learns of the others, in words, and maybe from several threads
+   * @param missing receives messages about the others, possibly from several threads
    */
   public Stream<Entry> entries(Consumer<String> missing) {
     return parts.stream().flatMap(part -> part.entries(missing));

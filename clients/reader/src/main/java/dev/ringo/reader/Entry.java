@@ -15,8 +15,8 @@ public interface Entry {
   byte[] key();
 
   /**
-   * Returns the value. A long one is read and checked only now: this throws an {@link
-   * java.io.UncheckedIOException} if it is damaged or missing in all copies.
+   * Returns the value. A large value is read and verified lazily: this throws an {@link
+   * java.io.UncheckedIOException} if it is damaged or missing in all replicas.
    */
   byte[] value();
 

@@ -8,8 +8,8 @@ import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.DomainRules.Register;
-import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,30 +55,30 @@ record NodeFiles(List<Path> nodes) {
     if (known.isEmpty()) {
       throw new NoSuchFileException(nodes + " have no domain " + domain);
     }
-    DomainName kept = known.get(0).domain();
+    DomainName internalName = known.get(0).domain();
     if (known.get(0).isTable()) {
       throw new IOException(domain + " is a table: only domains can be read from files");
     }
-    DomainRules rules = rulesOf(kept);
+    RetentionPolicy rules = retentionPolicyOf(internalName);
     long last = known.stream().mapToLong(ChunkInfo::number).max().orElseThrow();
-    while (!copiesOf(kept, last + 1).isEmpty()) {
+    while (!replicasOf(internalName, last + 1).isEmpty()) {
       last++;
     }
     List<Part> parts = new ArrayList<>();
     for (long number = 0; number <= last; number++) {
       if (!rules.isExpired(number)) {
         List<String> directories = nodes.stream().map(Path::toString).toList();
-        parts.add(new ChunkPart(directories, kept.latin1(), number, number == last));
+        parts.add(new ChunkPart(directories, internalName.latin1(), number, number == last));
       }
     }
     return parts;
   }
 
-  /** Returns the copies of a chunk. */
-  List<Path> copiesOf(DomainName kept, long number) {
+  /** Returns the replicas of a chunk. */
+  List<Path> replicasOf(DomainName internalName, long number) {
     return nodes.stream()
-        .map(node -> ChunkFile.of(node, kept, number))
-        .filter(EventReader::isIn)
+        .map(node -> ChunkFile.of(node, internalName, number))
+        .filter(EventReader::existsIn)
         .toList();
   }
 
@@ -86,8 +86,8 @@ record NodeFiles(List<Path> nodes) {
   private List<ChunkInfo> chunksOf(DomainName given) throws IOException {
     List<ChunkInfo> found = new ArrayList<>();
     for (Path node : nodes) {
-      for (Path copy : ChunkFile.in(node)) {
-        ChunkFile.infoOf(copy)
+      for (Path replica : ChunkFile.in(node)) {
+        ChunkFile.infoOf(replica)
             .filter(info -> info.domain().given().equals(given))
             .ifPresent(found::add);
       }
@@ -98,10 +98,10 @@ record NodeFiles(List<Path> nodes) {
     return found.stream().filter(info -> !isDeleted && info.domain().equals(newest.get())).toList();
   }
 
-  private boolean isDeleted(DomainName kept) throws IOException {
+  private boolean isDeleted(DomainName internalName) throws IOException {
     for (Path node : nodes) {
       for (Object names : objectIn(node.resolve("deleted")).values()) {
-        if (((Collection<?>) names).contains(kept.latin1())) {
+        if (((Collection<?>) names).contains(internalName.latin1())) {
           return true;
         }
       }
@@ -109,16 +109,16 @@ record NodeFiles(List<Path> nodes) {
     return false;
   }
 
-  /** Returns the rules of a domain, with the changes that any of the nodes knows. */
-  private DomainRules rulesOf(DomainName kept) throws IOException {
-    DomainRules rules = DomainRules.NONE;
+  /** Returns the retention policy of a domain, with the changes that any of the nodes knows. */
+  private RetentionPolicy retentionPolicyOf(DomainName internalName) throws IOException {
+    RetentionPolicy rules = RetentionPolicy.NONE;
     for (Path node : nodes) {
       for (Object domains : objectIn(node.resolve("rules")).values()) {
-        if (((Map<?, ?>) domains).get(kept.latin1()) instanceof Map<?, ?> known) {
+        if (((Map<?, ?>) domains).get(internalName.latin1()) instanceof Map<?, ?> known) {
           TreeMap<String, Register> registers = new TreeMap<>();
           ((Map<?, ?>) known.get("registers"))
               .forEach((rule, register) -> registers.put((String) rule, of((Map<?, ?>) register)));
-          rules = rules.merge(new DomainRules(registers));
+          rules = rules.merge(new RetentionPolicy(registers));
         }
       }
     }

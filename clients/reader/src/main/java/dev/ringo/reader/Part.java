@@ -7,15 +7,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Some of a domain's entries, which can be read apart from the others, also on another machine that
- * has the same directories.
+ * A subset of a domain's entries that can be read independently, including on another machine with
+ * the same directories.
  */
 public interface Part extends Serializable {
 
   /**
    * Returns the entries in their order. Close the stream unless it is read to its end.
    *
-   * @param missing learns, in words, of entries that no copy has undamaged, and the stream goes on
+   * @param missing receives messages about entries that are intact in no replica; the stream
+   *     continues
    */
   Stream<Entry> entries(Consumer<String> missing);
 

@@ -29,9 +29,10 @@ final class ChunkEntriesTest {
       """;
 
   @Test
-  void aCopyWithoutASealIsIncompleteIfAnotherChunkFollows(@TempDir Path node) throws IOException {
-    Path copy = Files.createDirectory(ChunkFile.of(node, DomainName.of("d"), 0));
-    Files.write(copy.resolve("data"), Base64.getMimeDecoder().decode(UNSEALED));
+  void aReplicaWithoutASealIsIncompleteIfAnotherChunkFollows(@TempDir Path node)
+      throws IOException {
+    Path replica = Files.createDirectory(ChunkFile.of(node, DomainName.of("d"), 0));
+    Files.write(replica.resolve("data"), Base64.getMimeDecoder().decode(UNSEALED));
     for (boolean isLast : List.of(true, false)) {
       List<String> missing = new ArrayList<>();
       Part part = new ChunkPart(List.of(node.toString()), "d", 0, isLast);

@@ -91,7 +91,7 @@ final class DomainScan
 
   @Override
   public MicroBatchStream toMicroBatchStream(String checkpoint) {
-    Place first = Place.parse(given.getOrDefault("from", "0:1"));
+    Position first = Position.parse(given.getOrDefault("from", "0:1"));
     return new DomainStream(Gateways.of(given), new RowReaders(columns.fieldNames(), false), first);
   }
 

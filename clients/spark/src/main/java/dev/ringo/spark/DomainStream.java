@@ -15,16 +15,16 @@ final class DomainStream implements MicroBatchStream {
 
   private final Gateways gateways;
   private final PartitionReaderFactory readers;
-  private final Place first;
+  private final Position first;
   private final Domain<byte[], byte[]> domain;
-  private Place newest;
+  private Position newest;
 
   /**
-   * Begins at a place, unless Spark's checkpoint has a later one.
+   * Begins at a position, unless Spark's checkpoint has a later one.
    *
-   * @param readers make rows of the entries
+   * @param readers convert entries to rows
    */
-  DomainStream(Gateways gateways, PartitionReaderFactory readers, Place first) {
+  DomainStream(Gateways gateways, PartitionReaderFactory readers, Position first) {
     this.gateways = gateways;
     this.readers = readers;
     this.first = first;
@@ -40,7 +40,7 @@ final class DomainStream implements MicroBatchStream {
   @Override
   public Offset latestOffset() {
     try {
-      newest = Place.parse(domain.end(newest.toString()));
+      newest = Position.parse(domain.end(newest.toString()));
       return newest.offset();
     } catch (ReadException e) {
       throw new UncheckedIOException(e);
@@ -49,14 +49,14 @@ final class DomainStream implements MicroBatchStream {
 
   @Override
   public Offset deserializeOffset(String json) {
-    return Place.parse(json).offset();
+    return Position.parse(json).offset();
   }
 
   /** Makes a partition of the entries of each chunk. */
   @Override
   public InputPartition[] planInputPartitions(Offset start, Offset end) {
-    Place from = Place.parse(start.json());
-    Place to = Place.parse(end.json());
+    Position from = Position.parse(start.json());
+    Position to = Position.parse(end.json());
     if (from.compareTo(to) > 0) {
       throw new IllegalStateException(
           ("%s ends at %s, before the checkpoint at %s: it was created again, or has lost entries."
@@ -68,8 +68,8 @@ final class DomainStream implements MicroBatchStream {
             chunk ->
                 new EntriesBetween(
                     gateways,
-                    chunk == from.chunk() ? from : new Place(chunk, 1),
-                    chunk == to.chunk() ? to : new Place(chunk + 1, 1)))
+                    chunk == from.chunk() ? from : new Position(chunk, 1),
+                    chunk == to.chunk() ? to : new Position(chunk + 1, 1)))
         .filter(part -> part.from().compareTo(part.end()) < 0)
         .map(PartOfDomain::new)
         .toArray(InputPartition[]::new);

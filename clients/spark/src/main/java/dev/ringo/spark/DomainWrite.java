@@ -17,10 +17,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 
-/**
- * Adds the rows of a query to a domain, each once: {@link StagedRows} says how a repeated task does
- * it.
- */
+/** Writes a query's rows to a domain exactly once. See {@link StagedRows} for task retries. */
 record DomainWrite(Gateways gateways, StructType columns, String query)
     implements Write, BatchWrite, StreamingWrite, DataWriterFactory, StreamingDataWriterFactory {
 
@@ -28,11 +25,11 @@ record DomainWrite(Gateways gateways, StructType columns, String query)
 
   static DomainWrite of(Gateways gateways, LogicalWriteInfo info) {
     StructType columns = info.schema();
-    boolean isRight =
+    boolean isValid =
         columns.length() == NAMES.size()
             && Set.of(columns.fieldNames()).equals(NAMES)
             && Stream.of(columns.fields()).allMatch(field -> isText(field.dataType()));
-    if (!isRight) {
+    if (!isValid) {
       throw new IllegalArgumentException(
           "a domain takes the columns key and value, of text or bytes, not "
               + columns.toDDL()
@@ -87,7 +84,7 @@ record DomainWrite(Gateways gateways, StructType columns, String query)
   @Override
   public void commit(long epoch, WriterCommitMessage[] messages) {}
 
-  /** Leaves what committed tasks have stored, as values of a domain stay. */
+  /** Keeps what committed tasks have stored, since a domain is append-only. */
   @Override
   public void abort(WriterCommitMessage[] messages) {}
 

@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The acknowledged entries between two places of a domain, read over HTTP. */
-record EntriesBetween(Gateways gateways, Place from, Place end) implements Part {
+/** The acknowledged entries between two positions of a domain, read over HTTP. */
+record EntriesBetween(Gateways gateways, Position from, Position end) implements Part {
 
   @Override
   public Stream<Entry> entries(Consumer<String> missing) {
@@ -18,7 +18,7 @@ record EntriesBetween(Gateways gateways, Place from, Place end) implements Part 
       return gateways
           .open()
           .entries(from.toString())
-          .takeWhile(entry -> Place.parse(entry.next()).compareTo(end) <= 0)
+          .takeWhile(entry -> Position.parse(entry.next()).compareTo(end) <= 0)
           .map(ReadEntry::new);
     } catch (ReadException e) {
       throw new UncheckedIOException(e);

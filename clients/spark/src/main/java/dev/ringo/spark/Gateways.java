@@ -14,9 +14,9 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /**
  * A domain that is reached over HTTP.
  *
- * @param urls addresses of nodes, parted by commas
- * @param token is empty for that of the environment
- * @param authority the file {@code ca.crt}; empty for that of the environment
+ * @param urls addresses of nodes, separated by commas
+ * @param token empty to read it from the environment
+ * @param authority the file {@code ca.crt}; empty to read it from the environment
  */
 record Gateways(String domain, String urls, String token, String authority)
     implements Serializable {
@@ -47,7 +47,7 @@ record Gateways(String domain, String urls, String token, String authority)
     return clientOf(settings).domain(domain, Codec.bytes(), Codec.bytes());
   }
 
-  /** Returns the client that all tasks share, until the file of the authority changes. */
+  /** Returns the client that all tasks share, until the CA file changes. */
   static Ringo clientOf(Settings settings) {
     long changed = settings.authority().map(file -> file.toFile().lastModified()).orElse(0L);
     return CLIENTS.computeIfAbsent(Map.entry(settings, changed), key -> Ringo.connect(settings));

@@ -8,8 +8,8 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /**
  * The options of a read.
  *
- * @param paths directories, parted by commas
- * @param ignoresMissing whether to go on without entries that no copy has undamaged
+ * @param paths directories, separated by commas
+ * @param ignoresMissing whether to skip entries that are intact in no replica
  */
 record ReadOptions(String domain, String paths, boolean ignoresMissing) implements Serializable {
 

@@ -35,7 +35,7 @@ public final class RingoSource implements TableProvider, DataSourceRegister {
           .add("id", DataTypes.StringType, false)
           .add("time", DataTypes.TimestampType, false);
 
-  /** Made by Spark. */
+  /** Instantiated by Spark. */
   public RingoSource() {}
 
   @Override

@@ -16,7 +16,7 @@ import org.apache.spark.unsafe.types.UTF8String;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes rows of entries, in the tasks of Spark. */
+/** Converts entries to rows in Spark tasks. */
 record RowReaders(String[] columns, boolean ignoresMissing) implements PartitionReaderFactory {
 
   private static final Logger LOG = LoggerFactory.getLogger(RowReaders.class);
@@ -58,7 +58,7 @@ record RowReaders(String[] columns, boolean ignoresMissing) implements Partition
           row = rowOf(iterator.next());
           return true;
         } catch (UncheckedIOException e) {
-          // Only a long value fails here: the iterator has been left behind its entry.
+          // Only a blob read fails here, and the iterator has already moved past its entry.
           if (!ignoresMissing) {
             throw e;
           }

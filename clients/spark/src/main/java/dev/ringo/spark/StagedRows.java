@@ -35,18 +35,18 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * Keeps the rows of a task in a file until all are there, and then puts them.
+ * Stages a task's rows in a file until it commits, and then puts them.
  *
  * <p>Each attempt at a task puts the same rows with the same idempotency keys, so they are stored
- * once. The keys are digests of the rows, as Spark may give them in another order. Of equal rows,
- * each has a number.
+ * once. The keys are digests of the rows, as Spark may give them in another order. Identical rows
+ * are numbered.
  */
 final class StagedRows implements DataWriter<InternalRow> {
 
-  /** Exceeds the ten minutes after which nodes have room for more idempotency keys. */
+  /** Exceeds the ten minutes after which nodes have capacity for more idempotency keys. */
   private static final Duration TIMEOUT = Duration.ofMinutes(11);
 
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration BACKOFF = Duration.ofSeconds(1);
   private static final int BATCH_ROWS = 500;
   private static final int BATCH_BYTES = 1 << 20;
   private static final int DIGEST_BYTES = 18;
@@ -155,19 +155,19 @@ final class StagedRows implements DataWriter<InternalRow> {
       for (int i = 0; i < results.size(); i++) {
         Optional<Failure> failure = failure(results.get(i));
         if (failure.isPresent()) {
-          if (!failure.get().isPassing() || System.nanoTime() > end) {
+          if (!failure.get().isRetryable() || System.nanoTime() > end) {
             throw new IOException("a row is not stored: " + failure.get().message());
           }
           open.add(left.get(i));
         }
       }
       left = open;
-      pause(left);
+      backOff(left);
     }
   }
 
   private List<PutResult> results(List<Row> left) {
-    // A value that is too long for a batch is by itself.
+    // A value that is too large for a batch is put on its own.
     if (left.size() == 1) {
       Row row = left.get(0);
       return List.of(domain.put(row.item().key(), row.item().value(), row.idempotencyKey()));
@@ -183,9 +183,9 @@ final class StagedRows implements DataWriter<InternalRow> {
     return result instanceof Unknown unknown ? Optional.of(unknown.failure()) : Optional.empty();
   }
 
-  private static void pause(List<Row> left) throws IOException {
+  private static void backOff(List<Row> left) throws IOException {
     try {
-      TimeUnit.MILLISECONDS.sleep(left.isEmpty() ? 0 : PAUSE.toMillis());
+      TimeUnit.MILLISECONDS.sleep(left.isEmpty() ? 0 : BACKOFF.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("Spark interrupted the task", e);

@@ -40,7 +40,7 @@ record TimeRange(Instant since, Instant until) {
     return Optional.empty();
   }
 
-  /** Entries have whole seconds, so any time shortly after this one does. */
+  /** Entry times are whole seconds, so any instant just after this one will do. */
   private static Instant next(Instant time) {
     return time.plusNanos(1);
   }

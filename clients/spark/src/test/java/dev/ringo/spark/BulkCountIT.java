@@ -107,18 +107,18 @@ final class BulkCountIT {
     void run() throws Exception;
   }
 
-  /** Prints the duration of a step, and the processor time of this JVM, in which Spark runs. */
+  /** Prints the duration of a step, and the CPU time of this JVM, in which Spark runs. */
   private static void timed(String what, Step step) throws Exception {
     long begin = System.nanoTime();
-    long processors = processorNanos();
+    long processors = cpuNanos();
     step.run();
     double seconds = (System.nanoTime() - begin) / 1e9;
     System.out.printf(
         "| %s | %.1f s | %.0f MB/s | %.1f s of a processor |%n",
-        what, seconds, MEGABYTES / seconds, (processorNanos() - processors) / 1e9);
+        what, seconds, MEGABYTES / seconds, (cpuNanos() - processors) / 1e9);
   }
 
-  private static long processorNanos() {
+  private static long cpuNanos() {
     return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
         .getProcessCpuTime();
   }

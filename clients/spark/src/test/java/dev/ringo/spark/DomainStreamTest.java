@@ -11,10 +11,10 @@ final class DomainStreamTest {
   @Test
   void aCheckpointAfterTheEndOfTheDomainIsRefused() {
     DomainStream stream =
-        new DomainStream(new Gateways("d", "node", "", ""), null, new Place(0, 1));
+        new DomainStream(new Gateways("d", "node", "", ""), null, new Position(0, 1));
     Offset checkpoint = stream.deserializeOffset("\"3:17\"");
     assertThat(stream.planInputPartitions(checkpoint, checkpoint)).isEmpty();
-    assertThatThrownBy(() -> stream.planInputPartitions(checkpoint, new Place(0, 5).offset()))
+    assertThatThrownBy(() -> stream.planInputPartitions(checkpoint, new Position(0, 5).offset()))
         .hasMessageContaining("d ends at 0:5, before the checkpoint at 3:17");
   }
 }

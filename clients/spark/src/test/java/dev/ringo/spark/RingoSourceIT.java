@@ -89,9 +89,9 @@ final class RingoSourceIT {
     Path damaged = work.resolve("damaged");
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path copy = damaged.resolve(data.relativize(file));
-        Files.createDirectories(copy.getParent());
-        Files.copy(file, copy);
+        Path replica = damaged.resolve(data.relativize(file));
+        Files.createDirectories(replica.getParent());
+        Files.copy(file, replica);
       }
     }
     try (Stream<Path> files = Files.walk(damaged)) {

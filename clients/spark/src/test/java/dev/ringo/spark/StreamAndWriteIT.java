@@ -139,7 +139,7 @@ final class StreamAndWriteIT {
   }
 
   @Test
-  void aStreamGoesOnAfterARestartAndWritesEachEntryOnce() throws Exception {
+  void aStreamContinuesAfterARestartAndWritesEachEntryOnce() throws Exception {
     domain("from").create();
     domain("to").create();
     write(rows(ROWS), "from");

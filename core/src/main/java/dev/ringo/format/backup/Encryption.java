@@ -32,7 +32,7 @@ public final class Encryption {
   private static final int BUFFER_BYTES = 1 << 17;
   private static final int AES_KEY_BYTES = 32;
   private static final int SEGMENT_BYTES = 1 << 16;
-  private static final int LEAST_KEY_BYTES = 32;
+  private static final int MIN_KEY_BYTES = 32;
 
   /** The source of the key for an encrypted file. */
   @FunctionalInterface
@@ -58,10 +58,10 @@ public final class Encryption {
     } catch (IOException e) {
       throw new IOException("the key file " + keyFile + " cannot be read: " + e, e);
     }
-    if (text.length() < LEAST_KEY_BYTES) {
+    if (text.length() < MIN_KEY_BYTES) {
       throw new IOException(
           "the key file %s has fewer than %d bytes; 'openssl rand -hex 32 > %1$s' makes one"
-              .formatted(keyFile, LEAST_KEY_BYTES));
+              .formatted(keyFile, MIN_KEY_BYTES));
     }
     return new Encryption(text.getBytes(StandardCharsets.ISO_8859_1));
   }
@@ -82,8 +82,8 @@ public final class Encryption {
   }
 
   /**
-   * Reads a list of a backup like {@link #decoded}, but fails before its first byte if it is not
-   * intact: a part of a list would be taken for the whole.
+   * Reads a backup manifest like {@link #decoded}, but fails before its first byte if it is not
+   * intact: a partial manifest could be mistaken for a complete one.
    *
    * @param name ends with the SHA-256 of the file's bytes
    */
@@ -96,8 +96,8 @@ public final class Encryption {
   }
 
   /**
-   * Returns a file that is encrypted. A reader with a key takes no other file, as anybody who can
-   * write to the target could have made it.
+   * Checks that a file is encrypted. A reader with a key rejects plaintext files, as anybody who
+   * can write to the target could have forged them.
    *
    * @throws IOException if the file is not encrypted
    */

@@ -1,6 +1,6 @@
 package dev.ringo.format.codec;
 
-/** The conversion of references to actors, which only messages have, to text and back. */
+/** Converts actor references, which occur only in messages, to and from text. */
 public interface References {
 
   /** Returns the actor's path in UTF-8. The caller must not change the bytes. */

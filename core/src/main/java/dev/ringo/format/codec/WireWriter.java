@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/** A writer of the basic values in messages and snapshots. {@link Form} writes whole types. */
+/**
+ * A writer of the basic values in messages and snapshots. {@link BinaryCodec} writes whole types.
+ */
 public final class WireWriter extends FieldWriter {
 
   /** Flags of a chunk. */
@@ -21,9 +23,9 @@ public final class WireWriter extends FieldWriter {
     this.references = references;
   }
 
-  /** Returns the bytes of a value without references to actors; {@code bytes} is their estimate. */
-  public static byte[] encoded(Consumer<WireWriter> form, int bytes) {
-    return written(buffer -> new WireWriter(buffer, null), form, bytes);
+  /** Encodes a value without actor references; {@code bytes} is a size hint. */
+  public static byte[] encoded(Consumer<WireWriter> encoder, int bytes) {
+    return encode(buffer -> new WireWriter(buffer, null), encoder, bytes);
   }
 
   void flag(boolean value) {

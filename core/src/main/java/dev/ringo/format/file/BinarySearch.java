@@ -7,8 +7,10 @@ public final class BinarySearch {
 
   private BinarySearch() {}
 
-  /** Returns the first place in a range whose number is not below {@code wanted}, or {@code to}. */
-  public static int firstNotBelow(long wanted, int from, int to, IntToLongFunction numbers) {
+  /**
+   * Returns the first position in a range whose number is not below {@code wanted}, or {@code to}.
+   */
+  public static int lowerBound(long wanted, int from, int to, IntToLongFunction numbers) {
     int low = from;
     int high = to;
     while (low < high) {

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /**
- * Small text files that end with the CRC-32 of the text, in white space: a space, and then a
- * character for each bit, the highest first, which is a tab for 1. So they are still JSON, or lists
- * of words, for all who read them without a check. Older files and empty ones have no CRC.
+ * Small text files with a trailing CRC-32 encoded as whitespace: a space, then one character per
+ * bit, most significant first, with a tab for 1. They remain valid JSON or word lists for readers
+ * that ignore the checksum. Older files and empty files have no CRC.
  */
 public final class CheckedFile {
 

@@ -1,8 +1,8 @@
 package dev.ringo.format.file;
 
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.format.file.EventForm.Head;
-import dev.ringo.format.file.EventForm.Heads;
+import dev.ringo.format.file.EventCodec.Header;
+import dev.ringo.format.file.EventCodec.Headers;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -23,26 +23,28 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * The files of a chunk's copy, read without its node, which may be running: the state of the log
- * when they were opened, and the places of the entries for {@link EntryReader}. For one thread.
+ * The files of a chunk's replica, read without its node, which may be running: the state of the log
+ * when they were opened, and the offsets of the entries for {@link EntryReader}. Not thread-safe.
  */
 public final class ChunkFile implements AutoCloseable {
 
-  /** Consecutive entries in the file. Entries after {@code last} were cut off from the log. */
-  record Range(Epoch epoch, long first, long last, int count, long place, int bytes) {
+  /** Consecutive entries in the file. Entries after {@code last} were truncated from the log. */
+  record Range(Epoch epoch, long first, long last, int count, long offset, int bytes) {
 
-    public static Range of(Head batch, long place) {
+    public static Range of(Header batch, long offset) {
       long last = batch.first() + batch.count() - 1;
-      return new Range(batch.epoch(), batch.first(), last, batch.count(), place, batch.length());
+      return new Range(batch.epoch(), batch.first(), last, batch.count(), offset, batch.length());
     }
 
-    /** Returns the index of the last entry in the bytes, which may be cut off from the log. */
+    /**
+     * Returns the index of the last entry in the bytes, which may have been truncated from the log.
+     */
     long end() {
       return first + count - 1;
     }
 
     Range upTo(long index) {
-      return new Range(epoch, first, index, count, place, bytes);
+      return new Range(epoch, first, index, count, offset, bytes);
     }
   }
 
@@ -57,19 +59,19 @@ public final class ChunkFile implements AutoCloseable {
   private ReplicaLog log = new ReplicaLog();
   private long lastEvent;
   private long unfinished;
-  private boolean isCutOff;
+  private boolean isTruncated;
 
   private ChunkFile(Path directory) throws IOException {
     this.directory = directory;
     this.events = EventReader.open(directory);
   }
 
-  /** Returns the directories of all copies of domains' chunks in a node's directory. */
+  /** Returns the directories of all replicas of domains' chunks in a node's directory. */
   public static List<Path> in(Path nodeDirectory) throws IOException {
     try (Stream<Path> found = Files.list(nodeDirectory)) {
       return found
           .filter(path -> ChunkId.ofDirectory(path.getFileName().toString()).isPresent())
-          .filter(EventReader::isIn)
+          .filter(EventReader::existsIn)
           .sorted()
           .toList();
     }
@@ -79,7 +81,7 @@ public final class ChunkFile implements AutoCloseable {
     return nodeDirectory.resolve(ChunkId.of(number, domain).directoryName());
   }
 
-  /** Reads a copy's events. {@code progress} receives the number of bytes read so far. */
+  /** Reads a replica's events. {@code progress} receives the number of bytes read so far. */
   public static ChunkFile read(Path directory, LongConsumer progress) throws IOException {
     ChunkFile chunk = new ChunkFile(directory);
     try {
@@ -91,7 +93,9 @@ public final class ChunkFile implements AutoCloseable {
     }
   }
 
-  /** Returns the chunk whose copy is in a directory; empty if no event names it, or it is gone. */
+  /**
+   * Returns the chunk whose replica is in a directory; empty if no event names it, or it is gone.
+   */
   public static Optional<ChunkInfo> infoOf(Path directory) throws IOException {
     try (ChunkFile chunk = new ChunkFile(directory)) {
       while (chunk.log.info() == null && chunk.nextEvent()) {
@@ -111,8 +115,8 @@ public final class ChunkFile implements AutoCloseable {
         progress.accept(events.end());
       }
     } catch (EOFException e) {
-      // Meanwhile the node has cut off an event that was only partly written.
-      isCutOff = true;
+      // The node has concurrently truncated a partly written event.
+      isTruncated = true;
     }
     unfinished = events.unfinished();
   }
@@ -128,32 +132,32 @@ public final class ChunkFile implements AutoCloseable {
   }
 
   private void apply() throws IOException {
-    Optional<Heads> heads = EventForm.heads(events.manifest(), events.rest());
+    Optional<Headers> heads = EventCodec.headers(events.manifest(), events.rest());
     try {
       log.apply(
           heads.isPresent()
               ? appended(heads.get())
-              : EventForm.read(events.manifest(), events.rest(), NOT_READ));
+              : EventCodec.read(events.manifest(), events.rest(), NOT_READ));
     } catch (DamagedEntryException e) {
       damage.add("event " + events.sequenceNumber() + ": " + e.getMessage());
     }
   }
 
-  /** Notes the places of the entries. The log needs the bytes of control records only. */
-  private Appended appended(Heads heads) throws IOException {
-    cutAfter(heads.keep());
-    long place = events.entriesAt();
+  /** Records the offsets of the entries. The log needs the bytes of control records only. */
+  private Appended appended(Headers heads) throws IOException {
+    truncateAfter(heads.keep());
+    long offset = events.entriesAt();
     List<Batch> batches = new ArrayList<>();
-    for (Head head : heads.batches()) {
-      ranges.add(Range.of(head, place));
-      boolean isOfUsers = head.kind().hasEntries();
-      batches.add(head.with(isOfUsers ? NOT_READ : events.read(place, head.length())));
-      place += head.length();
+    for (Header head : heads.batches()) {
+      ranges.add(Range.of(head, offset));
+      boolean isUserData = head.kind().hasEntries();
+      batches.add(head.with(isUserData ? NOT_READ : events.read(offset, head.length())));
+      offset += head.length();
     }
     return new Appended(heads.keep(), batches);
   }
 
-  private void cutAfter(long index) {
+  private void truncateAfter(long index) {
     while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).last() > index) {
       Range last = ranges.remove(ranges.size() - 1);
       if (last.first() <= index) {
@@ -162,12 +166,12 @@ public final class ChunkFile implements AutoCloseable {
     }
   }
 
-  /** Returns the chunk; empty if the copy was dropped, or no event names its chunk. */
+  /** Returns the chunk; empty if the replica was dropped, or no event names its chunk. */
   public Optional<ChunkInfo> info() {
     return Optional.ofNullable(log.info());
   }
 
-  /** Returns the name of the copy for messages. */
+  /** Returns the name of the replica for messages. */
   public String name() {
     String name = directory.getFileName().toString();
     return info().map(info -> info.domain() + " chunk " + info.number() + ", " + name).orElse(name);
@@ -179,31 +183,31 @@ public final class ChunkFile implements AutoCloseable {
 
   /**
    * Returns the epochs of the entries. Unlike {@link #log}, it includes lost entries, with an epoch
-   * that no other copy has.
+   * that no other replica has.
    */
-  public EpochRuns shape() throws IOException {
-    EpochRuns shape = EpochRuns.EMPTY;
+  public EpochRuns epochRuns() throws IOException {
+    EpochRuns epochRuns = EpochRuns.EMPTY;
     for (Range range : ranges) {
-      shape =
-          shape
-              .plus(new Epoch(0, id()), range.first() - 1 - shape.last())
+      epochRuns =
+          epochRuns
+              .plus(new Epoch(0, id()), range.first() - 1 - epochRuns.last())
               .plus(range.epoch(), range.last() - range.first() + 1);
     }
-    return shape;
+    return epochRuns;
   }
 
   public List<String> damage() {
     return List.copyOf(damage);
   }
 
-  /** Returns the bytes after the last whole event: an event that is being written, or damage. */
+  /** Returns the bytes after the last complete event: an event that is being written, or damage. */
   public long unfinished() {
     return unfinished;
   }
 
   /** Whether the whole file was read. Bytes after the last event may be a damaged event. */
   boolean isComplete() {
-    return unfinished == 0 && !isCutOff;
+    return unfinished == 0 && !isTruncated;
   }
 
   /** Returns the id of the file; 0 if its beginning is damaged. */
@@ -220,7 +224,7 @@ public final class ChunkFile implements AutoCloseable {
   }
 
   byte[] read(Range range) throws IOException {
-    return events.read(range.place(), range.bytes());
+    return events.read(range.offset(), range.bytes());
   }
 
   @Override

@@ -15,25 +15,25 @@ import java.util.Optional;
  */
 public record Deletion(long to, long highest) {
 
-  public byte[] frame(long place) {
+  public byte[] frame(long offset) {
     byte[] fields =
-        FieldWriter.written(
+        FieldWriter.encode(
             out -> {
-              out.int64(place);
+              out.int64(offset);
               out.int64(to);
               out.int64(highest);
             });
     return Frame.control(Frame.DELETION, fields);
   }
 
-  /** Reads the frame of a deletion; empty if it does not belong at this place. */
-  public static Optional<Deletion> of(Frame frame, long place) {
+  /** Reads the frame of a deletion; empty if it does not belong at this offset. */
+  public static Optional<Deletion> of(Frame frame, long offset) {
     if (!frame.has(Frame.DELETION)) {
       return Optional.empty();
     }
     FieldReader in = new FieldReader(frame.value());
     try {
-      return in.int64() == place
+      return in.int64() == offset
           ? Optional.of(new Deletion(in.int64(), in.int64()))
           : Optional.empty();
     } catch (BufferUnderflowException e) {

@@ -11,13 +11,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 
-/** Changes of files that are complete or without effect, also after a crash. */
+/** Crash-safe, atomic file operations. */
 public final class Disk {
 
-  /** Suffix of unfinished files. */
-  public static final String UNFINISHED = ".new";
+  /** Suffix of temporary files. */
+  public static final String TEMP_SUFFIX = ".new";
 
-  private static final int PART = 1024 * 1024;
+  private static final int BUFFER_BYTES = 1024 * 1024;
 
   private Disk() {}
 
@@ -38,22 +38,24 @@ public final class Disk {
   }
 
   public static void replace(Path file, Contents contents) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + UNFINISHED);
-    write(fresh, contents);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Path temporary = file.resolveSibling(file.getFileName() + TEMP_SUFFIX);
+    write(temporary, contents);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     forceDirectory(file.toAbsolutePath().getParent());
   }
 
   /** Creates or replaces a file that only its owner may read, and syncs it. */
   public static void replaceSecret(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + UNFINISHED);
-    Files.deleteIfExists(fresh);
+    Path temporary = file.resolveSibling(file.getFileName() + TEMP_SUFFIX);
+    Files.deleteIfExists(temporary);
     Files.createFile(
-        fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        temporary,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes a whole file, and syncs it. After a failure, it takes no room. */
+  /** Writes and syncs a file, and deletes it on failure. */
   public static void write(Path file, Contents contents) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
@@ -69,28 +71,28 @@ public final class Disk {
     }
   }
 
-  public static void writeAll(FileChannel channel, long place, ByteBuffer bytes)
+  public static void writeAll(FileChannel channel, long offset, ByteBuffer bytes)
       throws IOException {
-    long from = place - bytes.position();
+    long from = offset - bytes.position();
     while (bytes.hasRemaining()) {
       channel.write(bytes, from + bytes.position());
     }
   }
 
-  /** Writes a part of a file again, with the bytes that it has. */
-  public static void writeAgain(FileChannel channel, long from, long to) throws IOException {
-    for (long place = from; place < to; place += PART) {
-      byte[] bytes = read(channel, place, (int) Math.min(PART, to - place));
-      writeAll(channel, place, ByteBuffer.wrap(bytes));
+  /** Rewrites a range of a file with its current contents. */
+  public static void rewrite(FileChannel channel, long from, long to) throws IOException {
+    for (long offset = from; offset < to; offset += BUFFER_BYTES) {
+      byte[] bytes = read(channel, offset, (int) Math.min(BUFFER_BYTES, to - offset));
+      writeAll(channel, offset, ByteBuffer.wrap(bytes));
     }
   }
 
   /** Reads bytes of a file; fewer if the file ends before. */
-  public static byte[] read(FileChannel channel, long place, int length) throws IOException {
-    byte[] bytes = new byte[(int) Math.max(0, Math.min(length, channel.size() - place))];
+  public static byte[] read(FileChannel channel, long offset, int length) throws IOException {
+    byte[] bytes = new byte[(int) Math.max(0, Math.min(length, channel.size() - offset))];
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     while (buffer.hasRemaining()) {
-      if (channel.read(buffer, place + buffer.position()) < 0) {
+      if (channel.read(buffer, offset + buffer.position()) < 0) {
         return Arrays.copyOf(bytes, buffer.position());
       }
     }

@@ -25,8 +25,8 @@ import java.util.stream.LongStream;
 /**
  * A reader of the entries that users put into a domain, from the files of a node, which may be
  * running. Reads one chunk after the other, each in the order of its log, up to its end when the
- * reader opened it. A copy's last entries may not be acknowledged, now or ever. Damaged entries are
- * reported and skipped. Memory holds one chunk's log and one batch of entries. For one thread.
+ * reader opened it. A replica's last entries may not be acknowledged, now or ever. Damaged entries
+ * are reported and skipped. Memory holds one chunk's log and one batch of entries. Not thread-safe.
  *
  * <pre>
  *   try (EntryReader reader = EntryReader.ofDomain(directory, domain, damage::add)) {
@@ -43,7 +43,7 @@ public final class EntryReader implements AutoCloseable {
    * @param index in the chunk's log, from 1
    * @param external the value's file, if the value is large
    */
-  public record Entry(long chunk, long index, Frame frame, Optional<StoredValue> external) {
+  public record Entry(long chunk, long index, Frame frame, Optional<StoredBlob> external) {
 
     public EntryId id() {
       return frame.id();
@@ -60,20 +60,20 @@ public final class EntryReader implements AutoCloseable {
 
     /** Returns the value; fails if it is damaged. {@link #external} streams a large value. */
     public byte[] value() {
-      return external.map(StoredValue::bytes).orElseGet(frame::value);
+      return external.map(StoredBlob::bytes).orElseGet(frame::value);
     }
   }
 
   /** The indexes of the first and the last of some consecutive entries that cannot be read. */
   public record Gap(long first, long last) {}
 
-  /** Chunk numbers that are tried for a copy whose file does not name its chunk. */
+  /** Chunk numbers that are tried for a replica whose file does not name its chunk. */
   private static final long NUMBERS_TRIED = 10_000;
 
   private static final long UNKNOWN = -1;
 
-  /** The directories of the copies that are still to be read, by the numbers of their chunks. */
-  private final Iterator<Map.Entry<Long, Path>> copies;
+  /** The directories of the replicas that are still to be read, by the numbers of their chunks. */
+  private final Iterator<Map.Entry<Long, Path>> replicas;
 
   private final Consumer<String> damaged;
   private ChunkFile chunk;
@@ -87,33 +87,33 @@ public final class EntryReader implements AutoCloseable {
 
   private long index;
   private Entry entry;
-  private long places;
+  private long damageCount;
   private List<Gap> gaps = new ArrayList<>();
 
-  private EntryReader(Map<Long, Path> copies, Consumer<String> damaged) {
-    this.copies = copies.entrySet().iterator();
+  private EntryReader(Map<Long, Path> replicas, Consumer<String> damaged) {
+    this.replicas = replicas.entrySet().iterator();
     this.damaged = damaged;
   }
 
   /**
-   * Returns a reader of all chunks of a domain that a node has copies of, in their order.
+   * Returns a reader of all chunks of a domain that a node has replicas of, in their order.
    *
-   * @param damaged receives a message for each damaged place
+   * @param damaged receives a message for each damaged location
    */
   public static EntryReader ofDomain(
       Path nodeDirectory, DomainName domain, Consumer<String> damaged) throws IOException {
-    TreeMap<Long, Path> copies = new TreeMap<>();
-    for (Path copy : ChunkFile.in(nodeDirectory)) {
-      numberIn(domain, copy).ifPresent(found -> copies.put(found, copy));
+    TreeMap<Long, Path> replicas = new TreeMap<>();
+    for (Path replica : ChunkFile.in(nodeDirectory)) {
+      numberIn(domain, replica).ifPresent(found -> replicas.put(found, replica));
     }
-    if (copies.isEmpty()) {
+    if (replicas.isEmpty()) {
       throw new NoSuchFileException(nodeDirectory + " has no replica of " + domain);
     }
-    return new EntryReader(copies, damaged);
+    return new EntryReader(replicas, damaged);
   }
 
-  private static OptionalLong numberIn(DomainName domain, Path copy) throws IOException {
-    Optional<ChunkInfo> info = ChunkFile.infoOf(copy);
+  private static OptionalLong numberIn(DomainName domain, Path replica) throws IOException {
+    Optional<ChunkInfo> info = ChunkFile.infoOf(replica);
     if (info.isPresent()) {
       ChunkInfo known = info.get();
       return known.domain().given().equals(domain)
@@ -121,11 +121,11 @@ public final class EntryReader implements AutoCloseable {
           : OptionalLong.empty();
     }
     return LongStream.range(0, NUMBERS_TRIED)
-        .filter(guess -> ChunkFile.of(copy.getParent(), domain, guess).equals(copy))
+        .filter(guess -> ChunkFile.of(replica.getParent(), domain, guess).equals(replica))
         .findFirst();
   }
 
-  /** Returns a reader of one copy, which closes the copy's file when it is closed. */
+  /** Returns a reader of one replica, which closes the replica's file when it is closed. */
   public static EntryReader of(ChunkFile chunk, Consumer<String> damaged) {
     EntryReader reader = new EntryReader(Map.of(), damaged);
     reader.begin(chunk, chunk.info().map(ChunkInfo::number).orElse(UNKNOWN));
@@ -142,7 +142,7 @@ public final class EntryReader implements AutoCloseable {
     return false;
   }
 
-  /** Moves on in the range. Sets {@code entry} only for an entry that is readable user data. */
+  /** Advances within the range. Sets {@code entry} only for an entry that is readable user data. */
   private boolean nextInRange() {
     entry = null;
     if (scan == null || index == range.last()) {
@@ -151,46 +151,46 @@ public final class EntryReader implements AutoCloseable {
     try {
       if (scan.next()) {
         index++;
-        take();
+        readEntry();
       } else {
-        passOverTo(range.last(), "unexpected end of file");
+        skipTo(range.last(), "unexpected end of file");
       }
     } catch (DamagedEntryException e) {
-      IntactRest rest = IntactRest.after(bytes, scan.end(), (int) (range.end() - index));
+      IntactSuffix rest = IntactSuffix.after(bytes, scan.end(), (int) (range.end() - index));
       scan = new EntryScan(bytes, rest.from());
-      passOverTo(Math.min(range.end() - rest.count(), range.last()), e.getMessage());
+      skipTo(Math.min(range.end() - rest.count(), range.last()), e.getMessage());
     }
     return true;
   }
 
-  private void passOverTo(long last, String why) {
+  private void skipTo(long last, String reason) {
     String entries =
         last > index + 1 ? "entries " + (index + 1) + " to " + last : "entry " + (index + 1);
-    report(entries + ": " + why);
+    report(entries + ": " + reason);
     gaps.add(new Gap(index + 1, last));
     index = last;
   }
 
-  private void take() {
+  private void readEntry() {
     Frame frame = scan.frame();
     if (frame.has(Frame.SKIP)) {
       return;
     }
     if (!frame.isIntact()) {
-      passOver("key or value CRC mismatch");
+      skip("key or value CRC mismatch");
       return;
     }
     try {
-      Optional<StoredValue> external =
-          scan.externalValue().map(value -> new StoredValue(chunk.directory(), value));
+      Optional<StoredBlob> external =
+          scan.blobRef().map(value -> new StoredBlob(chunk.directory(), value));
       entry = new Entry(number, index, frame, external);
     } catch (DamagedEntryException e) {
-      passOver(e.getMessage());
+      skip(e.getMessage());
     }
   }
 
-  private void passOver(String why) {
-    report("entry " + index + ": " + why);
+  private void skip(String reason) {
+    report("entry " + index + ": " + reason);
     gaps.add(new Gap(index, index));
   }
 
@@ -212,10 +212,10 @@ public final class EntryReader implements AutoCloseable {
 
   private boolean nextChunk() throws IOException {
     close();
-    if (!copies.hasNext()) {
+    if (!replicas.hasNext()) {
       return false;
     }
-    Map.Entry<Long, Path> next = copies.next();
+    Map.Entry<Long, Path> next = replicas.next();
     begin(ChunkFile.read(next.getValue(), read -> {}), next.getKey());
     return true;
   }
@@ -229,7 +229,7 @@ public final class EntryReader implements AutoCloseable {
   }
 
   private void report(String what) {
-    places++;
+    damageCount++;
     damaged.accept(chunk.name() + ": " + what);
   }
 
@@ -245,28 +245,28 @@ public final class EntryReader implements AutoCloseable {
     return taken;
   }
 
-  /** Returns the names of a copy's external values. Fails if some of them may be unknown. */
-  public static Set<String> valuesOf(Path copy) throws IOException {
+  /** Returns the names of a replica's blobs. Fails if some of them may be unknown. */
+  public static Set<String> valuesOf(Path replica) throws IOException {
     Set<String> names = new HashSet<>();
     List<String> damage = new ArrayList<>();
-    ChunkFile chunk = ChunkFile.read(copy, read -> {});
+    ChunkFile chunk = ChunkFile.read(replica, read -> {});
     try (EntryReader reader = of(chunk, damage::add)) {
       while (reader.next()) {
-        reader.entry().external().map(StoredValue::name).ifPresent(names::add);
+        reader.entry().external().map(StoredBlob::name).ifPresent(names::add);
       }
     }
     if (!chunk.isComplete()) {
-      throw new IOException(copy + " ends with an incomplete or damaged event");
+      throw new IOException(replica + " ends with an incomplete or damaged event");
     }
     if (!damage.isEmpty()) {
-      throw new IOException(copy + " is damaged: " + damage.get(0));
+      throw new IOException(replica + " is damaged: " + damage.get(0));
     }
     return names;
   }
 
-  /** Returns the number of damaged places that were reported. */
-  public long damagedPlaces() {
-    return places;
+  /** Returns the number of damaged locations that were reported. */
+  public long damageCount() {
+    return damageCount;
   }
 
   @Override

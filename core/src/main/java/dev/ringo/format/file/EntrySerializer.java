@@ -8,17 +8,19 @@ import java.util.List;
  */
 public interface EntrySerializer {
 
-  /** An event in parts: its entries as whole frames, and the rest. */
+  /** An event in parts: its entries as complete frames, and the rest. */
   record Parts(List<byte[]> entries, byte[] rest) {}
 
-  /** The entries as stored in the file {@code data}, from {@code place} on. */
-  record StoredEntries(long place, byte[] bytes, boolean damaged) {}
+  /** The entries as stored in the file {@code data}, from {@code offset} on. */
+  record StoredEntries(long offset, byte[] bytes, boolean damaged) {}
 
-  /** An event that receives the place of its entries in the file {@code data}. */
-  interface Placed {
+  /** An event that receives the file offset of its entries in the file {@code data}. */
+  interface OffsetAware {
 
-    /** Receives the place before the write is acknowledged, on another thread than the writer's. */
-    void placedAt(long place);
+    /**
+     * Receives the offset before the write is acknowledged, on a thread other than the writer's.
+     */
+    void setFileOffset(long offset);
   }
 
   Parts split(Object event);

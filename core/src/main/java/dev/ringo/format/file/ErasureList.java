@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public class ErasureList {
 
   /** The erasures of a domain by the hashes of their keys, and the newest {@code upTo} of all. */
-  private static final class OfDomain {
+  private static final class DomainErasures {
     private final Map<String, Erasure> byKey = new ConcurrentHashMap<>();
     private volatile long newest;
 
@@ -31,10 +31,10 @@ public class ErasureList {
   protected static final String FILE = "erased";
   private static final long NONE = -1;
 
-  private final Map<DomainName, OfDomain> domains = new ConcurrentHashMap<>();
+  private final Map<DomainName, DomainErasures> domains = new ConcurrentHashMap<>();
 
   /** Adds the erasures that a node's directory lists as complete, if it has such a list. */
-  public final void addThoseOf(Path nodeDirectory) throws IOException {
+  public final void loadFrom(Path nodeDirectory) throws IOException {
     Path file = nodeDirectory.resolve(FILE);
     if (Files.exists(file)) {
       String lines = CheckedFile.read(file);
@@ -48,7 +48,7 @@ public class ErasureList {
 
   /** Adds an erasure. Returns whether it covers entries that no known erasure did. */
   public boolean add(Erasure erasure) {
-    return domains.computeIfAbsent(erasure.domain(), fresh -> new OfDomain()).add(erasure);
+    return domains.computeIfAbsent(erasure.domain(), fresh -> new DomainErasures()).add(erasure);
   }
 
   public final Stream<Erasure> all() {
@@ -66,7 +66,7 @@ public class ErasureList {
    * can cover this one.
    */
   public final long upTo(ChunkInfo chunk, Frame entry) {
-    OfDomain domain = domains.get(chunk.domain());
+    DomainErasures domain = domains.get(chunk.domain());
     if (domain == null || entry.has(Frame.SKIP) || entry.id().seconds() > domain.newest) {
       return NONE;
     }

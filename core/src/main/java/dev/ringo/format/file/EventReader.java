@@ -30,12 +30,12 @@ public final class EventReader implements AutoCloseable {
 
   /** The condition of an event or a deletion, and of the bytes before it. */
   public enum State {
-    WHOLE,
+    INTACT,
 
     /** Some of the event's entries are damaged. */
     DAMAGED,
 
-    /** The event is whole or damaged, and events before it are lost. */
+    /** The event is intact or damaged, and events before it are lost. */
     AFTER_LOST
   }
 
@@ -54,7 +54,7 @@ public final class EventReader implements AutoCloseable {
   private long end;
   private boolean damaged;
 
-  /** Creates a reader between two places. An event or a deletion must begin at the first one. */
+  /** Creates a reader between two offsets. An event or a deletion must begin at the first one. */
   public EventReader(FileChannel file, long from, long to) {
     this.file = file;
     this.to = to;
@@ -63,8 +63,11 @@ public final class EventReader implements AutoCloseable {
     end = from;
   }
 
-  /** Whether a directory has events, or the disk cannot tell. To open them then fails. */
-  public static boolean isIn(Path directory) {
+  /**
+   * Whether a directory has events. Also true if an I/O error prevents the check; opening then
+   * fails.
+   */
+  public static boolean existsIn(Path directory) {
     return !Files.isRegularFile(directory) && !Files.notExists(directory.resolve(DATA_FILE));
   }
 
@@ -76,7 +79,7 @@ public final class EventReader implements AutoCloseable {
   }
 
   public static byte[] firstFrame(long id) {
-    byte[] value = FieldWriter.written(out -> out.int64(id));
+    byte[] value = FieldWriter.encode(out -> out.int64(id));
     return Frame.control(Frame.FILE, value);
   }
 
@@ -114,14 +117,14 @@ public final class EventReader implements AutoCloseable {
     before = end;
     damaged = false;
     while (frames.next()) {
-      damaged |= frames.passedDamage();
+      damaged |= frames.skippedDamage();
       Frame frame = frames.frame();
       if (isEvent(frame) || isDeletion(frame)) {
         end = frames.end();
         return true;
       }
     }
-    damaged |= frames.passedDamage();
+    damaged |= frames.skippedDamage();
     return false;
   }
 
@@ -133,7 +136,7 @@ public final class EventReader implements AutoCloseable {
     }
     trailer = found.get();
     deletion = null;
-    state = entriesAt > before ? State.AFTER_LOST : damaged ? State.DAMAGED : State.WHOLE;
+    state = entriesAt > before ? State.AFTER_LOST : damaged ? State.DAMAGED : State.INTACT;
     return true;
   }
 
@@ -144,7 +147,7 @@ public final class EventReader implements AutoCloseable {
     }
     trailer = null;
     deletion = found.get();
-    state = frames.start() > before ? State.AFTER_LOST : State.WHOLE;
+    state = frames.start() > before ? State.AFTER_LOST : State.INTACT;
     return true;
   }
 
@@ -173,23 +176,23 @@ public final class EventReader implements AutoCloseable {
     return trailer.event().bytes();
   }
 
-  /** Returns the place of the event's first entry. */
+  /** Returns the offset of the event's first entry. */
   public long entriesAt() {
     return frames.start() - trailer.entryBytes();
   }
 
-  /** Returns the event's entries as stored. Fails if they were cut off meanwhile. */
+  /** Returns the event's entries as stored. Fails if they were truncated meanwhile. */
   public EntrySerializer.StoredEntries entries() throws IOException {
     byte[] bytes = read(entriesAt(), trailer.entryBytes());
     if (bytes.length < trailer.entryBytes()) {
       throw new EOFException("event " + sequenceNumber() + " was truncated");
     }
-    return new EntrySerializer.StoredEntries(entriesAt(), bytes, state != State.WHOLE);
+    return new EntrySerializer.StoredEntries(entriesAt(), bytes, state != State.INTACT);
   }
 
   /** Reads bytes of the file; fewer if the file ends before. */
-  public byte[] read(long place, int bytes) throws IOException {
-    return Disk.read(file, place, bytes);
+  public byte[] read(long offset, int bytes) throws IOException {
+    return Disk.read(file, offset, bytes);
   }
 
   /** Returns the damage of this event, or of those before it, if there is any. */
@@ -201,7 +204,7 @@ public final class EventReader implements AutoCloseable {
       }
     }
     return switch (state) {
-      case WHOLE -> Optional.empty();
+      case INTACT -> Optional.empty();
       case DAMAGED -> Optional.of("entries of event " + sequenceNumber() + " are damaged");
       case AFTER_LOST -> Optional.of("events before event " + sequenceNumber() + " are lost");
     };

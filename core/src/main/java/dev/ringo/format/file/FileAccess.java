@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 
-/** The access to the files of values on the disk. Thread-safe. */
+/** File system operations for blobs. Thread-safe. */
 public class FileAccess {
 
   /** Opens a file. A failure says nothing about the content, as too many files may be open. */
@@ -29,7 +29,7 @@ public class FileAccess {
     }
   }
 
-  /** Writes the names of a directory's files to the disk. */
+  /** Syncs a directory. */
   public void forceDirectory(Path directory) throws IOException {
     Disk.forceDirectory(directory);
   }

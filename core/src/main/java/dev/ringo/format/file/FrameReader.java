@@ -1,10 +1,10 @@
 package dev.ringo.format.file;
 
-import dev.ringo.format.FrameDecoder.Corrupt;
-import dev.ringo.format.FrameDecoder.Incomplete;
-import dev.ringo.format.FrameDecoder.Intact;
-import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.Frame;
+import dev.ringo.format.codec.FrameDecoder;
+import dev.ringo.format.codec.FrameDecoder.Corrupt;
+import dev.ringo.format.codec.FrameDecoder.Incomplete;
+import dev.ringo.format.codec.FrameDecoder.Intact;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,8 +12,8 @@ import java.nio.channels.FileChannel;
 
 /**
  * A reader of the intact frames in a part of a file, which skips damage. A damaged frame with an
- * intact head is skipped as a whole, so that frames in its value are not taken for frames of the
- * file. Not thread-safe.
+ * intact header is skipped as a whole, so that frames in its value are not mistaken for frames of
+ * the file. Not thread-safe.
  *
  * <pre>
  *   while (reader.next()) { ... reader.frame() ... reader.start() ... }
@@ -81,38 +81,38 @@ public final class FrameReader {
     return result;
   }
 
-  /** Returns the next place where a frame may begin, or the end. */
+  /** Returns the next offset where a frame may begin, or the end. */
   private long nextMagic(long from) throws IOException {
-    long place = from;
-    while (to - place >= Frame.OVERHEAD) {
-      load(place, Frame.OVERHEAD);
+    long offset = from;
+    while (to - offset >= Frame.OVERHEAD) {
+      load(offset, Frame.OVERHEAD);
       int last = windowLength - Frame.MAGIC_BYTES;
-      for (int i = (int) (place - windowAt); i <= last; i++) {
+      for (int i = (int) (offset - windowAt); i <= last; i++) {
         if (Frame.hasMagicAt(window, i)) {
           return windowAt + i;
         }
       }
-      place = windowAt + last + 1;
+      offset = windowAt + last + 1;
     }
     return to;
   }
 
   /** Reads some bytes of the file into the window. */
-  private void load(long place, int length) throws IOException {
-    if (place >= windowAt && place + length <= windowAt + windowLength) {
+  private void load(long offset, int length) throws IOException {
+    if (offset >= windowAt && offset + length <= windowAt + windowLength) {
       return;
     }
     if (length > window.length) {
       window = new byte[length];
     }
-    int wanted = (int) Math.min(window.length, to - place);
+    int wanted = (int) Math.min(window.length, to - offset);
     ByteBuffer buffer = ByteBuffer.wrap(window, 0, wanted);
     while (buffer.hasRemaining()) {
-      if (channel.read(buffer, place + buffer.position()) < 0) {
-        throw new EOFException("the file ends at byte " + (place + buffer.position()));
+      if (channel.read(buffer, offset + buffer.position()) < 0) {
+        throw new EOFException("the file ends at byte " + (offset + buffer.position()));
       }
     }
-    windowAt = place;
+    windowAt = offset;
     windowLength = wanted;
   }
 
@@ -130,7 +130,7 @@ public final class FrameReader {
   }
 
   /** Whether damage was skipped before this frame, or before the end. */
-  public boolean passedDamage() {
+  public boolean skippedDamage() {
     return damaged;
   }
 }

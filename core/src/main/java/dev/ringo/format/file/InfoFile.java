@@ -38,7 +38,7 @@ public final class InfoFile {
           .filter(info -> info.hasPath("persistenceId"))
           .map(info -> info.getString("persistenceId"));
     } catch (IOException e) {
-      // The actor's own recovery fails then, and not that of all others.
+      // Only this actor's recovery fails, not that of the others.
       return Optional.empty();
     }
   }
@@ -55,7 +55,7 @@ public final class InfoFile {
       info = ConfigFactory.parseString(Files.readString(file));
       format = info.getInt("format");
     } catch (ConfigException | CharacterCodingException e) {
-      // The file is damaged, but the other files show everything that it says.
+      // The file is damaged, but its contents can be derived from the other files.
       return Optional.empty();
     }
     if (format > FORMAT) {

@@ -74,7 +74,7 @@ public final class TimeIndex {
   public int firstSince(long second) {
     int entries = count;
     long[] seen = newest;
-    int block = BinarySearch.firstNotBelow(second, 0, blocksOf(entries), i -> seen[i]);
+    int block = BinarySearch.lowerBound(second, 0, blocksOf(entries), i -> seen[i]);
     return Math.min(entries, block * BLOCK);
   }
 }

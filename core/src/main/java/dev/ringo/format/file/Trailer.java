@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The last frame of an event, which makes it whole: Akka's fields, and the parts of the event
- * besides its entries. {@code docs/disk-format.md} specifies the format.
+ * The last frame of an event, which completes it: Akka's fields, and the parts of the event besides
+ * its entries. {@code docs/disk-format.md} specifies the format.
  *
  * @param sequenceNumber of the event, by which Akka counts the events of one persistent actor
  * @param timestamp milliseconds since 1970
  * @param entryBytes length of the event's entries, which end where the trailer begins
- * @param following number of later events in the same write, which is done as a whole or not at all
- * @param writer id of the persistent actor's start that wrote the event
+ * @param following number of later events in the same atomic write
+ * @param writer id of the persistent actor's incarnation that wrote the event
  * @param adapterManifest manifest that an event adapter gave to the event
  * @param metadata of a plugin for replication
  * @param event the parts of the event besides its entries; the whole event if it has none
@@ -34,12 +34,15 @@ public record Trailer(
   /** Replaces the length of a text: the 16 bytes of a UUID follow. */
   private static final int UUID_FOLLOWS = -1;
 
-  /** Returns the trailer's frame with its place, so that a copy in a value does not count. */
-  public byte[] frame(long place) {
+  /**
+   * Returns the trailer's frame. It contains its own offset, so that a copy embedded in a value is
+   * ignored.
+   */
+  public byte[] frame(long offset) {
     byte[] value =
-        FieldWriter.written(
+        FieldWriter.encode(
             out -> {
-              out.int64(place);
+              out.int64(offset);
               out.int64(sequenceNumber);
               out.int64(timestamp);
               out.int32(entryBytes);
@@ -64,19 +67,19 @@ public record Trailer(
         return;
       }
     } catch (IllegalArgumentException e) {
-      // The text is no UUID.
+      // Not a UUID.
     }
     out.text(writer);
   }
 
-  /** Reads the frame of a trailer; empty if it does not belong at this place. */
-  public static Optional<Trailer> of(Frame frame, long place) {
+  /** Reads the frame of a trailer; empty if it does not belong at this offset. */
+  public static Optional<Trailer> of(Frame frame, long offset) {
     if (!frame.has(Frame.TRAILER)) {
       return Optional.empty();
     }
     FieldReader in = new FieldReader(frame.value());
     try {
-      return in.int64() == place ? Optional.of(read(in)) : Optional.empty();
+      return in.int64() == offset ? Optional.of(read(in)) : Optional.empty();
     } catch (BufferUnderflowException e) {
       return Optional.empty();
     }

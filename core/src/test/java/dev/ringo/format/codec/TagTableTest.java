@@ -51,23 +51,26 @@ final class TagTableTest {
   }
 
   private static void assertEncoding(Shape shape, byte[] bytes) {
-    assertThat(Form.of(Shape.class).written(shape)).isEqualTo(bytes);
-    assertThat(Form.of(Shape.class).read(bytes)).isEqualTo(shape);
+    assertThat(BinaryCodec.of(Shape.class).encode(shape)).isEqualTo(bytes);
+    assertThat(BinaryCodec.of(Shape.class).read(bytes)).isEqualTo(shape);
   }
 
   @Test
   void aTypeWithInvalidTagsHasNoCodec() {
-    assertThatThrownBy(() -> Form.of(Untagged.class)).hasMessageContaining("A has no @CodecTag");
-    assertThatThrownBy(() -> Form.of(Parent.class)).hasMessageContaining("Child has no @CodecTag");
-    assertThatThrownBy(() -> Form.of(Duplicate.class)).hasMessageContaining("tag 1 on A and B");
-    assertThatThrownBy(() -> Form.of(OutOfRange.class)).hasMessageContaining("tag 256 of A");
+    assertThatThrownBy(() -> BinaryCodec.of(Untagged.class))
+        .hasMessageContaining("A has no @CodecTag");
+    assertThatThrownBy(() -> BinaryCodec.of(Parent.class))
+        .hasMessageContaining("Child has no @CodecTag");
+    assertThatThrownBy(() -> BinaryCodec.of(Duplicate.class))
+        .hasMessageContaining("tag 1 on A and B");
+    assertThatThrownBy(() -> BinaryCodec.of(OutOfRange.class)).hasMessageContaining("tag 256 of A");
   }
 
   @Test
   void anUnknownTagIsReportedWithItsType() {
-    assertThatThrownBy(() -> Form.of(Shape.class).read(new byte[] {1}))
+    assertThatThrownBy(() -> BinaryCodec.of(Shape.class).read(new byte[] {1}))
         .hasMessageContaining("Shape: unknown tag 1;");
-    assertThatThrownBy(() -> Form.of(Shape.class).read(new byte[] {7, -1}))
+    assertThatThrownBy(() -> BinaryCodec.of(Shape.class).read(new byte[] {7, -1}))
         .hasMessageContaining("Color: unknown tag 255;");
   }
 }

@@ -10,16 +10,16 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.NotFetched;
 import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.FetchResult;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
-import dev.ringo.http.exchange.RequiredRight;
-import dev.ringo.http.exchange.Right;
+import dev.ringo.http.exchange.RequiredPermission;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import java.time.Duration;
@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The check of each request before its body is read: its token, and the token's rights and limits.
- * Also logs the writes of administrators.
+ * Authorizes each request before its body is read, by its token's permissions and rate limits. Also
+ * writes the audit log of admin writes.
  */
 public record Access(Tokens tokens) {
 
@@ -71,8 +71,8 @@ public record Access(Tokens tokens) {
   }
 
   /** Returns the operation for a call, or one that refuses the call. */
-  public CompletionStage<Operation> admit(Call call, Function<Call, Operation> asked) {
-    RequiredRight named = call.route().need(call);
+  public CompletionStage<Operation> admit(Call call, Function<Call, Operation> dispatch) {
+    RequiredPermission named = call.route().requiredPermission(call);
     boolean isProbe = call.route() == Route.READY;
     if ((named.token() || isProbe) && !tokens.isDecided()) {
       Function<Timeouts, Duration> usual = call.isGet() ? Timeouts::get : Timeouts::put;
@@ -81,41 +81,42 @@ public record Access(Tokens tokens) {
           .thenCompose(
               isDecided ->
                   isDecided
-                      ? admit(call, asked)
+                      ? admit(call, dispatch)
                       : CompletableFuture.completedFuture(refuse(call, UNDECIDED)));
     }
-    Optional<String> own = named.name().flatMap(Route::pathToOwn);
-    boolean isBackup = own.filter(Call.TOKENS::equals).isPresent() && isBackup(call);
-    boolean isAtItsPath = own.filter(call.path()::startsWith).isPresent();
-    // A table of which most copies are lost cannot be used until it is deleted.
+    Optional<String> systemPath = named.name().flatMap(Route::systemTablePath);
+    boolean isBackup = systemPath.filter(Call.TOKENS::equals).isPresent() && isBackup(call);
+    boolean isAtItsPath = systemPath.filter(call.path()::startsWith).isPresent();
+    // A table that has lost a majority of its replicas cannot be used until it is deleted.
     boolean isDeletion = call.route() == Route.TABLE && call.is(HttpMethods.DELETE);
-    if (own.isPresent() && !isBackup && !isAtItsPath && !isDeletion) {
+    if (systemPath.isPresent() && !isBackup && !isAtItsPath && !isDeletion) {
       String message =
-          "'%s' is a system table: use %s.".formatted(named.name().get(), own.get());
+          "'%s' is a system table: use %s.".formatted(named.name().get(), systemPath.get());
       return CompletableFuture.completedFuture(refuse(call, ErrorCode.FORBIDDEN.reply(message)));
     } else if (isBackup && !tokens.areOn()) {
       return CompletableFuture.completedFuture(refuse(call, OFF));
     }
-    RequiredRight need = own.isPresent() ? RequiredRight.forAll(Right.ADMIN) : named;
-    if (!need.token()) {
-      return CompletableFuture.completedFuture(asked.apply(call));
+    RequiredPermission required =
+        systemPath.isPresent() ? RequiredPermission.forAll(Permission.ADMIN) : named;
+    if (!required.token()) {
+      return CompletableFuture.completedFuture(dispatch.apply(call));
     } else if (!tokens.areOn()) {
-      return CompletableFuture.completedFuture(whileOff(call, asked));
+      return CompletableFuture.completedFuture(withoutTokens(call, dispatch));
     }
     Matcher bearer = BEARER.matcher(call.header("Authorization").orElse(""));
     return bearer.matches()
-        ? tokens.find(bearer.group(1)).thenApply(found -> admit(call, need, found, asked))
+        ? tokens.find(bearer.group(1)).thenApply(found -> admit(call, required, found, dispatch))
         : CompletableFuture.completedFuture(refuse(call, NO_TOKEN));
   }
 
-  /** Returns the operation for a call without a token. Its streams end when tokens come on. */
-  private Operation whileOff(Call call, Function<Call, Operation> asked) {
+  /** Returns the operation for a call without a token. Its streams end when tokens are enabled. */
+  private Operation withoutTokens(Call call, Function<Call, Operation> dispatch) {
     boolean isEndless =
         call.route() == Route.CLUSTER_EVENTS
             || call.parameters().flag("follow")
             || call.parameters().flag("watch");
     if (!isEndless && call.request().entity() instanceof HttpEntity.Strict) {
-      return asked.apply(call);
+      return dispatch.apply(call);
     }
     LongConsumer check =
         size -> {
@@ -123,7 +124,9 @@ public record Access(Tokens tokens) {
             throw new IllegalStateException("tokens are on now, and this request has none");
           }
         };
-    return mapped(asked.apply(call.by(Caller.ANYBODY, check)), reply -> metered(reply, check));
+    return mapped(
+        dispatch.apply(call.withCaller(Caller.UNRESTRICTED, check)),
+        reply -> metered(reply, check));
   }
 
   /** Whether the call backs up the tokens, or restores a token that is missing. */
@@ -134,9 +137,9 @@ public record Access(Tokens tokens) {
 
   private Operation admit(
       Call call,
-      RequiredRight need,
+      RequiredPermission required,
       FetchResult<TokenHolder> found,
-      Function<Call, Operation> asked) {
+      Function<Call, Operation> dispatch) {
     if (found instanceof NotFetched<TokenHolder> failed) {
       return refuse(
           call,
@@ -147,49 +150,53 @@ public record Access(Tokens tokens) {
     } else if (!(found instanceof Present<TokenHolder> present)) {
       return refuse(call, WRONG_TOKEN);
     } else {
-      return admit(call, need, present.value(), asked);
+      return admit(call, required, present.value(), dispatch);
     }
   }
 
   private Operation admit(
-      Call call, RequiredRight need, TokenHolder holder, Function<Call, Operation> asked) {
+      Call call,
+      RequiredPermission required,
+      TokenHolder holder,
+      Function<Call, Operation> dispatch) {
     if (holder.isExpired()) {
       return refuse(call, EXPIRED);
-    } else if (!need.isMetBy(holder)) {
+    } else if (!required.isMetBy(holder)) {
       return refuse(
           call,
           ErrorCode.FORBIDDEN.reply(
-              "The token '" + holder.name() + "' does not have the permission " + need + "."));
+              "The token '" + holder.name() + "' does not have the permission " + required + "."));
     }
     long now = System.nanoTime();
-    long pause = Math.max(holder.requests().pause(now), holder.bytes().pause(now));
-    if (pause > 0) {
+    long retryAfter = Math.max(holder.requests().waitSeconds(now), holder.bytes().waitSeconds(now));
+    if (retryAfter > 0) {
       return refuse(
           call,
           ErrorCode.TOO_MANY_REQUESTS
               .reply("The token '" + holder.name() + "' has exceeded its rate limit.")
-              .addHeader(RawHeader.create("Retry-After", Long.toString(pause))));
+              .addHeader(RawHeader.create("Retry-After", Long.toString(retryAfter))));
     }
-    holder.requests().use(1, now);
+    holder.requests().consume(1, now);
     // A longer body is counted while it arrives, as it may be refused.
-    boolean isHere = call.request().entity() instanceof HttpEntity.Strict;
-    if (isHere) {
-      holder.bytes().use(call.request().entity().getContentLengthOption().orElse(0), now);
+    boolean isStrict = call.request().entity() instanceof HttpEntity.Strict;
+    if (isStrict) {
+      holder.bytes().consume(call.request().entity().getContentLengthOption().orElse(0), now);
     }
-    Operation operation = asked.apply(call.by(holder, size -> meter(holder, isHere ? 0 : size)));
-    return mapped(operation, reply -> answered(call, need, holder, reply));
+    Operation operation =
+        dispatch.apply(call.withCaller(holder, size -> meter(holder, isStrict ? 0 : size)));
+    return mapped(operation, reply -> onReply(call, required, holder, reply));
   }
 
   private static Operation mapped(Operation operation, UnaryOperator<HttpResponse> change) {
     return new Operation() {
       @Override
-      public CompletionStage<HttpResponse> answer() {
-        return operation.answer().thenApply(change);
+      public CompletionStage<HttpResponse> execute() {
+        return operation.execute().thenApply(change);
       }
 
       @Override
-      public boolean takesBody() {
-        return operation.takesBody();
+      public boolean readsBody() {
+        return operation.readsBody();
       }
     };
   }
@@ -197,14 +204,14 @@ public record Access(Tokens tokens) {
   /** Returns the URI of a request without its key, which the log would keep after an erasure. */
   private static String uriForLog(Call call) {
     return call.route() == Route.VALUES
-        ? Call.DOMAINS + "/" + call.partsBehind(Call.DOMAINS + "/")[0] + "/..."
+        ? Call.DOMAINS + "/" + call.partsAfter(Call.DOMAINS + "/")[0] + "/..."
         : call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");
   }
 
-  private HttpResponse answered(
-      Call call, RequiredRight need, TokenHolder holder, HttpResponse reply) {
+  private HttpResponse onReply(
+      Call call, RequiredPermission required, TokenHolder holder, HttpResponse reply) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
-    if (need.right().filter(Right.ADMIN::equals).isPresent() && !call.isGet()) {
+    if (required.permission().filter(Permission.ADMIN::equals).isPresent() && !call.isGet()) {
       AUDIT.info(
           "{} {} {}{}: {}",
           holder.name(),
@@ -217,7 +224,7 @@ public record Access(Tokens tokens) {
     if (call.is(HttpMethods.HEAD)) {
       return reply;
     } else if (length.isPresent()) {
-      holder.bytes().use(length.getAsLong(), System.nanoTime());
+      holder.bytes().consume(length.getAsLong(), System.nanoTime());
     }
     if (reply.entity() instanceof HttpEntity.Default body) {
       return reply.withEntity(
@@ -249,6 +256,6 @@ public record Access(Tokens tokens) {
     if (!tokens.isValid(holder)) {
       throw new IllegalStateException("the token " + holder.name() + " is no longer valid");
     }
-    holder.bytes().use(size, System.nanoTime());
+    holder.bytes().consume(size, System.nanoTime());
   }
 }

@@ -12,17 +12,17 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The administrator's token that a cluster without tokens creates. Each node that finds no token
- * offers one of the same name, and the table takes one of the offers. An offer is written to a file
- * first and stays the same until its outcome is known, so that no crash loses the secret.
+ * offers one of the same name, and the table accepts one of the offers. An offer is written to a
+ * file first and stays the same until its outcome is known, so that no crash loses the secret.
  */
 final class FirstToken {
 
   static final String NAME = "admin";
 
-  /** The file with the offered secret, until it is known whether the table took the offer. */
+  /** The file with the offered secret, until it is known whether the table accepted the offer. */
   private final Optional<Path> offer;
 
-  private final CompletableFuture<String> made = new CompletableFuture<>();
+  private final CompletableFuture<String> created = new CompletableFuture<>();
   private Optional<String> offered;
 
   /**
@@ -35,9 +35,9 @@ final class FirstToken {
     this.offered = offer.filter(Files::exists).flatMap(FirstToken::read);
   }
 
-  /** Completes with the secret if the table took this node's offer. */
-  CompletableFuture<String> made() {
-    return made;
+  /** Completes with the secret if the table accepted this node's offer. */
+  CompletableFuture<String> created() {
+    return created;
   }
 
   synchronized String offer() {
@@ -50,12 +50,12 @@ final class FirstToken {
   }
 
   /** Compares the token in the table with the offer of this node. */
-  synchronized void found(TokenHolder admin) {
+  synchronized void onFound(TokenHolder admin) {
     if (offered.isPresent()) {
-      boolean isTaken = admin.has(Secret.hash(offered.get()));
-      offer.ifPresent(path -> settle(path, isTaken));
-      if (isTaken) {
-        made.complete(offered.get());
+      boolean isAccepted = admin.has(Secret.hash(offered.get()));
+      offer.ifPresent(path -> settle(path, isAccepted));
+      if (isAccepted) {
+        created.complete(offered.get());
       }
       offered = Optional.empty();
     }
@@ -81,10 +81,10 @@ final class FirstToken {
     }
   }
 
-  /** Moves the secret to its final file, or deletes it if the table took another offer. */
-  private static void settle(Path path, boolean isTaken) {
+  /** Moves the secret to its final file, or deletes it if the table accepted another offer. */
+  private static void settle(Path path, boolean isAccepted) {
     try {
-      if (isTaken) {
+      if (isAccepted) {
         Files.move(path, path.resolveSibling("admin-token"), StandardCopyOption.REPLACE_EXISTING);
       } else {
         Files.deleteIfExists(path);

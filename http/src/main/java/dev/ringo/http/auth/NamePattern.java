@@ -5,7 +5,7 @@ import dev.ringo.ring.DomainName;
 import java.util.Optional;
 
 /**
- * The names that a right applies to: one name, or all names with a prefix.
+ * The names that a permission applies to: one name, or all names with a prefix.
  *
  * @param latin1 the bytes of the name or prefix, as in {@link DomainName}
  */

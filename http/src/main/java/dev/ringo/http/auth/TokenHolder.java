@@ -1,7 +1,7 @@
 package dev.ringo.http.auth;
 
 import dev.ringo.http.exchange.Caller;
-import dev.ringo.http.exchange.Right;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.ring.DomainName;
 import java.security.MessageDigest;
@@ -18,7 +18,8 @@ import java.util.Optional;
  * The holder of a token, with the rates of the token's requests and bytes on this node.
  *
  * @param hash of the secret
- * @param names the names for each right, including the names of rights that include this one
+ * @param names the names for each permission, including the names of permissions that include this
+ *     one
  */
 record TokenHolder(
     String name,
@@ -26,25 +27,25 @@ record TokenHolder(
     byte[] hash,
     RateLimit requests,
     RateLimit bytes,
-    long madeNanos,
-    Map<Right, List<NamePattern>> names)
+    long createdNanos,
+    Map<Permission, List<NamePattern>> names)
     implements Caller {
 
   private static final long NEW_NANOS = Duration.ofSeconds(10).toNanos();
 
   static TokenHolder of(String name, Token token) {
-    Map<Right, List<NamePattern>> names = new EnumMap<>(Right.class);
-    for (Right right : Right.values()) {
+    Map<Permission, List<NamePattern>> names = new EnumMap<>(Permission.class);
+    for (Permission permission : Permission.values()) {
       List<NamePattern> covered = new ArrayList<>();
       token
           .rights()
           .forEach(
-              (given, patterns) -> {
-                if (given.includes(right)) {
+              (granted, patterns) -> {
+                if (granted.includes(permission)) {
                   patterns.forEach(text -> NamePattern.parse(text).ifPresent(covered::add));
                 }
               });
-      names.put(right, List.copyOf(covered));
+      names.put(permission, List.copyOf(covered));
     }
     return new TokenHolder(
         name,
@@ -67,12 +68,12 @@ record TokenHolder(
 
   /** Whether this node must have received the token by now, unless the token was revoked. */
   boolean isOld() {
-    return System.nanoTime() - madeNanos > NEW_NANOS;
+    return System.nanoTime() - createdNanos > NEW_NANOS;
   }
 
   @Override
-  public boolean may(Right right, Optional<DomainName> name) {
-    for (NamePattern pattern : names.get(right)) {
+  public boolean may(Permission permission, Optional<DomainName> name) {
+    for (NamePattern pattern : names.get(permission)) {
       if (name.isPresent() ? pattern.covers(name.get()) : pattern.coversAll()) {
         return true;
       }

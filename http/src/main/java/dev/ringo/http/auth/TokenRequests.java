@@ -3,20 +3,20 @@ package dev.ringo.http.auth;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
+import dev.ringo.client.WriteResult;
+import dev.ringo.client.WriteResult.Conflict;
+import dev.ringo.client.WriteResult.NotWritten;
+import dev.ringo.client.WriteResult.UnknownWrite;
 import dev.ringo.http.exchange.Age;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
-import dev.ringo.http.exchange.Right;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
-import dev.ringo.client.WriteResult;
-import dev.ringo.client.WriteResult.Conflict;
-import dev.ringo.client.WriteResult.NotWritten;
-import dev.ringo.client.WriteResult.UnknownWrite;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -59,7 +59,7 @@ public record TokenRequests(Tokens tokens) {
 
   private static Map<String, Object> fields(String name, Token token) {
     Map<String, Object> fields = Replies.object("name", name);
-    token.rights().forEach((right, names) -> fields.put(right.word(), names));
+    token.rights().forEach((permission, names) -> fields.put(permission.word(), names));
     fields.put("created", Instant.ofEpochSecond(token.created()).toString());
     if (token.expires() > 0) {
       fields.put("expires", Instant.ofEpochSecond(token.expires()).toString());
@@ -74,22 +74,26 @@ public record TokenRequests(Tokens tokens) {
   }
 
   private Operation create(String name, Parameters parameters, Duration timeout) {
-    Map<Right, List<String>> rights = new EnumMap<>(Right.class);
-    for (Right right : Right.values()) {
+    Map<Permission, List<String>> permissions = new EnumMap<>(Permission.class);
+    for (Permission permission : Permission.values()) {
       parameters
-          .read(right.word(), TokenRequests::names, "a comma-separated list of percent-encoded names")
-          .ifPresent(names -> rights.put(right, names));
+          .read(
+              permission.word(),
+              TokenRequests::names,
+              "a comma-separated list of percent-encoded names")
+          .ifPresent(names -> permissions.put(permission, names));
     }
     long now = Instant.now().getEpochSecond();
-    long age = parameters.read("expires", Age::parse, Age.FORM).map(Duration::toSeconds).orElse(0L);
+    long age =
+        parameters.read("expires", Age::parse, Age.FORMAT).map(Duration::toSeconds).orElse(0L);
     long requests = number(parameters, "requests");
     long bytes = number(parameters, "bytes");
     String secret = Secret.of(name);
     Token token =
-        new Token(Tokens.hash(secret), rights, now, age == 0 ? 0 : now + age, requests, bytes);
-    return tokens.all().size() >= Tokens.MOST
+        new Token(Tokens.hash(secret), permissions, now, age == 0 ? 0 : now + age, requests, bytes);
+    return tokens.all().size() >= Tokens.MAX_TOKENS
         ? Operation.reply(
-            ErrorCode.FULL.reply("There are " + Tokens.MOST + " tokens: revoke some first."))
+            ErrorCode.FULL.reply("There are " + Tokens.MAX_TOKENS + " tokens: revoke some first."))
         : () ->
             tokens
                 .create(name, token, timeout)
@@ -121,7 +125,7 @@ public record TokenRequests(Tokens tokens) {
     Map<String, Object> fields = new LinkedHashMap<>(Map.of("token", secret));
     fields.putAll(fields(name, token));
     return failure(name, result)
-        .orElseGet(() -> Replies.json(StatusCodes.CREATED, fields).addHeader(Replies.NOT_KEPT));
+        .orElseGet(() -> Replies.json(StatusCodes.CREATED, fields).addHeader(Replies.NO_STORE));
   }
 
   private static HttpResponse revoked(String name, Optional<WriteResult> result) {

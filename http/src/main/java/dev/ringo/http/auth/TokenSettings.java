@@ -25,7 +25,7 @@ public record TokenSettings(
   /** Printable ASCII without spaces, which a header can carry. */
   private static final Pattern SECRET = Pattern.compile("[!-~]{32,}");
 
-  /** Reads the settings. Fails with the key of a wrong one. */
+  /** Reads the settings. Fails with the key of an invalid one. */
   public static TokenSettings of(Config config) {
     String wanted = config.getString(ON);
     boolean isOn =
@@ -34,8 +34,7 @@ public record TokenSettings(
           case "off", "false" -> false;
           case "auto" -> config.hasPath(TLS) && !config.getString(TLS).isEmpty();
           default ->
-              throw new IllegalArgumentException(
-                  ON + " = " + wanted + ": must be on, off or auto");
+              throw new IllegalArgumentException(ON + " = " + wanted + ": must be on, off or auto");
         };
     String file = config.getString(ADMIN);
     Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
@@ -57,7 +56,7 @@ public record TokenSettings(
     }
     throw new IllegalArgumentException(
         ("%s = %s: the file must contain at least 32 printable ASCII characters without"
-            + " spaces, such as the output of 'openssl rand -hex 32'")
+                + " spaces, such as the output of 'openssl rand -hex 32'")
             .formatted(ADMIN, file));
   }
 }

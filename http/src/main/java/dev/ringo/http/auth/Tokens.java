@@ -12,22 +12,17 @@ import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.client.RingoClient;
 import dev.ringo.client.Codec;
-import dev.ringo.extension.OnePerSystem;
-import dev.ringo.http.exchange.Right;
-import dev.ringo.http.exchange.Route;
+import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ReadException;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.StoreHealth;
-import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.Absent;
 import dev.ringo.client.FetchResult.NotFetched;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableChange;
 import dev.ringo.client.TableChange.CaughtUp;
@@ -37,6 +32,11 @@ import dev.ringo.client.TableChange.Reset;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.replica.StoreHealth;
+import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -60,8 +60,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Tokens implements Extension {
 
-  /** Most tokens that may exist, as each node keeps all of them in memory. */
-  static final int MOST = 10_000;
+  /** Maximum number of tokens, as each node keeps all of them in memory. */
+  static final int MAX_TOKENS = 10_000;
 
   private static final ExtensionId<Tokens> ID = new OnePerSystem<>(Tokens::new);
 
@@ -69,10 +69,10 @@ public final class Tokens implements Extension {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
   /** Number of unknown tokens that are looked up at the same time. */
-  private static final int MOST_LOOKUPS = 16;
+  private static final int MAX_LOOKUPS = 16;
 
   private static final Failure TOO_MANY_LOOKUPS = Failure.busy("check of unknown tokens");
 
@@ -87,11 +87,11 @@ public final class Tokens implements Extension {
   /** Null unless the settings leave it to the other nodes whether tokens are on. */
   private final Catalog catalog;
 
-  /** Whether the settings turn tokens on, or this node started with a copy of their table. */
+  /** Whether the settings turn tokens on, or this node started with a replica of their table. */
   private volatile boolean areOnHere;
 
   /** Completes when this node has found out whether other nodes have tokens on. */
-  private final CompletableFuture<Boolean> asked = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
   private final Materializer streams;
   private final AtomicBoolean isFollowing = new AtomicBoolean();
@@ -111,25 +111,25 @@ public final class Tokens implements Extension {
     catalog = settings.followsOthers() ? Catalog.get(system) : null;
     streams = SystemMaterializer.get(system).materializer();
     areOnHere = settings.isOn();
-    if (!areOn() && catalog != null && catalog.isKept()) {
-      // After a restart of all nodes, the catalog lacks the table for a while.
-      StoreHealth.get(system).hasCopy(ChunkId.of(0, Route.TOKEN_TABLE)).thenAccept(this::decide);
+    if (!areOn() && catalog != null && catalog.isStoredLocally()) {
+      // After a restart of all nodes, the catalog is missing the table for a while.
+      StoreHealth.get(system).hasReplica(ChunkId.of(0, Route.TOKEN_TABLE)).thenAccept(this::decide);
     } else {
-      asked.complete(true);
+      decided.complete(true);
     }
   }
 
-  private void decide(boolean hasCopy) {
-    areOnHere = hasCopy;
+  private void decide(boolean hasReplica) {
+    areOnHere = hasReplica;
     if (areOn()) {
-      asked.complete(true);
+      decided.complete(true);
       return;
     }
-    Source.tick(Duration.ZERO, ASK_AGAIN, Route.TOKEN_TABLE)
-        .mapAsync(1, name -> catalog.askReachable(name, ASK_TIMEOUT))
+    Source.tick(Duration.ZERO, RETRY_INTERVAL, Route.TOKEN_TABLE)
+        .mapAsync(1, name -> catalog.refreshFromReachable(name, ASK_TIMEOUT))
         .filter(isSure -> areOn() || isSure)
         .take(1)
-        .runForeach(isSure -> asked.complete(true), streams);
+        .runForeach(isSure -> decided.complete(true), streams);
   }
 
   private void follow() {
@@ -146,11 +146,12 @@ public final class Tokens implements Extension {
   }
 
   private static TokenHolder administrator(String secret) {
-    return TokenHolder.of("admin-token-file", token(secret, Map.of(Right.ADMIN, List.of("*"))));
+    return TokenHolder.of(
+        "admin-token-file", token(secret, Map.of(Permission.ADMIN, List.of("*"))));
   }
 
-  private static Token token(String secret, Map<Right, List<String>> rights) {
-    return new Token(hash(secret), rights, Instant.now().getEpochSecond(), 0, 0, 0);
+  private static Token token(String secret, Map<Permission, List<String>> permissions) {
+    return new Token(hash(secret), permissions, Instant.now().getEpochSecond(), 0, 0, 0);
   }
 
   static String hash(String secret) {
@@ -179,24 +180,24 @@ public final class Tokens implements Extension {
 
   /** Whether {@link #areOn} can be trusted. At the start, all reachable nodes have to answer. */
   boolean isDecided() {
-    return asked.isDone() || areOn();
+    return decided.isDone() || areOn();
   }
 
   /** Completes with true when {@link #isDecided} holds, or with false after the timeout. */
   CompletionStage<Boolean> awaitDecision(Duration timeout) {
-    return asked.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return decided.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Completes with the secret of the cluster's first token if this node created it. */
   public CompletionStage<String> first() {
-    return first.made().copy();
+    return first.created().copy();
   }
 
   Map<String, TokenHolder> all() {
     return known;
   }
 
-  /** Loads all tokens, and then follows their changes without an end. */
+  /** Loads all tokens, and then watches for changes. */
   private Source<NotUsed, NotUsed> load() {
     Map<String, TokenHolder> loaded = new ConcurrentHashMap<>();
     return Source.completionStage(
@@ -212,8 +213,8 @@ public final class Tokens implements Extension {
         .mapError(
             Throwable.class,
             failure -> {
-              boolean isNews = known == loaded;
-              LOG.atLevel(isNews ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.DEBUG)
+              boolean isFirstFailure = known == loaded;
+              LOG.atLevel(isFirstFailure ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.DEBUG)
                   .log("Cannot watch the token table; known tokens remain valid: {}", failure + "");
               return failure;
             });
@@ -226,7 +227,7 @@ public final class Tokens implements Extension {
       tokens.put(put.key(), holder);
       // Until the watch has caught up, the token may be an older one than this node's offer.
       if (known == tokens && put.key().equals(FirstToken.NAME)) {
-        first.found(holder);
+        first.onFound(holder);
       }
     } else if (change instanceof Deleted<String, Token> deleted) {
       tokens.remove(deleted.key());
@@ -234,17 +235,17 @@ public final class Tokens implements Extension {
       tokens.keySet().removeIf(reset.covers());
     } else if (change instanceof CaughtUp<String, Token>) {
       known = tokens;
-      Optional.ofNullable(tokens.get(FirstToken.NAME)).ifPresent(first::found);
+      Optional.ofNullable(tokens.get(FirstToken.NAME)).ifPresent(first::onFound);
       if (tokens.isEmpty() && administrator.isEmpty()) {
-        return makeFirst();
+        return createFirst();
       }
     }
     return CompletableFuture.completedFuture(NotUsed.getInstance());
   }
 
-  /** Offers a first token. The watch of the table shows which offer the table took. */
-  private CompletionStage<NotUsed> makeFirst() {
-    Token offer = token(first.offer(), Map.of(Right.ADMIN, List.of("*")));
+  /** Offers a first token. The watch of the table shows which offer the table accepted. */
+  private CompletionStage<NotUsed> createFirst() {
+    Token offer = token(first.offer(), Map.of(Permission.ADMIN, List.of("*")));
     return table
         .putIfAbsent(FirstToken.NAME, offer)
         .thenApply(
@@ -271,7 +272,7 @@ public final class Tokens implements Extension {
   }
 
   private CompletionStage<FetchResult<TokenHolder>> lookUp(String name, byte[] hash) {
-    if (lookups.incrementAndGet() > MOST_LOOKUPS) {
+    if (lookups.incrementAndGet() > MAX_LOOKUPS) {
       lookups.decrementAndGet();
       return done(new NotFetched<>(TOO_MANY_LOOKUPS));
     }
@@ -292,13 +293,13 @@ public final class Tokens implements Extension {
     return new Absent<>();
   }
 
-  /** Whether a token is still valid while one of its requests is under way. */
+  /** Whether a token is still valid while one of its requests is in flight. */
   boolean isValid(TokenHolder holder) {
     TokenHolder now = known.get(holder.name());
-    boolean isThere = now != null && now.token().hash().equals(holder.token().hash());
+    boolean exists = now != null && now.token().hash().equals(holder.token().hash());
     // A token that was looked up may be missing from the known ones for a moment.
     return !holder.isExpired()
-        && (isThere || !holder.isOld() || administrator.filter(holder::equals).isPresent());
+        && (exists || !holder.isOld() || administrator.filter(holder::equals).isPresent());
   }
 
   /** Deletes a token. Returns empty if it does not exist. */

@@ -1,2 +1,2 @@
-/** Tokens, and the check of their rights on each request. */
+/** Tokens and request authorization. */
 package dev.ringo.http.auth;

@@ -32,7 +32,7 @@ public final class Console {
   private static final Pattern PATH =
       Pattern.compile("/page/((?:docs/(?:run/)?)?[a-z-]+\\.(?:html|css|js|svg|md))");
 
-  private static final String PLACE = "/dev/ringo/http/page/";
+  private static final String RESOURCE_ROOT = "/dev/ringo/http/page/";
   private static final String LIBRARIES = "/META-INF/resources/";
 
   private static final String POLICY =
@@ -64,7 +64,8 @@ public final class Console {
   private final Properties libraries = new Properties();
 
   public Console() {
-    try (InputStream in = Console.class.getResourceAsStream(PLACE + "libraries.properties")) {
+    try (InputStream in =
+        Console.class.getResourceAsStream(RESOURCE_ROOT + "libraries.properties")) {
       libraries.load(in);
     } catch (IOException e) {
       throw new UncheckedIOException("the console's libraries", e);
@@ -74,8 +75,8 @@ public final class Console {
   /** Reads a file. Returns null if it does not exist. */
   private File read(String name) {
     String library = libraries.getProperty(name);
-    String place = library == null ? PLACE + name : LIBRARIES + library;
-    try (InputStream in = Console.class.getResourceAsStream(place)) {
+    String resource = library == null ? RESOURCE_ROOT + name : LIBRARIES + library;
+    try (InputStream in = Console.class.getResourceAsStream(resource)) {
       if (in == null) {
         return null;
       }
@@ -83,8 +84,8 @@ public final class Console {
       CRC32 crc = new CRC32();
       crc.update(bytes);
       String tag = "\"" + Long.toHexString(crc.getValue()) + "-" + bytes.length + "\"";
-      String ending = name.substring(name.lastIndexOf('.') + 1);
-      return new File(TYPES.get(ending), ByteString.fromArrayUnsafe(bytes), tag);
+      String extension = name.substring(name.lastIndexOf('.') + 1);
+      return new File(TYPES.get(extension), ByteString.fromArrayUnsafe(bytes), tag);
     } catch (IOException e) {
       throw new UncheckedIOException("the console's " + name, e);
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class Age {
 
   /** Description of the format for error messages. */
-  public static final String FORM = "a duration like 90d, 12h, 5m or 30s";
+  public static final String FORMAT = "a duration like 90d, 12h, 5m or 30s";
 
   private static final Pattern AGE = Pattern.compile("([1-9]\\d{0,8})([smhd])");
 

@@ -3,16 +3,16 @@ package dev.ringo.http.exchange;
 import java.time.Duration;
 
 /**
- * Limits for the bodies of requests.
+ * Limits for request bodies.
  *
- * @param drain most bytes of a refused body that are still read
- * @param timeout for a short body to arrive
- * @param slowest bytes a second that a long body must reach
+ * @param drain maximum bytes of a rejected body that are still read
+ * @param timeout time allowed for a small body to arrive
+ * @param minRate minimum transfer rate of a large body, in bytes per second
  */
-public record BodyLimits(long drain, Duration timeout, long slowest) {
+public record BodyLimits(long drain, Duration timeout, long minRate) {
 
   /** Returns the additional time that a long body may take to arrive or to be stored. */
-  public Duration more(long length) {
-    return Duration.ofSeconds(length / slowest);
+  public Duration extraTime(long length) {
+    return Duration.ofSeconds(length / minRate);
   }
 }

@@ -10,65 +10,68 @@ import java.util.concurrent.CompletionStage;
 public final class ByteBudget {
 
   private final long limit;
-  private long taken;
+  private long used;
 
-  /** The number of bytes for which {@link #turn} waits. */
-  private long wanted;
+  /** The number of bytes for which {@link #waiter} waits. */
+  private long requested;
 
-  private CompletableFuture<Done> turn = CompletableFuture.completedFuture(Done.getInstance());
+  private CompletableFuture<Done> waiter = CompletableFuture.completedFuture(Done.getInstance());
 
   public ByteBudget(long limit) {
     this.limit = limit;
   }
 
-  /** Whether there is room. There always is if nothing is taken, so that large requests pass. */
-  public synchronized boolean hasRoom(long bytes) {
-    return taken == 0 || taken + bytes <= limit;
+  /**
+   * Whether the bytes fit. Always true if nothing is in use, so that oversized requests can
+   * proceed.
+   */
+  public synchronized boolean hasCapacity(long bytes) {
+    return used == 0 || used + bytes <= limit;
   }
 
-  /** Takes bytes if {@link #hasRoom}. The caller has to give them back once. */
-  synchronized boolean tryTake(long bytes) {
-    boolean hasRoom = hasRoom(bytes);
-    taken += hasRoom ? bytes : 0;
-    return hasRoom;
+  /** Acquires bytes if {@link #hasCapacity}. The caller must release them exactly once. */
+  synchronized boolean tryAcquire(long bytes) {
+    boolean hasCapacity = hasCapacity(bytes);
+    used += hasCapacity ? bytes : 0;
+    return hasCapacity;
   }
 
-  /** Takes bytes as soon as there is room for them. Only one caller may wait. */
-  public synchronized CompletionStage<Done> takeInTurn(long bytes) {
-    wanted = bytes;
-    turn = new CompletableFuture<>();
+  /** Acquires bytes as soon as they fit. Only one caller may wait. */
+  public synchronized CompletionStage<Done> acquireAsync(long bytes) {
+    requested = bytes;
+    waiter = new CompletableFuture<>();
     serve();
-    return turn;
+    return waiter;
   }
 
-  /** Takes bytes that are in memory already, even beyond the limit. */
-  public synchronized void take(long bytes) {
-    taken += bytes;
+  /** Acquires bytes that are already in memory, even beyond the limit. */
+  public synchronized void forceAcquire(long bytes) {
+    used += bytes;
   }
 
-  public synchronized void giveBack(long bytes) {
-    taken -= bytes;
+  public synchronized void release(long bytes) {
+    used -= bytes;
     serve();
   }
 
   private void serve() {
-    if (!turn.isDone() && tryTake(wanted)) {
-      turn.complete(Done.getInstance());
+    if (!waiter.isDone() && tryAcquire(requested)) {
+      waiter.complete(Done.getInstance());
     }
   }
 
-  /** Takes bytes when a stream starts, and gives them back when it ends. */
-  public <T> Source<T, NotUsed> during(Source<T, ?> stream, long bytes) {
+  /** Acquires bytes when a stream starts, and releases them when it terminates. */
+  public <T> Source<T, NotUsed> holdDuring(Source<T, ?> stream, long bytes) {
     return stream.watchTermination(
         (nothing, done) -> {
-          take(bytes);
-          done.whenComplete((end, failure) -> giveBack(bytes));
+          forceAcquire(bytes);
+          done.whenComplete((end, failure) -> release(bytes));
           return NotUsed.getInstance();
         });
   }
 
-  public synchronized long taken() {
-    return taken;
+  public synchronized long used() {
+    return used;
   }
 
   public long limit() {

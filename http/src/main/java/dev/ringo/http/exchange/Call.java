@@ -39,7 +39,7 @@ public record Call(
   public static final String RULES = "/mon/rules";
   public static final String PROOFS = "/mon/proofs";
 
-  /** The parameter that restores entries with their ids, which takes the right to administer. */
+  /** The parameter that restores entries with their ids, which requires the admin permission. */
   public static final String RESTORE = "restore";
 
   private static final Set<String> OWN_SITE = Set.of("same-origin", "none");
@@ -57,11 +57,11 @@ public record Call(
     String[] parts = target.split("\\?", 2);
     String path = parts[0].isEmpty() ? "/" : parts[0];
     Parameters parameters = new Parameters(parts.length < 2 ? "" : parts[1]);
-    return new Call(request, Route.of(path), path, parameters, timeouts, Caller.ANYBODY);
+    return new Call(request, Route.of(path), path, parameters, timeouts, Caller.UNRESTRICTED);
   }
 
   /** Returns the call with a known sender, and with a meter for the parts of its body. */
-  public Call by(Caller sender, LongConsumer meter) {
+  public Call withCaller(Caller sender, LongConsumer meter) {
     HttpRequest metered = request.addAttribute(StreamedBody.METER, meter);
     return new Call(metered, route, path, parameters, timeouts, sender);
   }
@@ -127,7 +127,7 @@ public record Call(
   }
 
   /** Splits the part of the path after a prefix at its first slash. */
-  public String[] partsBehind(String prefix) {
+  public String[] partsAfter(String prefix) {
     return path.substring(Math.min(path.length(), prefix.length())).split("/", 2);
   }
 

@@ -6,12 +6,12 @@ import java.util.Optional;
 /** The sender of a request: the holder of a token, or any sender while tokens are off. */
 public interface Caller {
 
-  Caller ANYBODY = (right, name) -> true;
+  Caller UNRESTRICTED = (permission, name) -> true;
 
-  /** Whether the caller has a right for a name, or for all names if the name is empty. */
-  boolean may(Right right, Optional<DomainName> name);
+  /** Whether the caller has a permission for a name, or for all names if the name is empty. */
+  boolean may(Permission permission, Optional<DomainName> name);
 
   default boolean mayRead(DomainName name) {
-    return may(Right.READ, Optional.of(name));
+    return may(Permission.READ, Optional.of(name));
   }
 }

@@ -18,7 +18,7 @@ public final class EntityTag {
   private static final String MATCH = "If-Match";
   private static final String NONE_MATCH = "If-None-Match";
 
-  private static final HttpHeader ASK_AGAIN = RawHeader.create("Cache-Control", "no-cache");
+  private static final HttpHeader NO_CACHE = RawHeader.create("Cache-Control", "no-cache");
   private static final HttpHeader VARY = RawHeader.create("Vary", "Accept");
 
   private EntityTag() {}
@@ -28,8 +28,8 @@ public final class EntityTag {
     return "\"" + version + (json ? "-json" : "") + "\"";
   }
 
-  public static HttpResponse addedTo(HttpResponse reply, String tag) {
-    return reply.addHeader(RawHeader.create("ETag", tag)).addHeader(ASK_AGAIN).addHeader(VARY);
+  public static HttpResponse addTo(HttpResponse reply, String tag) {
+    return reply.addHeader(RawHeader.create("ETag", tag)).addHeader(NO_CACHE).addHeader(VARY);
   }
 
   /** Whether the client already has the value with a tag. */

@@ -19,8 +19,8 @@ public final class Failures {
               + Call.DOMAINS
               + "/<domain>, or choose another name.");
 
-  /** The failure that ends endless replies when the gateway stops. */
-  public static final Failure STOPS =
+  /** The failure that terminates watches when the gateway stops. */
+  public static final Failure SHUTTING_DOWN =
       new Failure(Failure.Reason.UNAVAILABLE, "this node is shutting down; try another node");
 
   private Failures() {}

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * The parts of a gateway that all requests share.
  *
  * @param names the host names by which browsers may call the gateway
- * @param signOfLife interval of the signs of life that waiting clients get
- * @param ending completes when the gateway stops; endless replies end then
+ * @param heartbeatInterval interval between heartbeats to waiting clients
+ * @param stopping completes when the gateway stops, which terminates unbounded replies
  */
 public record GatewayContext(
     RingoClient client,
@@ -19,6 +19,6 @@ public record GatewayContext(
     Budgets budgets,
     Timeouts timeouts,
     BodyLimits bodies,
-    Duration signOfLife,
+    Duration heartbeatInterval,
     Materializer materializer,
-    CompletableFuture<Done> ending) {}
+    CompletableFuture<Done> stopping) {}

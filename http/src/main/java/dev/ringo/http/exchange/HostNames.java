@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * The names by which browsers may call this gateway. A page of another site can make its own name
- * point to the gateway's address (DNS rebinding). The browser then takes both for one site, and
- * only the header {@code Host} still tells them apart.
+ * point to the gateway's address (DNS rebinding). The browser then treats both as the same site,
+ * and only the header {@code Host} still tells them apart.
  *
  * @param more allowed names besides those that can never be in the public DNS; {@code *} allows all
  */

@@ -3,8 +3,8 @@ package dev.ringo.http.exchange;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
 import dev.ringo.client.ValueLimits;
-import dev.ringo.storage.blob.IncomingValue;
-import dev.ringo.storage.blob.SpooledValue;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,29 +15,29 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The body of a request while it arrives, in an array or a file. For one thread at a time. */
+/** A request body being received into an array or a file. Not thread-safe. */
 public final class IncomingBody {
 
   /** Bytes that a body in a file is charged for. */
-  public static final int IN_FILE = 1024 * 1024;
+  public static final int SPOOL_CHARGE = 1024 * 1024;
 
   private static final int FIRST_CAPACITY = 4096;
   private static final byte[] NONE = {};
 
   private static final Logger LOG = LoggerFactory.getLogger(IncomingBody.class);
 
-  /** A function that creates a file for a long value. */
+  /** A function that creates a file for a blob. */
   public interface Files {
-    IncomingValue receive() throws IOException;
+    IncomingBlob receive() throws IOException;
   }
 
   private final ValueLimits limits;
-  private final boolean isLong;
+  private final boolean isBlob;
   private final long drainLimit;
   private final Charge charge;
   private final Files files;
   private byte[] held;
-  private IncomingValue file;
+  private IncomingBlob file;
   private long length;
   private long dropped;
   private Refusal refusal;
@@ -46,15 +46,15 @@ public final class IncomingBody {
   public IncomingBody(
       OptionalLong declared, ValueLimits limits, long drainLimit, Charge charge, Files files) {
     this.limits = limits;
-    this.isLong = declared.orElse(0) > limits.inline();
+    this.isBlob = declared.orElse(0) > limits.inline();
     this.drainLimit = drainLimit;
     this.charge = charge;
     this.files = files;
-    this.held = isLong ? NONE : new byte[(int) declared.orElse(0)];
+    this.held = isBlob ? NONE : new byte[(int) declared.orElse(0)];
   }
 
   public static long chargeOf(long length, ValueLimits limits) {
-    return length > limits.inline() ? IN_FILE : length;
+    return length > limits.inline() ? SPOOL_CHARGE : length;
   }
 
   /** Adds bytes. Returns false if the rest of the body need not be read. */
@@ -77,11 +77,11 @@ public final class IncomingBody {
       return tooLarge(limits);
     }
     try {
-      if (file == null && !isLong && length <= limits.inline()) {
+      if (file == null && !isBlob && length <= limits.inline()) {
         return hold(part, before) ? null : Refusal.TOO_MANY_PUTS;
       }
       if (file == null) {
-        if (!charge.hold(IN_FILE)) {
+        if (!charge.hold(SPOOL_CHARGE)) {
           return Refusal.TOO_MANY_PUTS;
         }
         file = files.receive();
@@ -93,18 +93,18 @@ public final class IncomingBody {
       }
       return null;
     } catch (IOException e) {
-      return noDisk(e);
+      return diskFailure(e);
     }
   }
 
   private boolean hold(ByteString part, int before) {
     if (length > held.length) {
       long capacity = Math.max(length, Math.max(FIRST_CAPACITY, 2L * before));
-      int inForce = (int) Math.min(limits.inline(), capacity);
-      if (!charge.hold(inForce)) {
+      int newCapacity = (int) Math.min(limits.inline(), capacity);
+      if (!charge.hold(newCapacity)) {
         return false;
       }
-      held = Arrays.copyOf(held, inForce);
+      held = Arrays.copyOf(held, newCapacity);
     }
     part.copyToArray(held, before);
     return true;
@@ -112,17 +112,18 @@ public final class IncomingBody {
 
   public static Refusal tooLarge(ValueLimits limits) {
     return new Refusal(
-        ErrorCode.VALUE_TOO_LARGE, "A value must not exceed " + limits.max() + " bytes. Split it into smaller values.");
+        ErrorCode.VALUE_TOO_LARGE,
+        "A value must not exceed " + limits.max() + " bytes. Split it into smaller values.");
   }
 
-  private static Refusal noDisk(IOException why) {
+  private static Refusal diskFailure(IOException why) {
     LOG.warn("Failed to receive a value: {}", why.toString());
     return new Refusal(ErrorCode.FULL, "This node cannot write the value to its disk.");
   }
 
-  /** Stores the body unless it is broken. Gives back the charge when the put is answered. */
-  public CompletionStage<HttpResponse> end(Optional<Refusal> broken, Uploads.Store store) {
-    Optional<SpooledValue> spooled = Optional.empty();
+  /** Stores the body unless it is broken. Releases the charge when the put is answered. */
+  public CompletionStage<HttpResponse> finish(Optional<Refusal> broken, Uploads.Store store) {
+    Optional<SpooledBlob> spooled = Optional.empty();
     if (refusal == null) {
       refusal = broken.orElse(null);
     }
@@ -130,7 +131,7 @@ public final class IncomingBody {
       try {
         spooled = Optional.of(file.finish());
       } catch (IOException e) {
-        refusal = noDisk(e);
+        refusal = diskFailure(e);
       }
     }
     if (refusal != null) {

@@ -7,16 +7,16 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface Operation {
 
-  CompletionStage<HttpResponse> answer();
+  CompletionStage<HttpResponse> execute();
 
-  /** Whether the answer reads the request's body. Other bodies are drained. */
-  default boolean takesBody() {
+  /** Whether the operation reads the request's body. Other bodies are drained. */
+  default boolean readsBody() {
     return false;
   }
 
   interface OnBody extends Operation {
     @Override
-    default boolean takesBody() {
+    default boolean readsBody() {
       return true;
     }
   }

@@ -25,7 +25,7 @@ import java.util.function.Function;
  */
 public final class Parameters {
 
-  /** Most digits that always fit into a long. */
+  /** Maximum number of digits that always fit into a long. */
   private static final int MAX_DIGITS = 18;
 
   private final Map<String, String> values = new HashMap<>();
@@ -81,7 +81,7 @@ public final class Parameters {
     return read(name, raw(name), parse, allowed);
   }
 
-  /** Parses a whole number, or returns the largest long if it has too many digits. */
+  /** Parses an integer, or returns the largest long if it has too many digits. */
   private static Optional<Long> number(String digits) {
     if (digits.isEmpty() || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
       return Optional.empty();
@@ -89,11 +89,11 @@ public final class Parameters {
     return Optional.of(digits.length() > MAX_DIGITS ? Long.MAX_VALUE : Long.parseLong(digits));
   }
 
-  private OptionalInt number(String name, int least, int most) {
+  private OptionalInt number(String name, int min, int max) {
     return read(
             name,
-            text -> number(text).filter(number -> number >= least && number <= most),
-            "an integer from " + least + " to " + most)
+            text -> number(text).filter(number -> number >= min && number <= max),
+            "an integer from " + min + " to " + max)
         .map(number -> OptionalInt.of(number.intValue()))
         .orElse(OptionalInt.empty());
   }
@@ -143,8 +143,7 @@ public final class Parameters {
   }
 
   public ScanCursor from() {
-    return read(
-            "from", latin1("from"), ScanCursor::parse, "a cursor from a next field, like 0:1")
+    return read("from", latin1("from"), ScanCursor::parse, "a cursor from a next field, like 0:1")
         .orElse(ScanCursor.START);
   }
 
@@ -172,8 +171,7 @@ public final class Parameters {
   }
 
   public long limit() {
-    return read(
-            "limit", text -> version(text).filter(limit -> limit >= 1), "a positive integer")
+    return read("limit", text -> version(text).filter(limit -> limit >= 1), "a positive integer")
         .orElse(Long.MAX_VALUE);
   }
 
@@ -199,7 +197,7 @@ public final class Parameters {
   }
 
   public int spans(LoadSpan span) {
-    return number("last", 1, span.most()).orElse(span.most());
+    return number("last", 1, span.retained()).orElse(span.retained());
   }
 
   public Read read() {

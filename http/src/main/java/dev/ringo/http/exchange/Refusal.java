@@ -10,22 +10,20 @@ public record Refusal(ErrorCode code, String message) {
   public static final Refusal TOO_SLOW =
       new Refusal(ErrorCode.BODY_TOO_SLOW, "The body took too long to arrive.");
 
-  public static final Refusal CUT_OFF =
+  public static final Refusal TRUNCATED =
       new Refusal(ErrorCode.BODY_CUT_OFF, "The body ended early, or its chunks are malformed.");
 
   public static final Refusal TOO_MANY_PUTS =
-      new Refusal(
-          ErrorCode.BUSY, "This node has too many puts in flight. Try again.");
+      new Refusal(ErrorCode.BUSY, "This node has too many puts in flight. Try again.");
 
   public static final Refusal TOO_MANY_REPLIES =
-      new Refusal(
-          ErrorCode.BUSY, "This node has too many replies in flight. Try again.");
+      new Refusal(ErrorCode.BUSY, "This node has too many replies in flight. Try again.");
 
   public static final Refusal TOO_MANY_WATCHES =
       new Refusal(
           ErrorCode.BUSY,
           "This node has reached the limit on watches set by ringo.http.watch-memory. Try"
-            + " another node, or try again later.");
+              + " another node, or try again later.");
 
   public HttpResponse reply() {
     return code.reply(message);

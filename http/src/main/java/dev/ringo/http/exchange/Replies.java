@@ -58,7 +58,7 @@ public final class Replies {
   public static final ContentType JSON_LINES = ContentTypes.parse("application/x-ndjson");
 
   /** A header that keeps browsers and proxies from storing a reply. */
-  public static final HttpHeader NOT_KEPT = RawHeader.create("Cache-Control", "no-store");
+  public static final HttpHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
 
   /** Names the operation for the audit log if the method and URI of the request do not. */
   public static final AttributeKey<String> AUDIT_DETAIL =
@@ -66,7 +66,7 @@ public final class Replies {
 
   private static final String POLICY = "Content-Security-Policy";
 
-  private static final List<HttpHeader> INERT =
+  private static final List<HttpHeader> SANDBOX_HEADERS =
       List.of(
           RawHeader.create(POLICY, "default-src 'none'; frame-ancestors 'none'; sandbox"),
           RawHeader.create("X-Content-Type-Options", "nosniff"));
@@ -134,7 +134,9 @@ public final class Replies {
     return object("key", text, "path", PercentEncoding.encode(key));
   }
 
-  /** Returns an object without its end, up to the text of its last field, {@code value}. */
+  /**
+   * Returns the start of a JSON object, up to the opening quote of its last field, {@code value}.
+   */
   public static ByteString withValue(Map<String, Object> fields) {
     return jsonOf(fields).dropRight(1).concat(VALUE);
   }
@@ -144,15 +146,17 @@ public final class Replies {
   }
 
   /** Keeps browsers from running a reply's contents, unless the reply has its own policy. */
-  public static HttpResponse inert(HttpResponse reply) {
-    return reply.getHeader(POLICY).isPresent() ? reply : reply.addHeaders(INERT);
+  public static HttpResponse sandboxed(HttpResponse reply) {
+    return reply.getHeader(POLICY).isPresent() ? reply : reply.addHeaders(SANDBOX_HEADERS);
   }
 
   public static HttpResponse tooManyConnections(int limit) {
     return notStored(
         closing(
             ErrorCode.TOO_MANY_CONNECTIONS.reply(
-                "This node has reached its limit of " + limit + " connections. Try another node, or try again later.")));
+                "This node has reached its limit of "
+                    + limit
+                    + " connections. Try another node, or try again later.")));
   }
 
   /** Closes the connection after a reply. */
@@ -172,12 +176,12 @@ public final class Replies {
         "ok", stored.owner().toString(), stored.chunk().toString(), stored.entry().toString());
   }
 
-  /** Marks a write as not done, now or later. */
+  /** Marks a write as definitely not applied, now or later. */
   public static HttpResponse notStored(HttpResponse reply) {
     return withResult(reply, "not-stored");
   }
 
-  /** Marks a write as possibly done. */
+  /** Marks the outcome of a write as unknown. */
   public static HttpResponse unknown(HttpResponse reply) {
     return withResult(reply, "unknown");
   }

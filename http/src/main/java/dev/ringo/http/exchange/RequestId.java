@@ -26,11 +26,11 @@ public record RequestId(String text) {
             .orElseGet(() -> HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong())));
   }
 
-  private static Optional<String> in(HttpRequest request, String header, Pattern form) {
+  private static Optional<String> in(HttpRequest request, String header, Pattern pattern) {
     return request
         .getHeader(header)
         .map(HttpHeader::value)
-        .map(form::matcher)
+        .map(pattern::matcher)
         .filter(Matcher::matches)
         .map(value -> value.group(1));
   }

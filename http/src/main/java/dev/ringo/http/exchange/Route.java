@@ -5,10 +5,10 @@ import static akka.http.javadsl.model.HttpMethods.GET;
 import static akka.http.javadsl.model.HttpMethods.HEAD;
 import static akka.http.javadsl.model.HttpMethods.POST;
 import static akka.http.javadsl.model.HttpMethods.PUT;
-import static dev.ringo.http.exchange.Right.ADMIN;
-import static dev.ringo.http.exchange.Right.APPEND;
-import static dev.ringo.http.exchange.Right.READ;
-import static dev.ringo.http.exchange.Right.WRITE;
+import static dev.ringo.http.exchange.Permission.ADMIN;
+import static dev.ringo.http.exchange.Permission.APPEND;
+import static dev.ringo.http.exchange.Permission.READ;
+import static dev.ringo.http.exchange.Permission.WRITE;
 
 import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpResponse;
@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The paths of the gateway, with their methods and the right that each request needs. */
+/** The paths of the gateway, with their methods and the permission that each request needs. */
 public enum Route {
   /** The console's files. */
   PAGE("/", GET, HEAD),
@@ -41,8 +41,8 @@ public enum Route {
   FORGET("/mon/ring/forget", POST),
   SCRUB("/mon/ring/scrub", GET, HEAD, POST),
   INVITATION("/mon/ring/invitation", GET, HEAD),
-  COPIES_ON_NODE("/mon/domains/node", GET, HEAD, POST),
-  COPIES("/mon/domains/domain", GET, HEAD, POST),
+  REPLICAS_ON_NODE("/mon/domains/node", GET, HEAD, POST),
+  REPLICAS("/mon/domains/domain", GET, HEAD, POST),
   RESET_DOMAINS("/mon/domains/reset", GET, HEAD, POST),
   ERASURES("/mon/erasures", GET, HEAD),
   TOKENS("/mon/tokens", GET, HEAD),
@@ -62,8 +62,8 @@ public enum Route {
   /** The table of tokens. */
   public static final DomainName TOKEN_TABLE = DomainName.of("ringo.tokens");
 
-  /** The cluster's own tables, and the paths that give access to them. */
-  private static final Map<DomainName, String> OWN_TABLES =
+  /** The system tables, and the paths that give access to them. */
+  private static final Map<DomainName, String> SYSTEM_TABLES =
       Map.of(
           TOKEN_TABLE,
           Call.TOKENS,
@@ -126,14 +126,14 @@ public enum Route {
   }
 
   /**
-   * Returns the path that gives access to one of the cluster's own tables, which the usual paths of
-   * tables and domains refuse. Empty for all other names.
+   * Returns the path that gives access to a system table, which the usual paths of tables and
+   * domains refuse. Empty for all other names.
    */
-  public static Optional<String> pathToOwn(DomainName table) {
-    return Optional.ofNullable(OWN_TABLES.get(table.given()));
+  public static Optional<String> systemTablePath(DomainName table) {
+    return Optional.ofNullable(SYSTEM_TABLES.get(table.given()));
   }
 
-  /** Returns an error if the path does not take a method. */
+  /** Returns an error if the path does not allow a method. */
   public Optional<HttpResponse> refusal(HttpMethod method) {
     return this == UNKNOWN || methods.contains(method)
         ? Optional.empty()
@@ -149,23 +149,24 @@ public enum Route {
     return Arrays.stream(values()).filter(route -> route != UNKNOWN).map(Route::path).toList();
   }
 
-  /** Returns the right that a call needs. A route that is missing here does not compile. */
-  public RequiredRight need(Call call) {
+  /** Returns the permission that a call needs. A route that is missing here does not compile. */
+  public RequiredPermission requiredPermission(Call call) {
     return switch (this) {
-      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredRight.NOTHING;
-      case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS -> RequiredRight.TOKEN;
+      case PAGE, OPEN_API, INVITATION, READY, ALIVE, UNKNOWN -> RequiredPermission.NOTHING;
+      case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS ->
+          RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
       case VALUES -> ofName(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
       case RULES -> ofName(call, Call.RULES, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);
-      case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredRight.TOKEN;
+      case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredPermission.TOKEN;
       case LEAVE, FORGET, SCRUB, MEMBER ->
-          call.isGet() ? RequiredRight.TOKEN : RequiredRight.forAll(ADMIN);
-      case COPIES -> copies(call);
-      case COPIES_ON_NODE -> RequiredRight.forAll(READ);
-      case TOKENS, TOKEN, ERASURES -> RequiredRight.forAll(ADMIN);
+          call.isGet() ? RequiredPermission.TOKEN : RequiredPermission.forAll(ADMIN);
+      case REPLICAS -> replicas(call);
+      case REPLICAS_ON_NODE -> RequiredPermission.forAll(READ);
+      case TOKENS, TOKEN, ERASURES -> RequiredPermission.forAll(ADMIN);
     };
   }
 
@@ -173,19 +174,19 @@ public enum Route {
     return call.is(DELETE) || call.parameters().flag(Call.RESTORE);
   }
 
-  private static RequiredRight ofName(Call call, String prefix, Right toChange) {
+  private static RequiredPermission ofName(Call call, String prefix, Permission toChange) {
     String kind = prefix.equals(Call.TABLES) ? "table" : "domain";
-    String part = call.partsBehind(prefix + "/")[0];
-    return RequiredRight.of(call.isGet() ? READ : toChange, call.name(kind, part));
+    String part = call.partsAfter(prefix + "/")[0];
+    return RequiredPermission.of(call.isGet() ? READ : toChange, call.name(kind, part));
   }
 
-  /** Returns the need for the right to read a domain, or all domains if the call names a chunk. */
-  private static RequiredRight copies(Call call) {
+  /** Requires read permission on the domain, or on all domains if the call names a chunk. */
+  private static RequiredPermission replicas(Call call) {
     if (call.parameters().flag("id")) {
-      return RequiredRight.forAll(READ);
+      return RequiredPermission.forAll(READ);
     }
     Optional<DomainName> name =
         call.parameters().latin1("name").flatMap(latin1 -> call.named("domain", latin1));
-    return RequiredRight.of(READ, name);
+    return RequiredPermission.of(READ, name);
   }
 }

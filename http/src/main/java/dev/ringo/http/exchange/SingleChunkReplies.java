@@ -16,8 +16,8 @@ import java.security.SecureRandom;
 
 /**
  * Replies with a short body in one chunk (RFC 9112, section 7.1), which clients of the Erlang
- * gateway expect. Akka HTTP runs a stream for each chunked reply, which costs a gateway a fifth of
- * a get. So it renders this one with a length and a mark, and both are taken out behind it.
+ * gateway expect. Akka HTTP runs a stream for each chunked reply, which is a fifth of the cost of a
+ * get. So it renders this one with a length and a marker header, and a later stage removes both.
  */
 public final class SingleChunkReplies {
 
@@ -44,8 +44,11 @@ public final class SingleChunkReplies {
         .withEntity(HttpEntities.create(type, body));
   }
 
-  /** Frames the body of such a reply, if the client knows chunks; returns others as they are. */
-  public static HttpResponse framed(HttpRequest request, HttpResponse reply) {
+  /**
+   * Frames the body of such a reply, if the client supports chunked encoding; returns others as
+   * they are.
+   */
+  public static HttpResponse frame(HttpRequest request, HttpResponse reply) {
     if (reply.getAttribute(ATTRIBUTE).isEmpty() || request.protocol() != HttpProtocols.HTTP_1_1) {
       return reply;
     }
@@ -57,8 +60,8 @@ public final class SingleChunkReplies {
         .withEntity(reply.entity().getContentType(), size.concat(body).concat(LAST));
   }
 
-  /** Corrects the head of such a reply in the bytes that Akka HTTP made of it. */
-  public static ByteString corrected(ByteString bytes) {
+  /** Corrects the head of such a reply in the bytes that Akka HTTP rendered. */
+  public static ByteString rewriteHead(ByteString bytes) {
     if (!bytes.take(MARKED.length()).decodeString(ISO_8859_1).equals(MARKED)) {
       return bytes;
     }

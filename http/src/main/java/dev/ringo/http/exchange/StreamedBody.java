@@ -58,6 +58,6 @@ public final class StreamedBody {
     if (declared.isPresent() ? received == declared.getAsLong() : sawLastChunk) {
       return Optional.empty();
     }
-    return Optional.of(failure instanceof TimeoutException ? Refusal.TOO_SLOW : Refusal.CUT_OFF);
+    return Optional.of(failure instanceof TimeoutException ? Refusal.TOO_SLOW : Refusal.TRUNCATED);
   }
 }

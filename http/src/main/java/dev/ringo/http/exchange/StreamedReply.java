@@ -44,23 +44,23 @@ public final class StreamedReply {
     return of(pieces, body -> HttpEntities.create(type, length, body));
   }
 
-  /** Returns a short body at once, or a longer one in pieces if the budget has room. */
+  /** Returns a small body as a strict entity, or streams a larger one if the budget allows. */
   public static HttpResponse inMemory(
       ContentType type, ByteString body, long held, ByteBudget budget) {
     if (body.size() <= PIECE) {
       return HttpResponse.create().withEntity(HttpEntities.create(type, body.compact()));
     }
-    return budget.hasRoom(held)
-        ? ofLength(type, body.size(), budget.during(pieces(body), held))
+    return budget.hasCapacity(held)
+        ? ofLength(type, body.size(), budget.holdDuring(pieces(body), held))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 
-  /** Cuts bytes into pieces, so that few are still in buffers when the last piece is taken. */
+  /** Splits bytes into pieces, so that few are still in buffers when the last piece is taken. */
   public static Source<ByteString, NotUsed> pieces(ByteString bytes) {
     return pieces(bytes, PIECE);
   }
 
-  /** Cuts bytes into pieces of a given size. */
+  /** Splits bytes into pieces of a given size. */
   public static Source<ByteString, NotUsed> pieces(ByteString bytes, int size) {
     if (bytes.size() <= size) {
       return Source.single(bytes);
@@ -74,11 +74,11 @@ public final class StreamedReply {
   }
 
   /** Starts a stream. Completes at its first element, or fails if the stream does. */
-  public static CompletionStage<Source<ByteString, NotUsed>> begun(
+  public static CompletionStage<Source<ByteString, NotUsed>> start(
       Source<ByteString, ?> source, Materializer materializer) {
     return source
         .prefixAndTail(1)
-        .map(begun -> Source.from(begun.first()).concat(begun.second()))
+        .map(start -> Source.from(start.first()).concat(start.second()))
         .runWith(Sink.head(), materializer);
   }
 

@@ -12,7 +12,7 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import akka.util.ByteString;
 import dev.ringo.client.ValueLimits;
-import dev.ringo.storage.blob.SpooledValue;
+import dev.ringo.storage.blob.SpooledBlob;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,18 +21,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The receiver of whole bodies, within time limits and a budget. Reads a refused body up to a limit
- * before replying, as the client might miss the reply otherwise.
+ * Receives complete request bodies, within time limits and a budget. Reads a refused body up to a
+ * limit before replying, as the client might miss the reply otherwise.
  */
 public final class Uploads {
 
   private static final String DISK = "ringo.value.dispatcher";
 
   /** Limits the number of a body's parts that wait for the disk. */
-  private static final Attributes FEW = Attributes.inputBuffer(2, 4);
+  private static final Attributes SMALL_BUFFER = Attributes.inputBuffer(2, 4);
 
   /** A complete body, in memory or in a file. */
-  public record Upload(byte[] bytes, Optional<SpooledValue> file) {}
+  public record Upload(byte[] bytes, Optional<SpooledBlob> file) {}
 
   public interface Store {
     CompletionStage<HttpResponse> store(Upload upload);
@@ -46,7 +46,7 @@ public final class Uploads {
     this.disk = context.materializer().system().dispatchers().lookup(DISK);
   }
 
-  /** Returns an error if the body could not be stored as its sender means it. */
+  /** Returns an error if the body could not be stored as its sender intends. */
   public static Optional<HttpResponse> refusal(Call write) {
     Optional<String> encoding =
         write
@@ -88,24 +88,24 @@ public final class Uploads {
             declared, limits, context.bodies().drain(), charge, context.client()::receive);
     if (entity instanceof HttpEntity.Strict strict && expected <= limits.inline()) {
       body.add(strict.getData());
-      return body.end(Optional.empty(), store);
+      return body.finish(Optional.empty(), store);
     }
     return receive(new StreamedBody(request), declared.orElse(limits.max()), limits, body, store);
   }
 
   private CompletionStage<HttpResponse> receive(
-      StreamedBody parts, long most, ValueLimits limits, IncomingBody body, Store store) {
-    boolean mayBeLong = most > limits.inline();
+      StreamedBody parts, long max, ValueLimits limits, IncomingBody body, Store store) {
+    boolean mayBeBlob = max > limits.inline();
     Flow<ByteString, ByteString, NotUsed> taking = Flow.<ByteString>create().takeWhile(body::add);
-    Duration more = mayBeLong ? context.bodies().more(most) : Duration.ZERO;
+    Duration more = mayBeBlob ? context.bodies().extraTime(max) : Duration.ZERO;
     return parts
         .parts()
         .completionTimeout(context.bodies().timeout().plus(more))
-        .via(mayBeLong ? taking.async(DISK).addAttributes(FEW) : taking)
+        .via(mayBeBlob ? taking.async(DISK).addAttributes(SMALL_BUFFER) : taking)
         .runWith(Sink.ignore(), context.materializer())
         .handleAsync(
-            (done, failure) -> body.end(parts.broken(failure), store),
-            mayBeLong ? disk : Runnable::run)
+            (done, failure) -> body.finish(parts.broken(failure), store),
+            mayBeBlob ? disk : Runnable::run)
         .thenCompose(answer -> answer);
   }
 
@@ -129,7 +129,7 @@ public final class Uploads {
         .handle(
             (done, failure) ->
                 failure instanceof EntityStreamException
-                    ? Optional.of(Refusal.CUT_OFF)
+                    ? Optional.of(Refusal.TRUNCATED)
                     : Optional.empty());
   }
 }

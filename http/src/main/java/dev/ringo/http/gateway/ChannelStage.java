@@ -22,15 +22,15 @@ import java.util.Queue;
 
 /**
  * A stream stage for one connection: writes the bytes that flow in to the channel, and emits the
- * bytes that the channel receives. Can be run once. Akka's own stage takes a third more of a
- * gateway's processor time, as two more threads take part in each request.
+ * bytes that the channel receives. Can be materialized once. Akka's own stage costs the gateway a
+ * third more CPU time, as two more threads take part in each request.
  */
 final class ChannelStage extends FlowStage<ByteString, ByteString> {
 
-  /** Received bytes that may wait to be emitted. Beyond them, the channel is not read. */
-  private static final int MOST_WAITING = 64 * 1024;
+  /** Maximum number of received bytes to buffer. Above it, reading from the channel is paused. */
+  private static final int MAX_BUFFERED_BYTES = 64 * 1024;
 
-  private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
   private final Channel channel;
 
@@ -64,10 +64,10 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
     private final AsyncCallback<Done> writable = createAsyncCallback(done -> pullNext());
     private final AsyncCallback<Done> ended = createAsyncCallback(done -> onEnd());
     private final AsyncCallback<Done> closed = createAsyncCallback(done -> onClosed());
-    private final Queue<ByteString> waiting = new ArrayDeque<>();
+    private final Queue<ByteString> buffered = new ArrayDeque<>();
 
     /** Received bytes that are not emitted yet; guarded by this, as Netty's threads add to them. */
-    private int waitingBytes;
+    private int bufferedBytes;
 
     /** Whether received bytes are dropped; guarded by this. */
     private boolean discards;
@@ -87,15 +87,18 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       pull(in);
     }
 
-    /** Counts received bytes. Stops reading at once if too many wait, as the stage may run late. */
+    /**
+     * Counts received bytes. Stops reading immediately if too many are buffered, as the stage may
+     * run late.
+     */
     private synchronized void count(int bytes) {
-      waitingBytes += bytes;
-      channel.config().setAutoRead(discards || waitingBytes <= MOST_WAITING);
+      bufferedBytes += bytes;
+      channel.config().setAutoRead(discards || bufferedBytes <= MAX_BUFFERED_BYTES);
     }
 
     /**
-     * Goes on reading, and drops the bytes: closing a connection with unread bytes would reset it,
-     * and the other side might miss the end of the reply.
+     * Keeps reading but discards the bytes: closing a connection with unread bytes would reset it,
+     * and the peer might miss the end of the reply.
      */
     private synchronized void discard() {
       discards = true;
@@ -106,7 +109,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       if (isAvailable(out)) {
         pass(bytes);
       } else if (!isClosed(out)) {
-        waiting.add(bytes);
+        buffered.add(bytes);
       }
     }
 
@@ -117,19 +120,19 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
 
     @Override
     public void onPull() {
-      ByteString next = waiting.poll();
+      ByteString next = buffered.poll();
       if (next == null) {
         return;
       }
       pass(next);
-      if (hasEnded && waiting.isEmpty()) {
+      if (hasEnded && buffered.isEmpty()) {
         complete(out);
       }
     }
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
-      waiting.clear();
+      buffered.clear();
       discard();
     }
 
@@ -138,7 +141,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       ByteString bytes = grab(in);
       if (isClosed) {
         lost += bytes.size();
-        if (lost > MOST_WAITING) {
+        if (lost > MAX_BUFFERED_BYTES) {
           onTimer("closed");
         } else {
           pull(in);
@@ -159,24 +162,24 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       }
     }
 
-    /** Handles the end of the received bytes. The other side may still read. */
+    /** Handles the end of input. The peer may still be reading. */
     private void onEnd() {
       hasEnded = true;
-      if (waiting.isEmpty()) {
+      if (buffered.isEmpty()) {
         complete(out);
       }
     }
 
     /**
-     * Lets a short reply end although its client is gone, so that it frees its memory at once. Akka
-     * HTTP would cancel it only after two seconds.
+     * Lets a short reply complete although its client is gone, so that it frees its memory
+     * immediately. Akka HTTP would cancel it only after two seconds.
      */
     private void onClosed() {
       isClosed = true;
-      waiting.clear();
+      buffered.clear();
       onEnd();
       pullNext();
-      scheduleOnce("closed", LAST_MOMENT);
+      scheduleOnce("closed", GRACE_PERIOD);
     }
 
     @Override
@@ -198,7 +201,7 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       }
     }
 
-    /** Closes the connection, and resets it if a part of a reply has not left yet. */
+    /** Closes the connection, with a reset if part of a reply is still unsent. */
     private void close() {
       ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
       if (unsent == null || unsent.isEmpty()) {

@@ -17,8 +17,8 @@ import java.util.function.Function;
 /**
  * The stage that passes the requests of a connection to the handler, one after the other. A
  * connection beyond the limit is closed after an error for its first request, or after a while
- * without a request. Only {@link Route#ALIVE} is answered there as everywhere: Kubernetes would
- * restart a node that only has many clients.
+ * without a request. Only {@link Route#ALIVE} is still served, or else Kubernetes would restart a
+ * node merely for having many clients.
  *
  * <pre>
  *   idle --request--> busy --reply--> idle
@@ -50,9 +50,9 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     return new Logic();
   }
 
-  private final class Logic extends FlowLogic implements Connections.Ending {
+  private final class Logic extends FlowLogic implements Connections.Drainable {
 
-    private final AsyncCallback<HttpResponse> answered = createAsyncCallback(this::answer);
+    private final AsyncCallback<HttpResponse> replied = createAsyncCallback(this::onReply);
     private final AsyncCallback<StreamedReply> streamed = createAsyncCallback(this::onStreamed);
     private final AsyncCallback<Done> ended = createAsyncCallback(done -> onEnd());
     private boolean refused;
@@ -79,7 +79,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
     }
 
     @Override
-    public void end() {
+    public void drain() {
       ended.invoke(Done.getInstance());
     }
 
@@ -115,20 +115,20 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
         send(now.join());
       } else {
         busy = true;
-        reply.whenComplete((response, never) -> answered.invoke(response));
+        reply.whenComplete((response, never) -> replied.invoke(response));
       }
     }
 
-    private void answer(HttpResponse response) {
+    private void onReply(HttpResponse response) {
       busy = false;
-      send(last || connections.areEnding() ? Replies.closing(response) : response);
+      send(last || connections.areDraining() ? Replies.closing(response) : response);
       if (isClosed(in)) {
         completeStage();
       }
     }
 
     private void send(HttpResponse response) {
-      push(out, Replies.inert(response));
+      push(out, Replies.sandboxed(response));
       Optional<StreamedReply> values = response.getAttribute(StreamedReply.ATTRIBUTE);
       if (values.isPresent() && !last) {
         streaming = values.get();

@@ -9,55 +9,56 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The open connections. Akka HTTP may cut off the last reply when it ends connections (akka-http
- * issue 4060). This class ends idle ones at once, and the others after their reply. Thread-safe.
+ * The open connections. Akka HTTP may truncate the last reply when it closes connections (akka-http
+ * issue 4060). This class closes idle ones immediately, and the others after their reply.
+ * Thread-safe.
  */
 final class Connections {
 
-  interface Ending {
-    void end();
+  interface Drainable {
+    void drain();
   }
 
   private final AtomicInteger count = new AtomicInteger();
-  private final Set<Ending> open = ConcurrentHashMap.newKeySet();
-  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-  private volatile boolean ending;
+  private final Set<Drainable> open = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+  private volatile boolean draining;
 
   int count() {
     return count.get();
   }
 
-  /** Whether all connections end after their next reply. */
-  boolean areEnding() {
-    return ending;
+  /** Whether all connections close after their next reply. */
+  boolean areDraining() {
+    return draining;
   }
 
   /** Adds a connection, and returns the number of open ones. */
-  int add(Ending connection) {
+  int add(Drainable connection) {
     open.add(connection);
-    if (ending) {
-      connection.end();
+    if (draining) {
+      connection.drain();
     }
     return count.incrementAndGet();
   }
 
-  void remove(Ending connection) {
+  void remove(Drainable connection) {
     count.decrementAndGet();
     open.remove(connection);
-    endIfEmpty();
+    completeIfDrained();
   }
 
-  /** Ends all connections, also later ones. Returns whether all ended before the deadline. */
-  CompletionStage<Boolean> end(Duration deadline) {
-    ending = true;
-    open.forEach(Ending::end);
-    endIfEmpty();
-    return ended.copy().completeOnTimeout(false, deadline.toMillis(), TimeUnit.MILLISECONDS);
+  /** Closes all current and future connections. Returns whether all closed before the deadline. */
+  CompletionStage<Boolean> drain(Duration deadline) {
+    draining = true;
+    open.forEach(Drainable::drain);
+    completeIfDrained();
+    return drained.copy().completeOnTimeout(false, deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void endIfEmpty() {
-    if (ending && open.isEmpty()) {
-      ended.complete(true);
+  private void completeIfDrained() {
+    if (draining && open.isEmpty()) {
+      drained.complete(true);
     }
   }
 }

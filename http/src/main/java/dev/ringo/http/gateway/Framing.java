@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Strict reader of the framing of a connection's requests: where each head and each body ends (RFC
  * 9112). Akka HTTP also accepts framing that other servers read differently, so that a proxy in
- * front of the gateway could take a part of a body for a request, or the reverse.
+ * front of the gateway could mistake part of a body for a request, or the reverse (request
+ * smuggling).
  *
  * <pre>
  *   REQUEST_LINE --> HEADERS --> a body with a length --> REQUEST_LINE
@@ -22,14 +23,18 @@ import java.util.regex.Pattern;
  */
 final class Framing {
 
-  /** The reasons to refuse a request. A name is shorter than the longest method of Akka HTTP. */
+  /**
+   * The reasons to reject a request. Names must be shorter than Akka HTTP's maximum method length.
+   */
   enum Fault {
     LINE_END(400, "Request lines must end with CR LF."),
     REQUEST_LINE(
         400,
         "A request must begin with a method, a target and HTTP/1.1, separated by single"
             + " spaces. If this is HTTPS or HTTP/2: this port speaks plain HTTP/1.1."),
-    HEADER(400, "A header must be one line with a name, a colon and a UTF-8 value without control"
+    HEADER(
+        400,
+        "A header must be one line with a name, a colon and a UTF-8 value without control"
             + " characters."),
     HOST(400, "A request must have exactly one Host header."),
     LENGTH(400, "Content-Length must be a single integer."),
@@ -80,8 +85,8 @@ final class Framing {
   /** Remaining bytes of the current body or chunk. */
   private long data;
 
-  /** The beginning of a line whose end has not arrived. */
-  private final ByteArrayOutputStream begun = new ByteArrayOutputStream(0);
+  /** The received part of an incomplete line. */
+  private final ByteArrayOutputStream partialLine = new ByteArrayOutputStream(0);
 
   private int unchecked;
 
@@ -107,7 +112,7 @@ final class Framing {
   /** Returns the size of the current head, which stays in memory until its request has arrived. */
   int headBytes() {
     boolean isBetween = next == Line.REQUEST_LINE && data == 0;
-    return begun.size() + (isBetween ? 0 : head);
+    return partialLine.size() + (isBetween ? 0 : head);
   }
 
   /**
@@ -125,7 +130,7 @@ final class Framing {
         passed = at;
       } else {
         at = readLine(bytes, at);
-        if (fault == null && begun.size() == 0 && next != Line.HEADERS) {
+        if (fault == null && partialLine.size() == 0 && next != Line.HEADERS) {
           passed = at;
         }
       }
@@ -140,7 +145,7 @@ final class Framing {
   /** Reads up to the end of a line or of the bytes, and returns the index after it. */
   private int readLine(byte[] bytes, int from) {
     // Another protocol may send no line end.
-    if (next == Line.REQUEST_LINE && begun.size() == 0 && !isToken(bytes[from])) {
+    if (next == Line.REQUEST_LINE && partialLine.size() == 0 && !isToken(bytes[from])) {
       fault = Fault.REQUEST_LINE;
       return from;
     }
@@ -149,15 +154,15 @@ final class Framing {
       end++;
     }
     if (end == bytes.length) {
-      begun.write(bytes, from, end - from);
+      partialLine.write(bytes, from, end - from);
       return end;
     }
-    if (begun.size() == 0) {
+    if (partialLine.size() == 0) {
       check(bytes, from, end);
     } else {
-      begun.write(bytes, from, end - from);
-      byte[] line = begun.toByteArray();
-      begun.reset();
+      partialLine.write(bytes, from, end - from);
+      byte[] line = partialLine.toByteArray();
+      partialLine.reset();
       check(line, 0, line.length);
     }
     return end + 1;
@@ -181,8 +186,8 @@ final class Framing {
     }
   }
 
-  private void require(boolean isRight, Fault otherwise, Line then) {
-    if (isRight) {
+  private void require(boolean isValid, Fault otherwise, Line then) {
+    if (isValid) {
       next = then;
     } else {
       fault = otherwise;
@@ -193,13 +198,13 @@ final class Framing {
     int method = endOfToken(bytes, from, end);
     int target = method + 1;
     int version = end - VERSION_LENGTH;
-    boolean isRight =
+    boolean isValid =
         target < version && bytes[method] == ' ' && VERSIONS.contains(text(bytes, version, end));
-    for (int i = target; i < version && isRight; i++) {
-      isRight = bytes[i] != ' ' && isText(bytes[i]) && bytes[i] != '\t';
+    for (int i = target; i < version && isValid; i++) {
+      isValid = bytes[i] != ' ' && isText(bytes[i]) && bytes[i] != '\t';
     }
-    isVersion10 = isRight && bytes[end - 1] == '0';
-    require(isRight, Fault.REQUEST_LINE, Line.HEADERS);
+    isVersion10 = isValid && bytes[end - 1] == '0';
+    require(isValid, Fault.REQUEST_LINE, Line.HEADERS);
   }
 
   private void checkHeader(byte[] bytes, int from, int end) {
@@ -208,11 +213,11 @@ final class Framing {
       return;
     }
     int colon = endOfToken(bytes, from, end);
-    boolean isRight = colon > from && colon < end && bytes[colon] == ':';
-    for (int i = colon + 1; i < end && isRight; i++) {
-      isRight = isText(bytes[i]);
+    boolean isValid = colon > from && colon < end && bytes[colon] == ':';
+    for (int i = colon + 1; i < end && isValid; i++) {
+      isValid = isText(bytes[i]);
     }
-    if (!isRight || hidesLineEnd(bytes, from, end)) {
+    if (!isValid || hidesLineEnd(bytes, from, end)) {
       fault = Fault.HEADER;
     } else if (isNamed("host", bytes, from, colon)) {
       fault = hasHost ? Fault.HOST : null;
@@ -257,13 +262,13 @@ final class Framing {
     while (digits < end && Character.digit(bytes[digits], 16) >= 0) {
       digits++;
     }
-    boolean isRight = digits > from && digits - from <= MAX_SIZE_DIGITS;
-    isRight &= digits == end || bytes[digits] == ';';
-    for (int i = digits; i < end && isRight; i++) {
-      isRight = isText(bytes[i]);
+    boolean isValid = digits > from && digits - from <= MAX_SIZE_DIGITS;
+    isValid &= digits == end || bytes[digits] == ';';
+    for (int i = digits; i < end && isValid; i++) {
+      isValid = isText(bytes[i]);
     }
-    data = isRight ? Long.parseLong(text(bytes, from, digits), 16) : 0;
-    require(isRight, Fault.CHUNK, data == 0 ? Line.TRAILERS : Line.CHUNK_END);
+    data = isValid ? Long.parseLong(text(bytes, from, digits), 16) : 0;
+    require(isValid, Fault.CHUNK, data == 0 ? Line.TRAILERS : Line.CHUNK_END);
   }
 
   /** Compares a token with a name in lower case. */
@@ -287,7 +292,10 @@ final class Framing {
     return IS_TOKEN[b & 0xff];
   }
 
-  /** Whether a byte may be in a text: a tab, or no control character. Non-ASCII bytes may. */
+  /**
+   * Whether a byte is allowed in text: a tab or any non-control character, including non-ASCII
+   * bytes.
+   */
   private static boolean isText(byte b) {
     return b < 0 || (b >= ' ' && b != 0x7f) || b == '\t';
   }

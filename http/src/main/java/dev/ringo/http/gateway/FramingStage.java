@@ -10,23 +10,23 @@ import java.util.Optional;
 
 /**
  * The stage that passes complete heads and parts of bodies to Akka HTTP's parser. After a fault in
- * a body, the parser sees a body that is cut off. Instead of a faulty head, it gets a request with
- * the fault's name as its method, which {@link UnreadableRequest} answers in its turn.
+ * a body, the parser sees a truncated body. Instead of a faulty head, it gets a request with the
+ * fault's name as its method, which {@link UnreadableRequest} answers in request order.
  */
 final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
 
-  /** Bytes of a head that are free; only longer heads take from the budget. */
+  /** Request head size in bytes that is not charged to the budget. */
   private static final int SHORT_HEAD = 4096;
 
-  /** Number of small arrays that are joined, as each takes more memory than its bytes. */
-  private static final int MOST_PIECES = 16;
+  /** Number of small arrays after which they are compacted, as each has a memory overhead. */
+  private static final int MAX_PIECES = 16;
 
   private final ByteBudget heads;
 
   /**
    * Creates the stage for one connection.
    *
-   * @param heads the budget of all connections for long heads, whose senders need no token
+   * @param heads the shared budget for large request heads, which unauthenticated clients can send
    */
   FramingStage(ByteBudget heads) {
     this.heads = heads;
@@ -64,7 +64,7 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
       ByteString checked =
           passed == 0 ? ByteString.emptyByteString() : all.dropRight(bytes.size() - passed);
       hold(all.drop(checked.size()), passed > 0);
-      Optional<Framing.Fault> fault = framing.fault().or(this::lackOfRoom);
+      Optional<Framing.Fault> fault = framing.fault().or(this::chargeHead);
       if (fault.isPresent()) {
         refuse(checked, fault.get());
       } else if (checked.isEmpty()) {
@@ -76,10 +76,10 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
 
     private void hold(ByteString rest, boolean isNew) {
       pieces = isNew ? 0 : pieces + 1;
-      held = pieces % MOST_PIECES == 0 ? rest.compact() : rest;
+      held = pieces % MAX_PIECES == 0 ? rest.compact() : rest;
     }
 
-    private Optional<Framing.Fault> lackOfRoom() {
+    private Optional<Framing.Fault> chargeHead() {
       int bytes = Math.max(0, framing.headBytes() - SHORT_HEAD);
       // Most heads are short, and need not wait for the budget's lock.
       if (bytes != charged && !charge.hold(bytes)) {

@@ -25,22 +25,25 @@ import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP server of a node, compatible with the Erlang gateway. All that it holds has a limit. */
+/**
+ * The HTTP server of a node, compatible with the Erlang gateway. All of its resource usage is
+ * bounded.
+ */
 public final class Gateway {
 
   private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-  private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
   private final HttpPort port;
   private final Connections connections;
 
-  /** Completes when the gateway stops; endless replies end then. */
-  private final CompletableFuture<Done> ending;
+  /** Completes when the gateway stops, which terminates unbounded replies. */
+  private final CompletableFuture<Done> stopping;
 
-  private Gateway(HttpPort port, Connections connections, CompletableFuture<Done> ending) {
+  private Gateway(HttpPort port, Connections connections, CompletableFuture<Done> stopping) {
     this.port = port;
     this.connections = connections;
-    this.ending = ending;
+    this.stopping = stopping;
   }
 
   /**
@@ -67,7 +70,7 @@ public final class Gateway {
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls) {
     Connections connections = new Connections();
-    CompletableFuture<Done> ending = new CompletableFuture<>();
+    CompletableFuture<Done> stopping = new CompletableFuture<>();
     RequestHandler handler =
         handler(
             system,
@@ -75,14 +78,14 @@ public final class Gateway {
             settings,
             tls.isPresent() ? HostNames.ANY : settings.hostNames(),
             connections::count,
-            ending);
+            stopping);
     ConnectionStage stage =
         new ConnectionStage(settings.maxConnections(), connections, handler::handle);
     return HttpPort.bind(system, settings, tls, Flow.fromGraph(stage))
         .thenApply(
             port -> {
-              Gateway gateway = new Gateway(port, connections, ending);
-              gateway.endWith(system, settings.timeouts().longest());
+              Gateway gateway = new Gateway(port, connections, stopping);
+              gateway.stopWith(system, settings.timeouts().longest());
               LOG.info(
                   "Gateway listening on {} with a limit of {} connections",
                   gateway.address(),
@@ -97,7 +100,7 @@ public final class Gateway {
       GatewaySettings settings,
       HostNames names,
       IntSupplier connections,
-      CompletableFuture<Done> ending) {
+      CompletableFuture<Done> stopping) {
     return new RequestHandler(
         new GatewayContext(
             client,
@@ -105,24 +108,24 @@ public final class Gateway {
             settings.budgets(),
             settings.timeouts(),
             settings.bodies(),
-            settings.signOfLife(),
+            settings.heartbeatInterval(),
             SystemMaterializer.get(system).materializer(),
-            ending),
+            stopping),
         new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections));
   }
 
   /**
-   * Ends the gateway with the actor system. A node that the cluster has removed waits for no reply:
-   * its requests reach no copies any more, and it can join again only after its end.
+   * Stops the gateway with the actor system. A downed node does not wait for replies: it can no
+   * longer reach any replica, and can rejoin only after it has terminated.
    */
-  private void endWith(ActorSystem<?> system, Duration deadline) {
+  private void stopWith(ActorSystem<?> system, Duration deadline) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     Optional<CoordinatedShutdown.Reason> removed =
         Optional.of(CoordinatedShutdown.clusterDowningReason());
     shutdown.addTask(
         CoordinatedShutdown.PhaseServiceRequestsDone(),
         "end-gateway-" + address().getPort(),
-        () -> end(shutdown.getShutdownReason().equals(removed) ? Duration.ZERO : deadline));
+        () -> stop(shutdown.getShutdownReason().equals(removed) ? Duration.ZERO : deadline));
   }
 
   public InetSocketAddress address() {
@@ -130,10 +133,10 @@ public final class Gateway {
   }
 
   /** Refuses new connections, closes idle ones, and waits for replies until the deadline. */
-  public CompletionStage<Done> end(Duration deadline) {
-    ending.complete(Done.getInstance());
+  public CompletionStage<Done> stop(Duration deadline) {
+    stopping.complete(Done.getInstance());
     return port.unbind()
-        .thenCompose(unbound -> connections.end(deadline))
-        .thenCompose(allEnded -> port.end(LAST_MOMENT));
+        .thenCompose(unbound -> connections.drain(deadline))
+        .thenCompose(allEnded -> port.close(GRACE_PERIOD));
   }
 }

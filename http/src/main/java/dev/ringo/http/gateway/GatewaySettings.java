@@ -3,15 +3,15 @@ package dev.ringo.http.gateway;
 import akka.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.http.auth.TokenSettings;
 import dev.ringo.http.exchange.BodyLimits;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.IncomingBody;
 import dev.ringo.http.exchange.Timeouts;
-import dev.ringo.http.auth.TokenSettings;
 import dev.ringo.journal.ConfigSection;
-import dev.ringo.client.ValueLimits;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Locale;
@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The checked settings of {@code ringo.http} and {@code ringo.value}. Sizes are in bytes.
+ * The validated settings of {@code ringo.http} and {@code ringo.value}. Sizes are in bytes.
  *
  * @param names the host names, besides the host, by which browsers may call the gateway
- * @param maxConnections number of connections that are served at once; as many more, up to {@link
- *     #REFUSED_AT_ONCE}, get a 503
- * @param signOfLife interval of the signs of life that waiting clients get
+ * @param maxConnections number of connections that are served concurrently; as many more, up to
+ *     {@link #MAX_REFUSED_CONNECTIONS}, get a 503
+ * @param heartbeatInterval interval between heartbeats to waiting clients
  */
 public record GatewaySettings(
     String host,
@@ -36,18 +36,18 @@ public record GatewaySettings(
     Budgets budgets,
     BodyLimits bodies,
     Timeouts timeouts,
-    Duration signOfLife,
+    Duration heartbeatInterval,
     ServerSettings server) {
 
   /** Number of connections beyond the limit that are accepted, to answer them with an error. */
-  static final int REFUSED_AT_ONCE = 1024;
+  static final int MAX_REFUSED_CONNECTIONS = 1024;
 
   /** Memory of an idle connection in bytes, encrypted or not. */
   private static final int CONNECTION_BYTES = 24 * 1024;
 
-  private static final int DESCRIPTORS_FOR_THE_REST = 1024;
+  private static final int RESERVED_DESCRIPTORS = 1024;
 
-  /** Reads the configuration, or fails with the key of a wrong setting. */
+  /** Reads the configuration, or fails with the key of an invalid setting. */
   public static GatewaySettings of(Config config) {
     try {
       TokenSettings.of(config);
@@ -69,8 +69,8 @@ public record GatewaySettings(
     Config http = config.getConfig("ringo.http");
     ConfigSection section = new ConfigSection(http, "ringo.http");
     ValueLimits values = ValueLimits.from(config.getConfig("ringo"));
-    // The budgets have room for at least one value.
-    long one = values.max() > values.inline() ? IncomingBody.IN_FILE : values.inline();
+    // Each budget must fit at least one value.
+    long one = values.max() > values.inline() ? IncomingBody.SPOOL_CHARGE : values.inline();
     int port = http.getInt("port");
     section.require(port >= 0 && port <= 65_535, "port", "0 to 65535");
     int connections = section.atLeastOne("max-connections");
@@ -83,12 +83,14 @@ public record GatewaySettings(
     long drain = http.getBytes("drain-limit");
     section.require(drain >= 0, "drain-limit", "0 or more");
     Timeouts timeouts = timeouts(section);
-    int inForce = connectionsInForce(connections, connectionMemory / CONNECTION_BYTES);
-    ServerSettings server = server(config, inForce, values.max() + drain);
+    int effective = effectiveMaxConnections(connections, connectionMemory / CONNECTION_BYTES);
+    ServerSettings server = server(config, effective, values.max() + drain);
     Duration idle = section.positive("server.idle-timeout");
-    Duration sign = section.positive("heartbeat-interval");
+    Duration heartbeat = section.positive("heartbeat-interval");
     section.require(
-        sign.compareTo(idle) < 0, "heartbeat-interval", "less than ringo.http.server.idle-timeout");
+        heartbeat.compareTo(idle) < 0,
+        "heartbeat-interval",
+        "less than ringo.http.server.idle-timeout");
     Duration body = section.positive("body-timeout");
     long slowest = http.getBytes("min-upload-bytes-per-second");
     section.require(slowest >= 1, "min-upload-bytes-per-second", "1 or more bytes");
@@ -101,11 +103,11 @@ public record GatewaySettings(
         port,
         Set.copyOf(http.getStringList("allowed-hosts")),
         values,
-        inForce,
+        effective,
         budgets,
         new BodyLimits(drain, body, slowest),
         timeouts,
-        sign,
+        heartbeat,
         server);
   }
 
@@ -120,25 +122,26 @@ public record GatewaySettings(
 
   /**
    * Configures Akka HTTP. Its limit for bodies is one chunk higher than the gateway's: the body
-   * would seem cut off if the chunk that exceeds the gateway's limit did not arrive whole.
+   * would appear truncated if the chunk that exceeds the gateway's limit did not arrive in full.
    */
-  private static ServerSettings server(Config config, int maxConnections, long mostBytes) {
+  private static ServerSettings server(Config config, int maxConnections, long maxBytes) {
     Config overrides = config.getConfig("ringo.http.server").atPath("akka.http.server");
     ServerSettings settings = ServerSettings.create(overrides.withFallback(config));
     return settings
-        .withMaxConnections(maxConnections + Math.min(REFUSED_AT_ONCE, maxConnections))
+        .withMaxConnections(maxConnections + Math.min(MAX_REFUSED_CONNECTIONS, maxConnections))
         .withParserSettings(
             settings
                 .getParserSettings()
-                .withMaxContentLength(mostBytes + settings.getParserSettings().getMaxChunkSize()));
+                .withMaxContentLength(maxBytes + settings.getParserSettings().getMaxChunkSize()));
   }
 
   /** Limits the number of connections to those that memory and file descriptors allow. */
-  private static int connectionsInForce(int wanted, long roomFor) {
-    long limit = Math.min(wanted, roomFor);
+  private static int effectiveMaxConnections(int configured, long memoryLimit) {
+    long limit = Math.min(configured, memoryLimit);
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
-      long spare = unix.getMaxFileDescriptorCount() - REFUSED_AT_ONCE - DESCRIPTORS_FOR_THE_REST;
+      long spare =
+          unix.getMaxFileDescriptorCount() - MAX_REFUSED_CONNECTIONS - RESERVED_DESCRIPTORS;
       limit = Math.min(limit, spare);
     }
     return (int) Math.max(limit, 1);

@@ -70,7 +70,7 @@ final class HttpPort {
     this.http =
         Flow.fromGraph(new FramingStage(heads))
             .via(handler.join(Http.get(system).serverLayer(server)))
-            .map(output -> SingleChunkReplies.corrected(((SendBytes) output).bytes()));
+            .map(output -> SingleChunkReplies.rewriteHead(((SendBytes) output).bytes()));
     this.materializer = SystemMaterializer.get(system).materializer();
     this.threads = EventLoops.of(system);
   }
@@ -109,7 +109,7 @@ final class HttpPort {
             .option(ChannelOption.SO_BACKLOG, server.getBacklog())
             .childOption(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            // A client may end its requests and still wait for the replies.
+            // A client may half-close the connection and still wait for replies.
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(initializer)
             .bind(host, port);
@@ -154,8 +154,8 @@ final class HttpPort {
     return unbound;
   }
 
-  /** Waits for the last bytes to leave, and then resets the connections that are still open. */
-  CompletionStage<Done> end(Duration timeout) {
+  /** Waits for the last bytes to be sent, and then resets the connections that are still open. */
+  CompletionStage<Done> close(Duration timeout) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     threads.schedule(
         () ->

@@ -21,7 +21,7 @@ import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.gateway.data.DomainRequests;
 import dev.ringo.http.gateway.data.ErasureRequests;
 import dev.ringo.http.gateway.data.ProofRequests;
-import dev.ringo.http.gateway.data.RuleRequests;
+import dev.ringo.http.gateway.data.RetentionRequests;
 import dev.ringo.http.gateway.data.TableRequests;
 import dev.ringo.http.management.ClusterManagement;
 import dev.ringo.http.management.Metrics;
@@ -42,14 +42,14 @@ final class RequestHandler {
       Operation.reply(
           ErrorCode.CROSS_SITE.reply(
               "Cross-site writes are not allowed. Send the request from this gateway's own page"
-            + " or from outside a browser."));
+                  + " or from outside a browser."));
 
   private final GatewayContext context;
   private final ActorSystem<?> system;
   private final Uploads uploads;
   private final DomainRequests domains;
   private final TableRequests tables;
-  private final RuleRequests rules;
+  private final RetentionRequests rules;
   private final ErasureRequests erasures;
   private final ProofRequests proofs;
   private final Access access;
@@ -64,7 +64,7 @@ final class RequestHandler {
     this.uploads = new Uploads(context);
     this.domains = new DomainRequests(context);
     this.tables = new TableRequests(context);
-    this.rules = new RuleRequests(context.client());
+    this.rules = new RetentionRequests(context.client());
     this.erasures = new ErasureRequests(context.client());
     this.proofs = new ProofRequests(system, context.budgets().replies());
     Tokens known = Tokens.get(system);
@@ -91,8 +91,8 @@ final class RequestHandler {
                 Tracing.end(span, reply);
                 HttpResponse named = reply.addHeader(id.header());
                 return request.method() == HttpMethods.HEAD
-                    ? ValueLength.addedTo(named)
-                    : SingleChunkReplies.framed(request, named);
+                    ? ValueLength.addTo(named)
+                    : SingleChunkReplies.frame(request, named);
               });
     } catch (RuntimeException bug) {
       return CompletableFuture.completedFuture(internalError(id, bug).addHeader(id.header()));
@@ -113,13 +113,13 @@ final class RequestHandler {
   }
 
   private CompletionStage<HttpResponse> answer(Call call, Operation operation) {
-    return operation.takesBody()
-        ? operation.answer()
+    return operation.readsBody()
+        ? operation.execute()
         : uploads
             .drain(call.request())
             .thenCompose(
                 broken ->
-                    broken.map(why -> Operation.reply(why.reply())).orElse(operation).answer());
+                    broken.map(why -> Operation.reply(why.reply())).orElse(operation).execute());
   }
 
   private static boolean isTable(Call call) {
@@ -129,15 +129,15 @@ final class RequestHandler {
   private Operation operation(Call call) {
     Optional<HttpResponse> wrongMethod = call.route().refusal(call.request().method());
     Operation operation =
-        wrongMethod.isPresent() ? Operation.reply(wrongMethod.get()) : asked(call);
+        wrongMethod.isPresent() ? Operation.reply(wrongMethod.get()) : dispatch(call);
     Optional<HttpResponse> refusal = call.parameters().refusal();
     return refusal
-        .or(() -> operation.takesBody() ? Uploads.refusal(call) : Optional.empty())
+        .or(() -> operation.readsBody() ? Uploads.refusal(call) : Optional.empty())
         .map(Operation::reply)
         .orElse(operation);
   }
 
-  private Operation asked(Call call) {
+  private Operation dispatch(Call call) {
     return switch (call.route()) {
       case DOMAINS, DOMAIN, VALUES -> domains.of(call);
       case TABLE, ENTRY -> tables.of(call);

@@ -14,8 +14,8 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import java.util.stream.StreamSupport;
 
 /**
- * OpenTelemetry's spans for requests, in the trace that the sender names. There are none unless a
- * Java agent or the application has set up OpenTelemetry.
+ * OpenTelemetry's spans for requests, as part of the caller's trace. There are none unless a Java
+ * agent or the application has set up OpenTelemetry.
  */
 final class Tracing {
 

@@ -37,7 +37,7 @@ public final class UnreadableRequest extends ParsingErrorHandler {
           "The request target must not exceed "
               + limit
               + " bytes. Before percent-encoding, names are limited to 1024 bytes and keys to"
-            + " 4096.");
+              + " 4096.");
     }
     Optional<Framing.Fault> fault =
         Arrays.stream(Framing.Fault.values())
@@ -54,7 +54,7 @@ public final class UnreadableRequest extends ParsingErrorHandler {
     if (error.summary().startsWith(WRONG_TARGET) && error.summary().contains(HEX_DIGIT)) {
       return ErrorCode.BAD_ESCAPE.reply(
           "In a path or parameter, '%' must be followed by two hex digits; encode a literal"
-            + " '%' as %25.");
+              + " '%' as %25.");
     }
     String what = error.summary().isEmpty() ? status.defaultMessage() : error.summary();
     return status.intValue() < StatusCodes.INTERNAL_SERVER_ERROR.intValue()

@@ -11,7 +11,7 @@ final class ValueLength extends ModeledCustomHeader {
     super("Content-Length", Long.toString(length));
   }
 
-  static HttpResponse addedTo(HttpResponse reply) {
+  static HttpResponse addTo(HttpResponse reply) {
     OptionalLong length = reply.entity().getContentLengthOption();
     return length.isPresent() ? reply.addHeader(new ValueLength(length.getAsLong())) : reply;
   }

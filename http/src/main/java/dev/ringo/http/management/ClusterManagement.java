@@ -16,6 +16,7 @@ import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.ValueLimits;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.ErrorCode;
@@ -28,7 +29,6 @@ import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.client.ValueLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +65,7 @@ public final class ClusterManagement {
     this.context = context;
     this.system = Adapter.toTyped(context.materializer().system());
     this.uploads = new Uploads(context);
-    CompletionStage<Done> ending = context.ending();
+    CompletionStage<Done> ending = context.stopping();
     ending.thenRun(shutdown::shutdown);
   }
 
@@ -102,7 +102,7 @@ public final class ClusterManagement {
   }
 
   private CompletionStage<HttpResponse> events(Call call) {
-    if (!context.budgets().watches().hasRoom(Charge.WAITING)) {
+    if (!context.budgets().watches().hasCapacity(Charge.IDLE_WATCH_BYTES)) {
       return CompletableFuture.completedFuture(Refusal.TOO_MANY_WATCHES.reply());
     }
     return read(call).thenApply(reply -> reply.status().isSuccess() ? bounded(reply) : reply);
@@ -117,12 +117,12 @@ public final class ClusterManagement {
         reply
             .entity()
             .getDataBytes()
-            .keepAlive(context.signOfLife(), () -> HEARTBEAT)
+            .keepAlive(context.heartbeatInterval(), () -> HEARTBEAT)
             .via(shutdown.flow());
     return StreamedReply.chunked(
             reply.entity().getContentType(),
-            context.budgets().watches().during(events, Charge.WAITING))
-        .addHeader(Replies.NOT_KEPT);
+            context.budgets().watches().holdDuring(events, Charge.IDLE_WATCH_BYTES))
+        .addHeader(Replies.NO_STORE);
   }
 
   /** Parses a URL-encoded or multipart form, and runs its operation. */

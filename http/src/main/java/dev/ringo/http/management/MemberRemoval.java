@@ -9,10 +9,10 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.cluster.Membership;
-import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.Map;
@@ -138,7 +138,7 @@ final class MemberRemoval {
       Function<ClusterHealth, Optional<String>> check, Operation operation) {
     return client
         .health(timeout)
-        .thenCompose(health -> check.apply(health).map(this::refuse).orElseGet(operation::answer));
+        .thenCompose(health -> check.apply(health).map(this::refuse).orElseGet(operation::execute));
   }
 
   private static CompletionStage<HttpResponse> accept(String action, Member member) {

@@ -4,12 +4,12 @@ import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.RingoClient;
-import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.LoadTotals;
-import dev.ringo.replica.ReplicaHost.Figures;
+import dev.ringo.replica.ReplicaHost.NodeStats;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -76,10 +76,12 @@ public final class Metrics {
       Map.of(
           gauge("ringo_cluster_nodes", "Nodes on the ring"),
           ClusterHealth::nodes,
-          gauge("ringo_cluster_nodes_missing", "Nodes that are unresponsive and have not left the cluster"),
+          gauge(
+              "ringo_cluster_nodes_missing",
+              "Nodes that are unresponsive and have not left the cluster"),
           health -> health.missingNodes().size(),
           gauge("ringo_cluster_nodes_full", "Nodes that reject writes"),
-          health -> health.troubles().size(),
+          health -> health.readOnlyNodes().size(),
           gauge("ringo_cluster_chunks", "Chunks of all domains and tables"),
           ClusterHealth::chunks,
           gauge("ringo_cluster_chunks_missing", "Chunks without a replica on a responsive node"),
@@ -91,24 +93,24 @@ public final class Metrics {
           gauge("ringo_cluster_entries_behind", "Total replication lag in entries"),
           ClusterHealth::behind);
 
-  private final Map<Gauge, ToDoubleFunction<Figures>> ofNode =
+  private final Map<Gauge, ToDoubleFunction<NodeStats>> ofNode =
       Map.of(
           gauge("ringo_replicas", "Chunk replicas on this node"),
-          Figures::copies,
+          NodeStats::replicas,
           gauge("ringo_owned_chunks", "Chunks that this node serves as the owner"),
-          Figures::owners,
+          NodeStats::owners,
           gauge("ringo_stored_bytes", "Size of the replicas on this node"),
-          Figures::stored,
+          NodeStats::stored,
           gauge("ringo_stored_limit_bytes", "Size limit for the replicas on this node"),
-          Figures::limit,
+          NodeStats::limit,
           gauge("ringo_disk_free_bytes", "Bytes that this node may still write to its disk"),
-          figures -> figures.disk().freeBytes(),
+          stats -> stats.disk().freeBytes(),
           gauge("ringo_disk_size_bytes", "Size of this node's disk, 0 for a node in memory"),
-          figures -> figures.disk().totalBytes(),
+          stats -> stats.disk().totalBytes(),
           gauge("ringo_damaged_regions", "Damaged regions on disk that have not been repaired yet"),
-          figures -> figures.disk().damaged(),
+          stats -> stats.disk().damaged(),
           gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
-          figures -> figures.disk().trouble().isPresent() ? 1 : 0);
+          stats -> stats.disk().trouble().isPresent() ? 1 : 0);
 
   /**
    * Creates the metrics of a gateway.
@@ -131,7 +133,7 @@ public final class Metrics {
         .register(registry);
     Map<String, ByteBudget> buffers =
         Map.of("uploads", budgets.uploads(), "replies", budgets.replies());
-    buffered("ringo_http_buffered_bytes", "Bytes of values in flight", buffers, ByteBudget::taken);
+    buffered("ringo_http_buffered_bytes", "Bytes of values in flight", buffers, ByteBudget::used);
     buffered(
         "ringo_http_buffered_limit_bytes",
         "Maximum bytes of values in flight",
@@ -183,12 +185,12 @@ public final class Metrics {
         .thenCombine(
             client.thisNode(timeout),
             (health, node) -> {
-              set(health, node.flatMap(NodeStatus::figures));
+              set(health, node.flatMap(NodeStatus::stats));
               return text(ExpositionFormats.init().findWriter(call.header("Accept").orElse("")));
             });
   }
 
-  private void set(ClusterHealth health, Optional<Figures> node) {
+  private void set(ClusterHealth health, Optional<NodeStats> node) {
     for (ClusterHealth.State each : ClusterHealth.State.values()) {
       if (each == health.state()) {
         state.setTrue(each.word());
@@ -198,7 +200,7 @@ public final class Metrics {
     }
     ofCluster.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     node.ifPresent(
-        figures -> ofNode.forEach((gauge, value) -> gauge.set(value.applyAsDouble(figures))));
+        stats -> ofNode.forEach((gauge, value) -> gauge.set(value.applyAsDouble(stats))));
   }
 
   private HttpResponse text(ExpositionFormatWriter writer) {

@@ -1,22 +1,22 @@
 package dev.ringo.http.management;
 
-import dev.ringo.http.console.Console;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCode;
 import akka.http.javadsl.model.StatusCodes;
 import com.typesafe.config.Config;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.RingoClient;
+import dev.ringo.http.console.Console;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
-import dev.ringo.http.exchange.Right;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.monitoring.LoadSpan;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +33,7 @@ public final class Monitoring {
   private static final String COMMAND = "Ringo-Command";
 
   private final RingoClient client;
-  private final Copies copies;
+  private final ReplicaRequests replicas;
   private final Status status;
   private final Metrics metrics;
   private final String certificates;
@@ -47,7 +47,7 @@ public final class Monitoring {
   public Monitoring(RingoClient client, Metrics metrics, boolean hasTokens, Config config) {
     this.client = client;
     this.metrics = metrics;
-    this.copies = new Copies(client);
+    this.replicas = new ReplicaRequests(client);
     this.certificates = config.getString("ringo.tls.directory");
     boolean isOpen = certificates.isEmpty() || !hasTokens;
     this.status = new Status(client, config.getBoolean("ringo.tls.insecure") && isOpen);
@@ -64,8 +64,8 @@ public final class Monitoring {
       // The Erlang gateway accepts POSTs, too.
       case RESET_RING, RESET_DOMAINS -> Operation.reply(Replies.KILLED);
       case NODES -> () -> status.nodes(detail, timeout);
-      case COPIES_ON_NODE -> copies.onNode(call, detail, timeout);
-      case COPIES -> copies.of(call, detail, timeout);
+      case REPLICAS_ON_NODE -> replicas.onNode(call, detail, timeout);
+      case REPLICAS -> replicas.of(call, detail, timeout);
       case LOAD -> {
         LoadSpan span = call.parameters().flag("hour") ? LoadSpan.LONG : LoadSpan.SHORT;
         int spans = call.parameters().spans(span);
@@ -76,14 +76,14 @@ public final class Monitoring {
       case LEAVE ->
           call.isGet()
               ? () -> leaving(call.caller(), StatusCodes.OK, client.leaveStatus().leaving())
-              : commanded(call, "leave", () -> leave(call.caller()));
+              : requireCommandHeader(call, "leave", () -> leave(call.caller()));
       case SCRUB ->
           call.isGet()
               ? () -> status.scrubs(StatusCodes.OK, timeout)
-              : commanded(call, "scrub", () -> scrub(timeout));
+              : requireCommandHeader(call, "scrub", () -> scrub(timeout));
       case FORGET -> {
         Optional<String> node = call.parameters().latin1("name");
-        yield commanded(call, "forget", () -> forget(node, timeout));
+        yield requireCommandHeader(call, "forget", () -> forget(node, timeout));
       }
       default ->
           console
@@ -98,7 +98,7 @@ public final class Monitoring {
   }
 
   /** Requires a header that browsers do not send for pages of other sites. */
-  private static Operation commanded(Call call, String name, Operation command) {
+  private static Operation requireCommandHeader(Call call, String name, Operation command) {
     return call.header(COMMAND).filter(name::equals).isPresent()
         ? command
         : Operation.reply(
@@ -124,19 +124,21 @@ public final class Monitoring {
   /** Gives an invited node the cluster's own certificate authority, with its key. */
   private HttpResponse invitation(Call call) {
     try {
-      Optional<Authority> authority =
-          certificates.isEmpty() ? Optional.empty() : Authority.in(Path.of(certificates));
+      Optional<CertificateAuthority> authority =
+          certificates.isEmpty()
+              ? Optional.empty()
+              : CertificateAuthority.in(Path.of(certificates));
       if (authority.isEmpty()) {
         return ErrorCode.BAD_INVITATION.reply(
             "This node does not have the CA's private key. Provide a certificate for the new"
-            + " node instead.");
+                + " node instead.");
       }
       return authority.get().admits(call.header(Invitation.HEADER).orElse(""))
           ? Replies.ok(
               Map.of("certificates", authority.get().certificates(), "key", authority.get().key()))
           : ErrorCode.BAD_INVITATION.reply(
               "The invitation has expired or belongs to another cluster. Create one with 'ringo"
-            + " invite'.");
+                  + " invite'.");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -151,12 +153,12 @@ public final class Monitoring {
   private CompletionStage<HttpResponse> leaving(Caller caller, StatusCode code, boolean leaving) {
     LeaveStatus left = client.leaveStatus();
     List<String> waitingFor =
-        leaving && caller.may(Right.READ, Optional.empty()) ? left.waitingFor() : List.of();
+        leaving && caller.may(Permission.READ, Optional.empty()) ? left.waitingFor() : List.of();
     return CompletableFuture.completedFuture(
         Replies.json(
             code,
             Replies.object(
-                "leaving", leaving, "replicas", left.copies(), "waiting_for", waitingFor)));
+                "leaving", leaving, "replicas", left.replicas(), "waiting_for", waitingFor)));
   }
 
   private CompletionStage<HttpResponse> forget(Optional<String> node, Duration timeout) {

@@ -13,8 +13,9 @@ final class RemovalSafety {
   static Optional<String> checkLeave(ClusterHealth health, long otherNodes) {
     if (otherNodes == 0) {
       return Optional.of("no other node can take over its replicas. Add a node first");
-    } else if (!health.away().isEmpty()) {
-      return Optional.of("the handover could fail while " + health.away() + " do not respond");
+    } else if (!health.unreachable().isEmpty()) {
+      return Optional.of(
+          "the handover could fail while " + health.unreachable() + " do not respond");
     } else if (health.unavailable() > 0) {
       return Optional.of(health.unavailable() + " chunks have no quorum and cannot be handed over");
     }
@@ -28,15 +29,15 @@ final class RemovalSafety {
 
   private static Optional<String> riskOfDown(ClusterHealth health) {
     List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
-    long endangered = health.unavailable() + health.doubtful();
+    long endangered = health.unavailable() + health.forceRecovered();
     if (health.missing() + endangered > 0) {
       return Optional.of(
           "%d chunks have no replica left and %d may lose their latest values"
               .formatted(health.missing(), endangered));
-    } else if (2 * health.away().size() >= health.nodes()) {
+    } else if (2 * health.unreachable().size() >= health.nodes()) {
       return Optional.of("this node reaches no majority, so the cluster could split in two");
-    } else if (health.filling() + health.leaving() > 0
-        || !health.away().stream().map(Object::toString).allMatch(missing::contains)) {
+    } else if (health.catchingUp() + health.leaving() > 0
+        || !health.unreachable().stream().map(Object::toString).allMatch(missing::contains)) {
       return Optional.of("data loss cannot be ruled out while replicas move or nodes are slow");
     }
     return Optional.empty();

@@ -6,18 +6,18 @@ import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.monitoring.ClusterHealth;
-import dev.ringo.monitoring.ClusterHealth.Moving;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth.Moving;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
-import dev.ringo.maintenance.repair.Scrubber;
-import dev.ringo.ring.DomainName;
 import dev.ringo.replica.DiskForecast;
-import dev.ringo.replica.ReplicaHost.Figures;
+import dev.ringo.replica.ReplicaHost.NodeStats;
 import dev.ringo.replica.StoreHealth;
+import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -58,20 +58,20 @@ public record Status(RingoClient client, boolean isInsecure) {
     node.put("share", status.share());
     node.put("version", status.version());
     status
-        .figures()
+        .stats()
         .ifPresent(
-            figures -> {
-              node.put("stored", figures.stored());
-              node.put("stored_max", figures.limit());
-              node.put("owners", figures.owners());
-              node.put("replicas", figures.copies());
-              putDisk(node, figures.disk());
-              figures.forecast().ifPresent(forecast -> put(node, forecast));
+            stats -> {
+              node.put("stored", stats.stored());
+              node.put("stored_max", stats.limit());
+              node.put("owners", stats.owners());
+              node.put("replicas", stats.replicas());
+              putDisk(node, stats.disk());
+              stats.forecast().ifPresent(forecast -> put(node, forecast));
             });
     return node;
   }
 
-  /** Adds the figures of a node on disk. */
+  /** Adds the disk statistics of a persistent node. */
   private static void putDisk(Map<String, Object> node, StoreHealth.Report disk) {
     if (disk.totalBytes() == 0) {
       return;
@@ -79,35 +79,34 @@ public record Status(RingoClient client, boolean isInsecure) {
     node.put("disk_free", disk.freeBytes());
     node.put("disk_size", disk.totalBytes());
     node.put("damaged", disk.damaged());
-    node.put("repaired", disk.mended());
+    node.put("repaired", disk.repaired());
     node.put("differing", disk.differing());
     node.put("quarantined", disk.quarantined());
     node.put("disk_error", disk.trouble().orElse(""));
   }
 
   private static void put(Map<String, Object> node, DiskForecast forecast) {
-    node.put("disk_available", forecast.roomBytes());
-    forecast.bytesADay().ifPresent(bytes -> node.put("disk_growth", bytes));
+    node.put("disk_available", forecast.availableBytes());
+    forecast.bytesPerDay().ifPresent(bytes -> node.put("disk_growth", bytes));
     forecast.daysUntilFull().ifPresent(days -> node.put("disk_full_in", days));
   }
 
   private static Map<String, Object> node(NodeStatus status) {
     return Replies.object(
         "node", status.node().toString(),
-        "ok", status.reachable() && status.figures().isPresent(),
-        "disk", status.figures().map(Status::disk).orElse(List.of()),
+        "ok", status.reachable() && status.stats().isPresent(),
+        "disk", status.stats().map(Status::disk).orElse(List.of()),
         "neighbors", List.of(status.previous().toString(), status.next().toString()));
   }
 
   /** Returns the used share of the disk, that of inodes (always 0), the used size, and the heap. */
-  private static List<Object> disk(Figures figures) {
-    long size = figures.disk().totalBytes();
+  private static List<Object> disk(NodeStats stats) {
+    long size = stats.disk().totalBytes();
     if (size > 0) {
-      long used = size - figures.disk().freeBytes();
-      return List.of(share(used, size), "0%", size(used), figures.heap());
+      long used = size - stats.disk().freeBytes();
+      return List.of(share(used, size), "0%", size(used), stats.heap());
     }
-    return List.of(
-        share(figures.stored(), figures.limit()), "0%", size(figures.stored()), figures.heap());
+    return List.of(share(stats.stored(), stats.limit()), "0%", size(stats.stored()), stats.heap());
   }
 
   private static String share(long used, long limit) {
@@ -145,11 +144,11 @@ public record Status(RingoClient client, boolean isInsecure) {
             progress ->
                 Replies.object(
                     "node", node.node().toString(),
-                    "replicas", progress.copies(),
+                    "replicas", progress.replicas(),
                     "left", progress.left(),
                     "bytes", progress.bytes(),
                     "damaged", progress.disk().damaged(),
-                    "repaired", progress.disk().mended(),
+                    "repaired", progress.disk().repaired(),
                     "differing", progress.disk().differing()));
   }
 
@@ -197,7 +196,7 @@ public record Status(RingoClient client, boolean isInsecure) {
     reply.put(
         "moving",
         health.moving().stream()
-            .filter(moving -> caller.mayRead(moving.copy().info().domain()))
+            .filter(moving -> caller.mayRead(moving.replica().info().domain()))
             .map(Status::moving)
             .toList());
     if (isInsecure) {
@@ -215,9 +214,9 @@ public record Status(RingoClient client, boolean isInsecure) {
   private static Map<String, Object> numbers(ClusterHealth health) {
     return Replies.object(
         "state", health.state().word(),
-        "summary", health.sentence(),
+        "summary", health.summary(),
         "nodes", health.nodes(),
-        "away", health.away().stream().map(Object::toString).toList(),
+        "away", health.unreachable().stream().map(Object::toString).toList(),
         "missing_nodes", health.missingNodes().stream().map(Status::missing).toList(),
         "joining", health.joining(),
         "leaving_nodes", health.leavingNodes(),
@@ -225,35 +224,35 @@ public record Status(RingoClient client, boolean isInsecure) {
         "missing", health.missing(),
         "incomplete", health.incomplete(),
         "unavailable", health.unavailable(),
-        "force_recovered", health.doubtful(),
-        "catching_up", health.filling(),
+        "force_recovered", health.forceRecovered(),
+        "catching_up", health.catchingUp(),
         "leaving", health.leaving(),
-        "misplaced_owners", health.ownersElsewhere(),
+        "misplaced_owners", health.misplacedOwners(),
         "behind_entries", health.behind(),
         "damaged", health.damaged(),
-        "repaired", health.mended(),
+        "repaired", health.repaired(),
         "differing", health.differing(),
         "quarantined", health.quarantined(),
-        "read_only_nodes", health.troubles().stream().map(Status::trouble).toList());
+        "read_only_nodes", health.readOnlyNodes().stream().map(Status::trouble).toList());
   }
 
   private static Map<String, String> missing(MissingNode node) {
     return Map.of("node", node.name(), "since", node.since().toString());
   }
 
-  private static Map<String, String> trouble(ClusterHealth.Trouble trouble) {
-    return Map.of("node", trouble.node().toString(), "reason", trouble.why());
+  private static Map<String, String> trouble(ClusterHealth.ReadOnlyNode trouble) {
+    return Map.of("node", trouble.node().toString(), "reason", trouble.reason());
   }
 
   private static Map<String, Object> moving(Moving moving) {
-    DomainName domain = moving.copy().info().domain();
+    DomainName domain = moving.replica().info().domain();
     return Replies.object(
-        "id", moving.copy().info().id().toString(),
+        "id", moving.replica().info().id().toString(),
         "domain", domain.toString(),
         "path", PercentEncoding.encode(domain.given().bytes()),
-        "chunk", moving.copy().info().number(),
+        "chunk", moving.replica().info().number(),
         "node", moving.node().toString(),
-        "entries", moving.copy().has(),
-        "behind", moving.copy().behind());
+        "entries", moving.replica().has(),
+        "behind", moving.replica().behind());
   }
 }

@@ -21,11 +21,12 @@ final class FirstTokenTest {
     assertThat(secret).startsWith("admin.");
 
     FirstToken restarted = new FirstToken(Optional.of(directory));
-    restarted.found(TokenHolder.of("admin", new Token(Tokens.hash(secret), Map.of(), 0, 0, 0, 0)));
+    restarted.onFound(
+        TokenHolder.of("admin", new Token(Tokens.hash(secret), Map.of(), 0, 0, 0, 0)));
     Path file = directory.resolve("admin-token");
     assertThat(file).hasContent(secret);
     assertThat(Files.getPosixFilePermissions(file))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-    assertThat(restarted.made()).isCompletedWithValue(secret);
+    assertThat(restarted.created()).isCompletedWithValue(secret);
   }
 }

@@ -6,38 +6,38 @@ import org.junit.jupiter.api.Test;
 
 final class ChargeTest {
 
-  private static final long MOST = 10 * Charge.WAITING;
+  private static final long MAX = 10 * Charge.IDLE_WATCH_BYTES;
 
-  private final ByteBudget replies = new ByteBudget(MOST);
-  private final Charge charge = Charge.ofWatch(replies, MOST);
+  private final ByteBudget replies = new ByteBudget(MAX);
+  private final Charge charge = Charge.ofWatch(replies, MAX);
 
   @Test
   void whatIsOnItsWayIsChargedUntilTheReaderHasIt() {
-    assertThat(charge.add(Charge.WAITING)).isTrue();
-    assertThat(replies.taken()).isZero();
+    assertThat(charge.add(Charge.IDLE_WATCH_BYTES)).isTrue();
+    assertThat(replies.used()).isZero();
     assertThat(charge.add(100)).isTrue();
     assertThat(charge.add(100)).isTrue();
-    assertThat(replies.taken()).isEqualTo(200);
-    assertThat(charge.add(2 * MOST)).isTrue();
-    assertThat(replies.taken()).isEqualTo(MOST - Charge.WAITING);
+    assertThat(replies.used()).isEqualTo(200);
+    assertThat(charge.add(2 * MAX)).isTrue();
+    assertThat(replies.used()).isEqualTo(MAX - Charge.IDLE_WATCH_BYTES);
     charge.hold(0);
-    assertThat(replies.taken()).isZero();
+    assertThat(replies.used()).isZero();
   }
 
   @Test
-  void whatThereIsNoRoomForIsNotCharged() {
-    replies.take(MOST);
-    assertThat(charge.add(Charge.WAITING)).isTrue();
+  void whatExceedsTheBudgetIsNotCharged() {
+    replies.forceAcquire(MAX);
+    assertThat(charge.add(Charge.IDLE_WATCH_BYTES)).isTrue();
     assertThat(charge.add(1)).isFalse();
     charge.close();
-    assertThat(replies.taken()).isEqualTo(MOST);
+    assertThat(replies.used()).isEqualTo(MAX);
   }
 
   @Test
   void nothingIsChargedAfterTheEnd() {
-    charge.hold(MOST);
+    charge.hold(MAX);
     charge.close();
-    charge.hold(MOST);
-    assertThat(replies.taken()).isZero();
+    charge.hold(MAX);
+    assertThat(replies.used()).isZero();
   }
 }

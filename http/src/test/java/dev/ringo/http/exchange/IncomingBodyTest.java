@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
-import dev.ringo.format.EntryId;
 import dev.ringo.client.ValueLimits;
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.format.EntryId;
+import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +23,11 @@ final class IncomingBodyTest {
 
   @TempDir private Path directory;
 
-  private final ByteBudget budget = new ByteBudget(2 * IncomingBody.IN_FILE);
+  private final ByteBudget budget = new ByteBudget(2 * IncomingBody.SPOOL_CHARGE);
   private final CompletableFuture<Uploads.Upload> stored = new CompletableFuture<>();
 
   private IncomingBody body(ByteBudget charged) throws IOException {
-    ValueFiles files = new ValueFiles(directory);
+    BlobFiles files = new BlobFiles(directory);
     files.clearIncoming();
     return new IncomingBody(
         OptionalLong.empty(),
@@ -48,10 +48,10 @@ final class IncomingBodyTest {
 
   /** Ends a complete body. Checks the number of bytes that are charged for it then. */
   private int end(IncomingBody body, ByteBudget charged, long expected) {
-    return body.end(
+    return body.finish(
             Optional.empty(),
             upload -> {
-              assertThat(charged.taken()).isEqualTo(expected);
+              assertThat(charged.used()).isEqualTo(expected);
               stored.complete(upload);
               return CompletableFuture.completedFuture(HttpResponse.create());
             })
@@ -65,31 +65,31 @@ final class IncomingBodyTest {
   void tinyPiecesAreHeldAsOneAndChargedForWhatTheyTake() throws IOException {
     IncomingBody body = body(budget);
     byte[] bytes = add(body, INLINE - 10);
-    assertThat(budget.taken()).isBetween((long) INLINE - 10, 2L * INLINE);
+    assertThat(budget.used()).isBetween((long) INLINE - 10, 2L * INLINE);
     assertThat(end(body, budget, INLINE - 10)).isEqualTo(200);
     assertThat(stored.join().bytes()).isEqualTo(bytes);
-    assertThat(budget.taken()).isZero();
+    assertThat(budget.used()).isZero();
   }
 
   @Test
-  void tinyPiecesOfALongValueGoIntoAFile() throws IOException {
+  void tinyPiecesOfABlobGoIntoAFile() throws IOException {
     // The budget has room for exactly one body.
-    ByteBudget one = new ByteBudget(IncomingBody.IN_FILE);
+    ByteBudget one = new ByteBudget(IncomingBody.SPOOL_CHARGE);
     IncomingBody body = body(one);
     byte[] bytes = add(body, INLINE + 10);
-    assertThat(end(body, one, IncomingBody.IN_FILE)).isEqualTo(200);
+    assertThat(end(body, one, IncomingBody.SPOOL_CHARGE)).isEqualTo(200);
     String name = stored.join().file().orElseThrow().value().name();
     assertThat(Files.readAllBytes(directory.resolve("incoming").resolve(name))).isEqualTo(bytes);
-    assertThat(one.taken()).isZero();
+    assertThat(one.used()).isZero();
   }
 
   @Test
-  void whatIsChargedIsGivenBackIfThereIsNoRoom() throws IOException {
+  void whatIsChargedIsReleasedIfThereIsNoCapacity() throws IOException {
     ByteBudget small = new ByteBudget(INLINE / 2);
     IncomingBody body = body(small);
     assertThat(body.add(ByteString.fromArray(new byte[10]))).isTrue();
     assertThat(body.add(ByteString.fromArray(new byte[INLINE - 10]))).isFalse();
-    assertThat(small.taken()).isZero();
+    assertThat(small.used()).isZero();
     assertThat(end(body, small, 0)).isEqualTo(503);
     assertThat(stored).isNotDone();
   }

@@ -2,9 +2,9 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.PutResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutResult;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -44,7 +44,7 @@ final class BatchSummaryTest {
     assertThat(reply.status()).isEqualTo(200);
     assertThat(reply.text()).isEqualTo("{\"end\":true,\"items\":2,\"stored\":2}\n");
     assertThat(stored()).containsExactly("1", "2");
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @ParameterizedTest
@@ -64,7 +64,7 @@ final class BatchSummaryTest {
         .isEqualTo(
             "{\"code\":\"%s\",\"message\":\"on purpose\",\"end\":true,\"items\":1,\"stored\":0}"
                 .formatted(code));
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -89,6 +89,6 @@ final class BatchSummaryTest {
       assertThat(reply.status()).isEqualTo(408);
       assertThat(reply.text()).startsWith("{\"code\":\"body-too-slow\"").contains("\"stored\":1");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 }

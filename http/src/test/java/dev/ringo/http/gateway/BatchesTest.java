@@ -2,9 +2,9 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.PutResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutResult;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayOutputStream;
@@ -92,7 +92,7 @@ final class BatchesTest {
     assertThat(stored("last")).containsExactly("no line end");
     assertThat(gateway.ringo.putOptions.idempotencyKey()).isEmpty();
     assertThat(gateway.ringo.putOptions.timeout()).isEqualTo(Duration.ofSeconds(10));
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -174,11 +174,11 @@ final class BatchesTest {
     assertThat(lines.get(1)).startsWith("[\"error\",\"bad-item\",\"");
     assertThat(lines.get(2)).isEqualTo("{\"end\":false,\"items\":2,\"stored\":1}");
     assertThat(stored("good")).hasSize(1);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void aLineThatIsNoUtf8IsMalformed() {
+  void aLineThatIsNotUtf8IsMalformed() {
     byte[] line = "{\"key\":\"\u00e9\",\"text\":\"v\"}\n".getBytes(StandardCharsets.ISO_8859_1);
     List<String> lines = lines(gateway.on(wire -> wire.post(TARGET, line, LINES)));
     assertThat(lines.get(0)).startsWith("[\"error\",\"bad-item\",\"A line must be valid UTF-8");
@@ -262,7 +262,7 @@ final class BatchesTest {
   }
 
   @Test
-  void putsUnderWayAreBoundedInBytesAndInNumber() {
+  void putsInFlightAreBoundedInBytesAndInNumber() {
     gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
@@ -270,12 +270,12 @@ final class BatchesTest {
         wire.chunk(item(bytes("k"), new byte[100_000]));
       }
       gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isEqualTo(10));
-      gateway.pagesWhenNothingMoves();
+      gateway.pagesOnceStable();
       assertThat(gateway.ringo.puts.get()).isEqualTo(10);
-      assertThat(gateway.budgets.uploads().taken()).isEqualTo(6L * 1024 * 1024);
+      assertThat(gateway.budgets.uploads().used()).isEqualTo(6L * 1024 * 1024);
       wire.reset();
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     gateway.ringo.puts.set(0);
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
@@ -283,22 +283,22 @@ final class BatchesTest {
         wire.chunk(item(bytes("k"), new byte[1]));
       }
       gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isEqualTo(256));
-      gateway.pagesWhenNothingMoves();
+      gateway.pagesOnceStable();
       assertThat(gateway.ringo.puts.get()).isEqualTo(256);
       wire.reset();
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void batchesUnderWayAreBounded() {
-    gateway.allRoomComesBack();
+  void batchesInFlightAreBounded() {
+    gateway.awaitBudgetsReleased();
     long others = gateway.budgets.uploads().limit();
-    gateway.budgets.uploads().take(others);
+    gateway.budgets.uploads().forceAcquire(others);
     Reply busy = gateway.post(TARGET, "{}", LINES);
     assertThat(busy.status()).isEqualTo(503);
     assertThat(busy.text()).startsWith("{\"code\":\"busy\"");
-    gateway.budgets.uploads().giveBack(others);
+    gateway.budgets.uploads().release(others);
   }
 
   @ParameterizedTest
@@ -310,7 +310,7 @@ final class BatchesTest {
   }
 
   @Test
-  void aBodyThatEndsEarlyIsToldAndWhatWasWholeIsStored() {
+  void aBodyThatEndsEarlyIsToldAndWhatWasCompleteIsStored() {
     byte[] first = item(bytes("a"), bytes("1"));
     byte[] half = Arrays.copyOf(item(bytes("b"), bytes("2")), 9);
     try (Wire wire = gateway.connect()) {
@@ -328,7 +328,7 @@ final class BatchesTest {
       wire.endOutput();
       assertThat(lines(wire.read()).get(1)).startsWith("[\"error\",\"body-cut-off\"");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -340,11 +340,11 @@ final class BatchesTest {
       assertThat(lines.get(1)).startsWith("[\"error\",\"body-too-slow\"");
       assertThat(lines.get(2)).isEqualTo("{\"end\":false,\"items\":2,\"stored\":1}");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void aCallerThatAsksFirstIsToldToGoOn() {
+  void aClientWithExpectHeaderGets100Continue() {
     byte[] body = item(bytes("a"), bytes("1"));
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: " + body.length);
@@ -356,16 +356,16 @@ final class BatchesTest {
 
   @Test
   void aBatchIsChargedBeforeItsFirstPartIsThere() {
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
       assertThat(wire.readHead().status()).isEqualTo(100);
-      assertThat(gateway.budgets.uploads().taken()).isEqualTo(6L * 1024 * 1024);
+      assertThat(gateway.budgets.uploads().used()).isEqualTo(6L * 1024 * 1024);
       Reply slow = wire.read();
       assertThat(slow.status()).isEqualTo(408);
       assertThat(slow.text()).startsWith("{\"code\":\"body-too-slow\"");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
       assertThat(wire.readHead().status()).isEqualTo(100);
@@ -374,7 +374,7 @@ final class BatchesTest {
       assertThat(cutOff.status()).isEqualTo(400);
       assertThat(cutOff.text()).startsWith("{\"code\":\"body-cut-off\"");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.LoggerFactory;
 
-/** The management endpoints of one node. {@link RightsTest} checks them with every kind of token. */
+/**
+ * The management endpoints of one node. {@link PermissionsTest} checks them with every kind of
+ * token.
+ */
 final class ClusterManagementTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -116,7 +119,8 @@ final class ClusterManagementTest {
   @Test
   void oddTargetsReachNeitherAnotherEndpointNorAnInternalError() {
     for (String dots : List.of("..", "%2E%2E")) {
-      assertThat(node.send("HEAD", "/cluster/shards/" + dots + "/domain-events", "", admin).status())
+      assertThat(
+              node.send("HEAD", "/cluster/shards/" + dots + "/domain-events", "", admin).status())
           .isEqualTo(404);
     }
     for (String target : List.of(EVENTS + "?type=%", self + "%", self + "%FF", EVENTS + "?a==b")) {
@@ -145,9 +149,9 @@ final class ClusterManagementTest {
     Reply token = node.send("POST", "/mon/tokens/watcher?read=*", "", admin);
     try (Wire wire = node.connect()) {
       subscribe(wire, "Authorization: Bearer " + JSON.readTree(token.text()).get("token").asText());
-      assertThat(node.budgets.watches().taken()).isPositive();
+      assertThat(node.budgets.watches().used()).isPositive();
       node.send("DELETE", "/mon/tokens/watcher", "", admin);
-      node.eventually(() -> assertThat(node.budgets.watches().taken()).isZero());
+      node.eventually(() -> assertThat(node.budgets.watches().used()).isZero());
       node.eventually(() -> assertThat(wire.isClosed()).isTrue());
     }
   }
@@ -157,7 +161,7 @@ final class ClusterManagementTest {
     try (RealNode open = RealNode.start();
         Wire wire = open.connect()) {
       subscribe(wire);
-      open.budgets.watches().take(open.budgets.watches().limit());
+      open.budgets.watches().forceAcquire(open.budgets.watches().limit());
       assertThat(open.send("GET", EVENTS, "").status()).isEqualTo(503);
 
       CompletionStage<Done> stopped = open.endGateway();

@@ -41,7 +41,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void aConnectionOverTheLimitIsToldSoAndOthersGoOn() {
+  void aConnectionOverTheLimitIsNotifiedAndOthersContinue() {
     try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 3")) {
       List<Wire> served = List.of(open(gateway), open(gateway), open(gateway));
       served.forEach(wire -> assertThat(wire.get("/mon/ring/nodes").status()).isEqualTo(200));
@@ -97,7 +97,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void thousandsOfConnectionsAreServedAtOnce() {
+  void thousandsOfConnectionsAreServedConcurrently() {
     int connections = 3_000;
     try (RunningGateway gateway = RunningGateway.start()) {
       for (int i = 0; i < connections; i++) {
@@ -120,13 +120,13 @@ final class ConnectionsTest {
       gateway.eventually(() -> assertThat(gateway.ringo.puts).hasValue(1));
       wire.reset();
       held.complete(stored());
-      gateway.allRoomComesBack();
+      gateway.awaitBudgetsReleased();
       assertThat(gateway.get("/mon/ring/nodes").status()).isEqualTo(200);
     }
   }
 
   @Test
-  void anEndWaitsForRequestsUnderWayAndNotForIdleConnections() {
+  void shutdownWaitsForRequestsInFlightAndNotForIdleConnections() {
     try (RunningGateway gateway = RunningGateway.start()) {
       CompletableFuture<PutResult> held = new CompletableFuture<>();
       gateway.ringo.putAnswer = Optional.of(held);
@@ -155,7 +155,7 @@ final class ConnectionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/mon/data/D/K", "/mon/data/D/K?single"})
-  void anEndWaitsForRepliesThatGoOn(String target) {
+  void shutdownWaitsForRepliesThatContinue(String target) {
     try (RunningGateway gateway =
         RunningGateway.with("ringo.http.server.socket-options.so-send-buffer-size = 8 KiB")) {
       gateway.post("/mon/data/D?create", "");
@@ -164,11 +164,11 @@ final class ConnectionsTest {
         gateway.on(wire -> wire.post("/mon/data/D/K", value));
       }
       String body = gateway.get(target).latin1();
-      gateway.allRoomComesBack();
+      gateway.awaitBudgetsReleased();
       Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
       open.add(slow);
       slow.head("GET", target);
-      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isPositive());
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().used()).isPositive());
       CompletionStage<Done> end = gateway.end(Duration.ofMinutes(1));
       assertThat(slow.read().latin1()).isEqualTo(body);
       assertThat(end.toCompletableFuture()).succeedsWithin(Duration.ofSeconds(10));
@@ -177,7 +177,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void anEndWaitsForRepliesThatBeginOnlyThen() {
+  void shutdownWaitsForRepliesThatBeginOnlyThen() {
     try (RunningGateway gateway = RunningGateway.start()) {
       gateway.post("/mon/data/D?create", "");
       byte[] value = new byte[1_000_000];
@@ -198,7 +198,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void aReplyThatIsCutOffDoesNotLookComplete() {
+  void aReplyThatIsTruncatedDoesNotLookComplete() {
     try (RunningGateway gateway =
         RunningGateway.with(
             """
@@ -224,9 +224,9 @@ final class ConnectionsTest {
     Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
     open.add(slow);
     slow.send("GET /mon/data/D/K HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
-    gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isPositive());
+    gateway.eventually(() -> assertThat(gateway.budgets.replies().used()).isPositive());
     end.run();
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     assertThatThrownBy(() -> slow.readExactly(20_000_000)).isInstanceOf(SocketException.class);
   }
 
@@ -244,7 +244,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void aRemovedNodeDoesNotWaitForRequestsUnderWay() {
+  void aRemovedNodeDoesNotWaitForRequestsInFlight() {
     try (RunningGateway gateway =
         RunningGateway.with(
             """

@@ -79,7 +79,7 @@ final class DataTest {
   }
 
   @Test
-  void aCreateWithFewerCopiesThanWantedSaysSoInAHeader() {
+  void aCreateWithFewerReplicasThanWantedSaysSoInAHeader() {
     gateway.ringo.createAnswer =
         Optional.of(
             FakeRingo.done(new CreateResult.Created(FakeRingo.NODE, ChunkId.of(0, D), 2, 3)));
@@ -151,7 +151,7 @@ final class DataTest {
   }
 
   @Test
-  void aGetMayReadAnyCopy() {
+  void aGetMayReadAnyReplica() {
     create();
     gateway.get("/mon/data/D/K?single&read=any&timeout=99");
     assertThat(gateway.ringo.getOptions.read()).isEqualTo(Read.ANY);

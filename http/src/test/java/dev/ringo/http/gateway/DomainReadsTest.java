@@ -7,14 +7,14 @@ import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions.Read;
 import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions.Read;
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +55,7 @@ final class DomainReadsTest {
             ringo.value { max = 3000000, inline-max = 100000 }
             ringo.http.max-reply-bytes = 8 MiB
             """);
-    gateway.ringo.files = new ValueFiles(directory);
+    gateway.ringo.files = new BlobFiles(directory);
     gateway.ringo.files.clearIncoming();
   }
 
@@ -169,14 +169,14 @@ final class DomainReadsTest {
     "'*/*', false",
     "'application/octet-stream', false"
   })
-  void theFormIsAsAccepted(String accept, boolean isJson) {
+  void theFormatIsAsAccepted(String accept, boolean isJson) {
     Reply reply = gateway.on(wire -> wire.request("GET", TARGET, "Accept: " + accept));
     assertThat(reply.header("content-type"))
         .contains(isJson ? "application/x-ndjson" : "application/octet-stream");
   }
 
   @Test
-  void aReadGoesOnWhereAnotherOneEnded() {
+  void aReadContinuesWhereAnotherOneEnded() {
     for (int i = 0; i < 10; i++) {
       put("k" + i, "v");
     }
@@ -235,7 +235,7 @@ final class DomainReadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {INLINE, INLINE + 1, INLINE + 2, INLINE + 3, 3_000_000})
-  void valuesOfAnyLengthAreWholeInBothForms(int length) {
+  void valuesOfAnyLengthAreIntactInBothFormats(int length) {
     byte[] value = value(length);
     put("before", "1");
     put("long", value);
@@ -246,12 +246,12 @@ final class DomainReadsTest {
     assertThat(Base64.getDecoder().decode(lines.get(1).get("value").asText())).isEqualTo(value);
     assertThat(lines.get(1).get("size").asInt()).isEqualTo(length);
     assertThat(lines.get(3).get("entries").asInt()).isEqualTo(3);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {JSON, "Accept: */*"})
-  void aValueThatBreaksOffCutsTheReplyOff(String accept) {
+  void aValueThatIsTruncatedAbortsTheReply(String accept) {
     put("long", value(1_000_000));
     gateway.ringo.streamed =
         Optional.of(
@@ -259,7 +259,7 @@ final class DomainReadsTest {
                 .concat(Source.failed(new IOException("on purpose"))));
     assertThatThrownBy(() -> gateway.on(wire -> wire.request("GET", TARGET, accept)))
         .isInstanceOf(RuntimeException.class);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -323,7 +323,7 @@ final class DomainReadsTest {
         "since=now",
         "until="
       })
-  void aWrongParameterIsRefused(String query) {
+  void anInvalidParameterIsRefused(String query) {
     Reply reply = gateway.get(TARGET + "?" + query);
     assertThat(reply.status()).isEqualTo(400);
     assertThat(reply.text()).startsWith("{\"code\":\"bad-parameter\"");
@@ -346,11 +346,11 @@ final class DomainReadsTest {
       assertThat(wire.request("HEAD", "/mon/data/none").status()).isEqualTo(404);
       assertThat(wire.get(TARGET + "/a?single").text()).isEqualTo("1");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void pagesAreFetchedAsTheReaderTakesThemAndOneWhoStopsHoldsLittle() {
+  void pagesAreFetchedAsTheReaderTakesThemAndAStalledReaderHoldsLittle() {
     gateway.ringo.pageSize = 1;
     for (int i = 0; i < 200; i++) {
       put("k", value(INLINE));
@@ -359,11 +359,11 @@ final class DomainReadsTest {
     try (Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192)) {
       slow.head("GET", TARGET);
       slow.readHead();
-      assertThat(gateway.pagesWhenNothingMoves() - before).isLessThan(150);
-      assertThat(gateway.budgets.replies().taken())
+      assertThat(gateway.pagesOnceStable() - before).isLessThan(150);
+      assertThat(gateway.budgets.replies().used())
           .isEqualTo(512 * 1024 + 5L * gateway.ringo.limits.inline());
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -373,19 +373,19 @@ final class DomainReadsTest {
     }
     try (Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192)) {
       slow.head("GET", TARGET);
-      gateway.pagesWhenNothingMoves();
+      gateway.pagesOnceStable();
       assertThat(entries(slow.read().bytes())).hasSize(100);
     }
   }
 
   @Test
-  void repliesUnderWayAreBounded() {
-    gateway.allRoomComesBack();
+  void repliesInFlightAreBounded() {
+    gateway.awaitBudgetsReleased();
     long others = gateway.budgets.replies().limit();
-    gateway.budgets.replies().take(others);
+    gateway.budgets.replies().forceAcquire(others);
     assertThat(gateway.get(TARGET).text()).startsWith("{\"code\":\"busy\"");
-    gateway.budgets.replies().giveBack(others);
+    gateway.budgets.replies().release(others);
     assertThat(gateway.get(TARGET).status()).isEqualTo(200);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 }

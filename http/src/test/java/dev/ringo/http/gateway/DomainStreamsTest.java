@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.Domain;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.ValuesResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class DomainStreamsTest {
   }
 
   @Test
-  void aStreamThatCannotGoOnFails() {
+  void aStreamThatCannotContinueFails() {
     Failure gone = new Failure(Reason.UNAVAILABLE, "gone");
     ringo.entriesAnswersAfter = 2;
     ringo.entriesAnswer = Optional.of(FakeRingo.done(new ScanResult.ScanFailed(gone)));

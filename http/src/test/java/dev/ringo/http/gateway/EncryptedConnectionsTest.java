@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class EncryptedConnectionsTest {
 
   private static final String PASSWORD = "password";
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   @TempDir private Path directory;
   private SSLContext context;
@@ -100,19 +100,19 @@ final class EncryptedConnectionsTest {
   private String getAfterClosing(RunningGateway gateway) {
     try {
       closeAll();
-      return get(connect(gateway, PATIENCE_MILLIS));
+      return get(connect(gateway, TIMEOUT_MILLIS));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   @Test
-  void aRefusedConnectionEndsWithItsReplyAndSilentOnesLeaveNoRoomForMore() throws Exception {
+  void aRefusedConnectionEndsWithItsReplyAndIdleOnesLeaveNoCapacityForMore() throws Exception {
     try (RunningGateway gateway =
         RunningGateway.encrypted(this::engine, "ringo.http.max-connections = 2")) {
-      assertThat(get(connect(gateway, PATIENCE_MILLIS))).isEqualTo("HTTP/1.1 200");
-      assertThat(get(connect(gateway, PATIENCE_MILLIS))).isEqualTo("HTTP/1.1 200");
-      SSLSocket refused = connect(gateway, PATIENCE_MILLIS);
+      assertThat(get(connect(gateway, TIMEOUT_MILLIS))).isEqualTo("HTTP/1.1 200");
+      assertThat(get(connect(gateway, TIMEOUT_MILLIS))).isEqualTo("HTTP/1.1 200");
+      SSLSocket refused = connect(gateway, TIMEOUT_MILLIS);
       assertThat(get(refused)).isEqualTo("HTTP/1.1 503");
       assertThat(new String(refused.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
           .contains("Connection: close", "too-many-connections");

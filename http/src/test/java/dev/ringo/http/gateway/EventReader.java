@@ -14,8 +14,8 @@ final class EventReader implements AutoCloseable {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Most signs of life between two events. They come every few seconds. */
-  private static final int MOST_COMMENTS = 10;
+  /** Maximum number of heartbeats between two events. They arrive every few seconds. */
+  private static final int MAX_COMMENTS = 10;
 
   /**
    * An event.
@@ -49,11 +49,11 @@ final class EventReader implements AutoCloseable {
     return head;
   }
 
-  /** Returns the next event. Skips signs of life. */
+  /** Returns the next event. Skips heartbeats. */
   Event next() {
     String block = block();
     for (int comments = 0; block.startsWith(":"); comments++) {
-      assertThat(comments).as("signs of life without an event").isLessThan(MOST_COMMENTS);
+      assertThat(comments).as("signs of life without an event").isLessThan(MAX_COMMENTS);
       block = block();
     }
     Map<String, String> fields = new HashMap<>();

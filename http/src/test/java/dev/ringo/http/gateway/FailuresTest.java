@@ -3,10 +3,10 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.CreateResult;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.ValuesResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -88,7 +88,7 @@ final class FailuresTest {
   }
 
   @Test
-  void aBugInTheClientIsA500AndTheConnectionGoesOn() {
+  void aBugInTheClientIsA500AndTheConnectionContinues() {
     gateway.ringo.putAnswer =
         Optional.of(CompletableFuture.failedFuture(new IllegalStateException("on purpose")));
     try (Wire wire = gateway.connect()) {

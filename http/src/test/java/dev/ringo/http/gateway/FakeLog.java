@@ -1,11 +1,11 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.client.Failure;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.replica.KeyPage;
-import dev.ringo.client.Failure;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
@@ -15,13 +15,13 @@ import java.util.TreeSet;
 /** The entries of a domain of {@link FakeRingo}, in the order of the puts. */
 record FakeLog(List<ScanResult.Entry> entries) {
 
-  ScanResult scan(Scan scan, int most) {
+  ScanResult scan(Scan scan, int max) {
     int end = scan.end().map(place -> (int) place.index() - 1).orElse(entries.size());
     int from = (int) scan.from().index() - 1;
     if (from > end) {
       return new ScanResult.ScanFailed(new Failure(Failure.Reason.INVALID, "past the end"));
     }
-    int to = Math.min(end, from + most);
+    int to = Math.min(end, from + max);
     ScanCursor next = new ScanCursor(0, to + 1);
     return new ScanResult.Page(
         entries.subList(from, to),
@@ -31,7 +31,7 @@ record FakeLog(List<ScanResult.Entry> entries) {
             : Optional.of(new Scan(next, Optional.of(new ScanCursor(0, end + 1)))));
   }
 
-  KeysResult keys(byte[] prefix, byte[] after, int most) {
+  KeysResult keys(byte[] prefix, byte[] after, int max) {
     NavigableSet<byte[]> all = new TreeSet<>(Arrays::compareUnsigned);
     entries.stream()
         .map(ScanResult.Entry::key)
@@ -39,7 +39,7 @@ record FakeLog(List<ScanResult.Entry> entries) {
         .forEach(all::add);
     List<byte[]> left = List.copyOf(all.tailSet(after, false));
     return new KeysResult.Keys(
-        new KeyPage(left.subList(0, Math.min(most, left.size())), left.size() > most));
+        new KeyPage(left.subList(0, Math.min(max, left.size())), left.size() > max));
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {

@@ -4,35 +4,35 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.retention.DomainRules;
-import dev.ringo.retention.RuleChange;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.DeleteResult;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
+import dev.ringo.client.PolicyResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
-import dev.ringo.client.RulesResult;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
+import dev.ringo.client.Table;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.ValuesResult.Cursor;
-import dev.ringo.client.Codec;
-import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
-import dev.ringo.replication.ChunkInfo;
-import dev.ringo.client.Failure;
-import dev.ringo.client.GetOptions;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Cursor;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.client.Table;
-import dev.ringo.storage.blob.IncomingValue;
-import dev.ringo.storage.blob.SpooledValue;
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -93,11 +93,11 @@ final class FakeRingo extends FakeStatus {
   volatile int entriesAnswersAfter;
   volatile GetOptions scanOptions;
 
-  /** The stream to return instead of the bytes of long values. */
+  /** The stream to return instead of the bytes of blobs. */
   volatile Optional<Source<ByteString, NotUsed>> streamed = Optional.empty();
 
-  /** The files for long values. Tests with such values have to set it. */
-  volatile ValueFiles files;
+  /** The files for blobs. Tests with such values have to set it. */
+  volatile BlobFiles files;
 
   private final Map<String, byte[]> large = new ConcurrentHashMap<>();
 
@@ -135,9 +135,9 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
-  public CompletionStage<RulesResult> changeRules(
-      DomainName domain, List<RuleChange> changes, Duration timeout) {
-    return done(new RulesResult.Found(DomainRules.NONE, Optional.empty()));
+  public CompletionStage<PolicyResult> changePolicy(
+      DomainName domain, List<PolicyChange> changes, Duration timeout) {
+    return done(new PolicyResult.Found(RetentionPolicy.NONE, Optional.empty()));
   }
 
   @Override
@@ -152,7 +152,7 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
-  protected CompletionStage<Optional<ScanCursor>> behindLost(
+  protected CompletionStage<Optional<ScanCursor>> skipLostEntry(
       DomainName domain, ScanCursor from, Duration timeout) {
     throw new UnsupportedOperationException("no request over HTTP needs it");
   }
@@ -194,10 +194,10 @@ final class FakeRingo extends FakeStatus {
 
   @Override
   public CompletionStage<PutResult> put(
-      DomainName domain, byte[] key, SpooledValue value, PutOptions options) {
+      DomainName domain, byte[] key, SpooledBlob value, PutOptions options) {
     putOptions = options;
     puts.incrementAndGet();
-    ExternalValue external = value.value();
+    BlobRef external = value.value();
     try {
       large.put(external.name(), Files.readAllBytes(value.file()));
     } catch (IOException e) {
@@ -213,15 +213,15 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
-  public IncomingValue receive() throws IOException {
+  public IncomingBlob receive() throws IOException {
     return files.receive(EntryId.at(1));
   }
 
-  /** Finds a long value by its length, which has to be unique. */
+  /** Finds a blob by its length, which has to be unique. */
   @Override
   public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
     byte[] bytes =
-        value.isHere()
+        value.isInline()
             ? value.bytes()
             : large.values().stream()
                 .filter(one -> one.length == value.length())
@@ -278,30 +278,30 @@ final class FakeRingo extends FakeStatus {
 
   @Override
   public CompletionStage<KeysResult> keys(
-      DomainName domain, byte[] prefix, byte[] after, int most, GetOptions options) {
+      DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
     scanOptions = options;
     return done(
         domains.containsKey(domain)
             ? new FakeLog(logs.getOrDefault(domain, List.of()))
-                .keys(prefix, after, Math.min(most, pageSize))
+                .keys(prefix, after, Math.min(max, pageSize))
             : new KeysResult.SearchFailed(Failure.NO_SUCH_DOMAIN));
   }
 
   @Override
   public CompletionStage<ScanResult> entries(
-      DomainName domain, Scan scan, int most, GetOptions options) {
+      DomainName domain, Scan scan, int max, GetOptions options) {
     scanOptions = options;
     int page = pages.incrementAndGet();
     return entriesAnswer
         .filter(answer -> page > entriesAnswersAfter)
-        .orElseGet(() -> done(scanNow(domain, scan, Math.min(most, pageSize))));
+        .orElseGet(() -> done(scanNow(domain, scan, Math.min(max, pageSize))));
   }
 
-  private ScanResult scanNow(DomainName domain, Scan scan, int most) {
+  private ScanResult scanNow(DomainName domain, Scan scan, int max) {
     if (!domains.containsKey(domain)) {
       return new ScanResult.ScanFailed(Failure.NO_SUCH_DOMAIN);
     }
-    return new FakeLog(logs.getOrDefault(domain, List.of())).scan(scan, most);
+    return new FakeLog(logs.getOrDefault(domain, List.of())).scan(scan, max);
   }
 
   ValuesResult<Value> valuesOf(DomainName domain, byte[] key) {
@@ -318,14 +318,13 @@ final class FakeRingo extends FakeStatus {
     if (to == all.size()) {
       return new ValuesResult.Found<>(all.subList(from, to), Optional.empty());
     }
-    Cursor more =
-        () -> nextAnswer.orElseGet(() -> done(page(domain, key, options, to)));
+    Cursor more = () -> nextAnswer.orElseGet(() -> done(page(domain, key, options, to)));
     return new ValuesResult.Found<>(all.subList(from, to), Optional.of(more));
   }
 
   @Override
   public CompletionStage<List<CatalogEntry>> domains(
-      Optional<DomainName> after, int most, Duration timeout) {
+      Optional<DomainName> after, int max, Duration timeout) {
     return domainsAnswer.orElseGet(
         () ->
             done(
@@ -334,7 +333,7 @@ final class FakeRingo extends FakeStatus {
                         name ->
                             name.latin1().compareTo(after.map(DomainName::latin1).orElse("")) > 0)
                     .sorted(Comparator.comparing(DomainName::latin1))
-                    .limit(most)
+                    .limit(max)
                     .map(name -> new CatalogEntry(name, 2, false, true, 0, 1, false))
                     .toList()));
   }

@@ -1,25 +1,24 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.client.internal.AbstractRingoClient;
-import dev.ringo.client.ChunkCopies;
+import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.ErasureReport;
+import dev.ringo.client.Failure;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
-import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.AbstractRingoClient;
+import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
-import dev.ringo.maintenance.repair.Scrubber;
-import dev.ringo.client.Failure;
+import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
-import dev.ringo.replica.StoreHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A client that returns the state of nodes and copies that a test has set. */
+/** A client that returns the state of nodes and replicas that a test has set. */
 abstract class FakeStatus extends AbstractRingoClient {
 
   static final NodeName NODE = NodeName.parse("ringo-00000000000000000000000000000abc@localhost");
@@ -38,17 +37,17 @@ abstract class FakeStatus extends AbstractRingoClient {
   final AtomicInteger scrubs = new AtomicInteger();
   final AtomicInteger askedForNodes = new AtomicInteger();
   volatile List<NodeStatus> nodes = List.of();
-  volatile List<ChunkStatus> copies = List.of();
+  volatile List<ChunkStatus> replicas = List.of();
   volatile List<NodeName> silent = List.of();
   volatile List<NodeReport<LoadReport>> load = List.of();
   volatile int loadSpans;
-  volatile List<ClusterHealth.Answer> health = List.of();
+  volatile List<ClusterHealth.MemberReport> health = List.of();
 
   void reset() {
     scrubs.set(0);
     askedForNodes.set(0);
     nodes = List.of();
-    copies = List.of();
+    replicas = List.of();
     silent = List.of();
   }
 
@@ -102,9 +101,10 @@ abstract class FakeStatus extends AbstractRingoClient {
   }
 
   @Override
-  public CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> askForCopies(
+  public CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
       NodeId node, Duration timeout) {
-    List<ChunkStatus> own = copies.stream().filter(copy -> copy.node().id().equals(node)).toList();
+    List<ChunkStatus> own =
+        replicas.stream().filter(replica -> replica.node().id().equals(node)).toList();
     return done(
         nodes.stream()
             .filter(member -> member.node().id().equals(node))
@@ -113,19 +113,19 @@ abstract class FakeStatus extends AbstractRingoClient {
   }
 
   private static Optional<List<ChunkStatus>> reportOf(NodeStatus member, List<ChunkStatus> own) {
-    return member.figures().isEmpty() && own.isEmpty() ? Optional.empty() : Optional.of(own);
+    return member.stats().isEmpty() && own.isEmpty() ? Optional.empty() : Optional.of(own);
   }
 
   @Override
-  public CompletionStage<ChunkCopies> copiesOf(ChunkId chunk, Duration timeout) {
+  public CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout) {
     return done(
-        new ChunkCopies(
-            copies.stream().filter(copy -> copy.chunk().equals(chunk)).toList(), silent));
+        new ChunkReplicas(
+            replicas.stream().filter(replica -> replica.chunk().equals(chunk)).toList(), silent));
   }
 
   @Override
-  public CompletionStage<List<ChunkStatus>> copiesOf(DomainName domain, Duration timeout) {
-    return done(copies.stream().filter(copy -> copy.domain().equals(domain)).toList());
+  public CompletionStage<List<ChunkStatus>> replicasOf(DomainName domain, Duration timeout) {
+    return done(replicas.stream().filter(replica -> replica.domain().equals(domain)).toList());
   }
 
   @Override

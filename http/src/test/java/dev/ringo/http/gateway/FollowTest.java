@@ -2,6 +2,8 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
@@ -9,8 +11,6 @@ import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.client.Value;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -63,28 +63,28 @@ final class FollowTest {
       put("third");
       assertThat(readUntil(wire, "third")).contains("\"next\":\"0:4\"");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void oneWhoWaitsTakesNoRoomFromReplies() {
+  void anIdleReaderTakesNoCapacityFromReplies() {
     put("first");
     ByteBudget watches = gateway.budgets.watches();
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET, JSON);
       wire.readHead();
       readUntil(wire, "first");
-      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isZero());
-      assertThat(watches.taken()).isEqualTo(Charge.WAITING);
-      long others = watches.limit() - Charge.WAITING;
-      watches.take(others);
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().used()).isZero());
+      assertThat(watches.used()).isEqualTo(Charge.IDLE_WATCH_BYTES);
+      long others = watches.limit() - Charge.IDLE_WATCH_BYTES;
+      watches.forceAcquire(others);
       assertThat(gateway.get(TARGET).status()).isEqualTo(503);
-      watches.giveBack(others);
+      watches.release(others);
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
-  /** Makes every look at the domain find a new entry of 100,000 bytes. */
+  /** Makes every poll of the domain find a new entry of 100,000 bytes. */
   private void entriesKeepComing(boolean hasBacklog) {
     Scan later = Scan.of(new ScanCursor(0, 2));
     Value value = new Value(FakeRingo.ENTRY, new byte[100_000]);
@@ -101,7 +101,7 @@ final class FollowTest {
       wire.head("GET", TARGET, JSON);
       wire.readHead();
       readUntil(wire, "\n");
-      gateway.eventually(() -> assertThat(gateway.budgets.replies().taken()).isZero());
+      gateway.eventually(() -> assertThat(gateway.budgets.replies().used()).isZero());
     }
   }
 
@@ -113,32 +113,32 @@ final class FollowTest {
       wire.readHead();
       gateway.eventually(
           () -> {
-            gateway.pagesWhenNothingMoves();
-            assertThat(gateway.budgets.replies().taken()).isGreaterThan(5_000_000);
+            gateway.pagesOnceStable();
+            assertThat(gateway.budgets.replies().used()).isGreaterThan(5_000_000);
           });
       wire.reset();
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
-  /** If the budget has no room for new entries, the reply says where to continue. */
+  /** If the budget has no capacity for new entries, the reply says where to continue. */
   @Test
-  void entriesThatThereIsNoRoomForEndIt() {
+  void entriesOverTheBudgetEndIt() {
     ByteBudget replies = gateway.budgets.replies();
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET, JSON);
       wire.readHead();
       readUntil(wire, "\n");
-      replies.take(replies.limit());
+      replies.forceAcquire(replies.limit());
       assertThat(gateway.post("/mon/data/D/large", "x".repeat(100_000)).status()).isEqualTo(200);
       assertThat(readUntil(wire, "\"end\"")).contains("busy").contains("\"next\":\"0:1\"");
-      replies.giveBack(replies.limit());
+      replies.release(replies.limit());
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void oneWhoWaitsHearsWhereHeIs() {
+  void anIdleReaderGetsItsPosition() {
     put("first");
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET + "&from=0:2", JSON);
@@ -149,7 +149,7 @@ final class FollowTest {
   }
 
   @Test
-  void oneWhoWaitsHearsItAlsoWhileNothingAnswers() {
+  void anIdleReaderGetsHeartbeatsAlsoWhileNothingAnswers() {
     gateway.ringo.entriesAnswersAfter = 1;
     gateway.ringo.entriesAnswer = Optional.of(new CompletableFuture<>());
     try (Wire wire = gateway.connect()) {
@@ -157,12 +157,12 @@ final class FollowTest {
       wire.readHead();
       assertThat(readUntil(wire, "\n")).isEqualTo("{\"next\":\"0:1\"}\n");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   /** A read since a time may have to skip the entries of thousands of chunks. */
   @Test
-  void oneWhoDoesNotFollowHearsItToo() {
+  void aBoundedReadGetsHeartbeatsToo() {
     for (String key : new String[] {"a", "b", "c", "d"}) {
       put(key);
     }
@@ -175,7 +175,7 @@ final class FollowTest {
           .contains("\"key\":\"c\"")
           .endsWith("{\"next\":\"0:4\"}\n");
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -187,9 +187,9 @@ final class FollowTest {
       readUntil(wire, "first");
       wire.reset();
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     int pages = gateway.ringo.pages.get();
-    gateway.pagesWhenNothingMoves();
+    gateway.pagesOnceStable();
     assertThat(gateway.ringo.pages.get()).isLessThanOrEqualTo(pages + 1);
   }
 

@@ -31,7 +31,7 @@ final class GatewaySettingsTest {
     assertThat(settings.server().getMaxConnections())
         .isEqualTo(
             settings.maxConnections()
-                + Math.min(GatewaySettings.REFUSED_AT_ONCE, settings.maxConnections()));
+                + Math.min(GatewaySettings.MAX_REFUSED_CONNECTIONS, settings.maxConnections()));
   }
 
   @Test

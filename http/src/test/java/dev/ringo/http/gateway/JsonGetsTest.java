@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.stream.javadsl.Source;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -45,7 +45,7 @@ final class JsonGetsTest {
             ringo.store.on-disk = on
             ringo.value { max = 3000000, inline-max = 100000 }
             """);
-    gateway.ringo.files = new ValueFiles(directory);
+    gateway.ringo.files = new BlobFiles(directory);
     gateway.ringo.files.clearIncoming();
   }
 
@@ -80,7 +80,7 @@ final class JsonGetsTest {
                 + FakeRingo.ENTRY.seconds()
                 + ",\"size\":2,\"value\":\"djA=\"}");
     assertThat(lines.get(5)).isEqualTo("{\"end\":true,\"values\":5}");
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -91,12 +91,12 @@ final class JsonGetsTest {
     assertThat(reply.header("content-type")).contains("application/json");
     assertThat(reply.text()).endsWith("\"size\":5,\"value\":\"Zmlyc3Q=\"}");
     assertThat(reply.header("etag")).contains("\"" + FakeRingo.ENTRY + "-json\"");
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 100_000, 100_001, 1_000_000, 3_000_000})
-  void valuesOfAnyLengthAreWhole(int length) throws Exception {
+  void valuesOfAnyLengthAreIntact(int length) throws Exception {
     byte[] value = new byte[length];
     new Random(length).nextBytes(value);
     gateway.on(wire -> wire.post(TARGET, value));
@@ -105,17 +105,17 @@ final class JsonGetsTest {
       assertThat(first.get("size").asInt()).isEqualTo(length);
       assertThat(Base64.getDecoder().decode(first.get("value").asText())).isEqualTo(value);
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void aValueThatBreaksOffCutsTheReplyOff() {
+  void aValueThatIsTruncatedAbortsTheReply() {
     gateway.on(wire -> wire.post(TARGET, new byte[1_000_000]));
     gateway.ringo.streamed = Optional.of(Source.failed(new IOException("on purpose")));
     for (String target : List.of(TARGET, TARGET + "?single")) {
       assertThatThrownBy(() -> getJson(target)).isInstanceOf(RuntimeException.class);
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -132,7 +132,7 @@ final class JsonGetsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "?single"})
-  void whatIsNotThereIsNotFound(String query) {
+  void aMissingResourceIsNotFound(String query) {
     Reply noKey = getJson(TARGET + query);
     assertThat(noKey.status()).isEqualTo(404);
     assertThat(noKey.text()).startsWith("{\"code\":\"no-such-key\"");
@@ -169,7 +169,7 @@ final class JsonGetsTest {
     "'\"1\"', 200",
     "TAG-json, 200"
   })
-  void whoHasTheValueIsToldSo(String known, int status) {
+  void aClientWithTheValueIsNotified(String known, int status) {
     gateway.post(TARGET, "first");
     String header = "If-None-Match: " + known.replace("TAG", TAG);
     Reply reply = get(TARGET + "?single", header, "Range: bytes=0-1");

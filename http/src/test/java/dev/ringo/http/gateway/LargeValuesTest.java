@@ -9,7 +9,7 @@ import akka.util.ByteString;
 import dev.ringo.client.PutResult;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -53,14 +53,14 @@ final class LargeValuesTest {
             ringo.value { max = 3000000, inline-max = 100000 }
             ringo.http { max-upload-bytes = 3 MiB, drain-limit = 5000000, body-timeout = 2s }
             """);
-    gateway.ringo.files = new ValueFiles(directory);
+    gateway.ringo.files = new BlobFiles(directory);
     gateway.ringo.files.clearIncoming();
   }
 
   @BeforeEach
   void reset() {
-    // A batch gives its room back a moment after its reply.
-    gateway.allRoomComesBack();
+    // A batch releases its budget a moment after its reply.
+    gateway.awaitBudgetsReleased();
     gateway.ringo.reset();
     gateway.post("/mon/data/D?create", "");
   }
@@ -77,7 +77,7 @@ final class LargeValuesTest {
 
   /** Checks that received values have left nothing in memory or on the disk. */
   private static void nothingIsLeft() {
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     gateway.eventually(
         () -> {
           try (Stream<Path> files = Files.list(directory.resolve("incoming"))) {
@@ -93,7 +93,7 @@ final class LargeValuesTest {
   void aValueOfAnyLengthComesBack(int length, boolean here) {
     byte[] value = value(length);
     put(value);
-    assertThat(gateway.ringo.stored(D, K).get(0).isHere()).isEqualTo(here);
+    assertThat(gateway.ringo.stored(D, K).get(0).isInline()).isEqualTo(here);
     Reply reply = gateway.get(TARGET + "?single");
     assertThat(reply.header("content-length")).contains(Integer.toString(length));
     assertThat(reply.bytes()).isEqualTo(value);
@@ -115,13 +115,13 @@ final class LargeValuesTest {
       wire.lastChunk();
       assertThat(wire.read().status()).isEqualTo(200);
     }
-    assertThat(gateway.ringo.stored(D, K).get(0).isHere()).isEqualTo(length <= INLINE);
+    assertThat(gateway.ringo.stored(D, K).get(0).isInline()).isEqualTo(length <= INLINE);
     assertThat(gateway.get(TARGET + "?single").bytes()).isEqualTo(value);
     nothingIsLeft();
   }
 
   @Test
-  void shortAndLongValuesOfAKeyComeInOrder() {
+  void shortAndBlobsOfAKeyComeInOrder() {
     byte[][] values = {value(10), value(500_000), value(50_000), value(200_000)};
     for (byte[] value : values) {
       put(value);
@@ -132,7 +132,7 @@ final class LargeValuesTest {
       expected.append(new String(value, StandardCharsets.ISO_8859_1));
     }
     assertThat(gateway.get(TARGET).latin1()).isEqualTo(expected.toString());
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -158,7 +158,7 @@ final class LargeValuesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Content-Length: 3000000", "Transfer-Encoding: chunked"})
-  void nothingIsStoredOfABodyThatIsCutOff(String encoding) {
+  void nothingIsStoredOfABodyThatIsTruncated(String encoding) {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, encoding);
       byte[] half = value(MAX / 2);
@@ -177,7 +177,7 @@ final class LargeValuesTest {
   }
 
   @Test
-  void aLongValueHasMoreTimeUnlessItsCallerSaysOtherwise() {
+  void aBlobHasMoreTimeUnlessItsCallerSaysOtherwise() {
     put(value(MAX));
     assertThat(gateway.ringo.putOptions.timeout()).isEqualTo(Duration.ofSeconds(12));
     assertThat(gateway.on(wire -> wire.post(TARGET + "?timeout=7000", value(MAX))).status())
@@ -234,7 +234,7 @@ final class LargeValuesTest {
   }
 
   @Test
-  void laterItemsOfABatchDoNotOvertakeALongValue() {
+  void laterItemsOfABatchDoNotOvertakeABlob() {
     CompletableFuture<PutResult> answer = new CompletableFuture<>();
     gateway.ringo.putAnswer = Optional.of(answer);
     String item = "{\"key\":\"K\",\"text\":\"%s\"}\n";
@@ -247,7 +247,7 @@ final class LargeValuesTest {
           "Content-Length: " + items.length());
       wire.send(items.getBytes(StandardCharsets.UTF_8));
       gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isPositive());
-      gateway.pagesWhenNothingMoves();
+      gateway.pagesOnceStable();
       assertThat(gateway.ringo.puts.get()).isEqualTo(1);
       answer.complete(new PutResult.Stored(FakeRingo.NODE, ChunkId.of(0, D), FakeRingo.ENTRY));
       assertThat(wire.read().text()).endsWith("{\"end\":true,\"items\":2,\"stored\":2}\n");
@@ -256,8 +256,8 @@ final class LargeValuesTest {
 
   @Test
   void aSenderGetsToSeeThatTheDiskTakesNothing() {
-    ValueFiles good = gateway.ringo.files;
-    gateway.ringo.files = new ValueFiles(directory.resolve("missing"));
+    BlobFiles good = gateway.ringo.files;
+    gateway.ringo.files = new BlobFiles(directory.resolve("missing"));
     try {
       assertThat(gateway.on(wire -> wire.post(TARGET, value(MAX))).status()).isEqualTo(507);
     } finally {
@@ -286,7 +286,7 @@ final class LargeValuesTest {
   }
 
   @Test
-  void aValueThatCannotBeReadToItsEndDoesNotLookWhole() {
+  void aValueThatCannotBeReadToItsEndDoesNotLookComplete() {
     put(value(500_000));
     Source<ByteString, NotUsed> cutOff = Source.range(1, 2).map(LargeValuesTest::firstOfTwo);
     gateway.ringo.streamed = Optional.of(cutOff);
@@ -297,7 +297,7 @@ final class LargeValuesTest {
     }
     gateway.ringo.streamed = Optional.of(Source.failed(new IOException("on purpose")));
     assertThat(gateway.get(TARGET).text()).isEqualTo("0 error ");
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   /** The values before it wait for the reader when the gateway learns that it cannot be read. */
@@ -321,7 +321,7 @@ final class LargeValuesTest {
       try (Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192)) {
         left.set(-1);
         slow.head("GET", TARGET);
-        gateway.pagesWhenNothingMoves();
+        gateway.pagesOnceStable();
         left.set(more);
         assertThat(slow.read().text()).endsWith("0 error ");
       }

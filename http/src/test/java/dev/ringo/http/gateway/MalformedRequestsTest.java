@@ -60,7 +60,7 @@ final class MalformedRequestsTest {
 
   @ParameterizedTest
   @MethodSource("cutOff")
-  void aRequestThatIsCutOffIsNotCarriedOut(String beginning) {
+  void aRequestThatIsTruncatedIsNotCarriedOut(String beginning) {
     try (Wire wire = GATEWAY.connect()) {
       wire.send(beginning.getBytes(ISO_8859_1));
       wire.endOutput();

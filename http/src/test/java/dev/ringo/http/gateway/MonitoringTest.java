@@ -6,15 +6,15 @@ import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.http.management.Status;
 import dev.ringo.replica.DiskForecast;
-import dev.ringo.replica.ReplicaHost.CopyList;
-import dev.ringo.replica.ReplicaHost.Figures;
+import dev.ringo.replica.ReplicaHost.NodeStats;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.replica.TreeRoot;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -50,7 +50,7 @@ final class MonitoringTest {
                 true,
                 B,
                 Optional.of(
-                    new Figures(
+                    new NodeStats(
                         24 * MIB,
                         100 * MIB,
                         5,
@@ -62,7 +62,7 @@ final class MonitoringTest {
   }
 
   private static NodeStatus node(
-      String name, boolean reachable, String neighbour, Optional<Figures> figures) {
+      String name, boolean reachable, String neighbour, Optional<NodeStats> figures) {
     NodeName other = NodeName.parse(neighbour);
     return new NodeStatus(
         NodeName.parse(name), true, 512, 0.5, reachable, other, other, "0.1.0", figures);
@@ -73,11 +73,11 @@ final class MonitoringTest {
     Epoch epoch = new Epoch(2, 0);
     List<ReplicaId> members =
         LongStream.range(0, 3).mapToObj(i -> new ReplicaId(NodeId.random(), 1, i)).toList();
-    CopyList.Copy state =
-        new CopyList.Copy(
+    ReplicaList.ReplicaStatus state =
+        new ReplicaList.ReplicaStatus(
             new ChunkInfo(name, 0, 2, false, false, 0),
             open,
-            CopiesAt.first(epoch, new Copies(members)),
+            ReplicaSetAt.first(epoch, new ReplicaSet(members)),
             true,
             false,
             17,
@@ -120,7 +120,7 @@ final class MonitoringTest {
                 true,
                 A,
                 Optional.of(
-                    new Figures(
+                    new NodeStats(
                         0, 100 * MIB, 5, 2, 1_000, StoreHealth.Report.NONE, Optional.empty()))),
             new NodeStatus(
                 NodeName.parse(B),
@@ -147,8 +147,8 @@ final class MonitoringTest {
   }
 
   @Test
-  void aDomainHasARowForEachCopy() {
-    gateway.ringo.copies = List.of(copy("D", A, true), copy("D", B, false), copy("E", B, true));
+  void aDomainHasARowForEachReplica() {
+    gateway.ringo.replicas = List.of(copy("D", A, true), copy("D", B, false), copy("E", B, true));
     String chunk = ChunkId.of(0, DomainName.of("D")).toString();
     isJson(
         gateway.get("/mon/domains/domain?name=D"),
@@ -158,14 +158,14 @@ final class MonitoringTest {
 
   @Test
   void aNameIsDecodedOnce() {
-    gateway.ringo.copies = List.of(copy("a/b c\"\u00e9", A, true));
+    gateway.ringo.replicas = List.of(copy("a/b c\"\u00e9", A, true));
     assertThat(gateway.get("/mon/domains/domain?name=a%2Fb%20c%22%C3%A9").text())
         .contains("\"a/b c\\\"\u00e9\"");
   }
 
   @Test
-  void aNodeHasARowForEachOfItsCopies() {
-    gateway.ringo.copies = List.of(copy("D", A, true), copy("D", B, true), copy("E", B, true));
+  void aNodeHasARowForEachOfItsReplicas() {
+    gateway.ringo.replicas = List.of(copy("D", A, true), copy("D", B, true), copy("E", B, true));
     String d = ChunkId.of(0, DomainName.of("D")).toString();
     String e = ChunkId.of(0, DomainName.of("E")).toString();
     isJson(
@@ -175,7 +175,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void theDomainsAreLinesAndTheLastOneSaysThatTheListIsWhole() {
+  void theDomainsAreLinesAndTheLastOneSaysThatTheListIsComplete() {
     gateway.ringo.listed = List.of(DomainName.of("b/c"), DomainName.of("D"));
     isJson(
         gateway.get("/mon/data"),
@@ -205,8 +205,8 @@ final class MonitoringTest {
   }
 
   @Test
-  void detailTellsHowFullACopyIsAndWhetherItCounts() {
-    gateway.ringo.copies = List.of(copy("D", A, true));
+  void detailTellsHowFullAReplicaIsAndWhetherItCounts() {
+    gateway.ringo.replicas = List.of(copy("D", A, true));
     isJson(
         gateway.get("/mon/domains/node?name=" + A + "&detail"),
         200,
@@ -267,7 +267,7 @@ final class MonitoringTest {
                 true,
                 A,
                 Optional.of(
-                    new Figures(
+                    new NodeStats(
                         0,
                         100 * MIB,
                         5,
@@ -283,7 +283,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void whatIsNotThereIsUnknown() {
+  void aMissingResourceIsUnknown() {
     gateway.ringo.nodes = gateway.ringo.nodes.subList(0, 1);
     isJson(gateway.get("/mon/domains/domain?name=none"), 404, "'Unknown domain'");
     isJson(
@@ -292,7 +292,7 @@ final class MonitoringTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"domain?name=D", "domain?id=0xAB", "node?name=" + B})
-  void whatASilentNodeMayHaveIsUnavailable(String target) {
+  void whatAnUnresponsiveNodeMayHaveIsUnavailable(String target) {
     gateway.ringo.nodes = List.of(gateway.ringo.nodes.get(0), node(B, true, A, Optional.empty()));
     Reply reply = gateway.get("/mon/domains/" + target);
     assertThat(reply.status()).isEqualTo(503);
@@ -300,7 +300,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void aNodeWithoutCopiesHasNoRows() {
+  void aNodeWithoutReplicasHasNoRows() {
     isJson(gateway.get("/mon/domains/node?name=" + A), 200, "[]");
     assertThat(gateway.ringo.askedForNodes).as("requests to all nodes").hasValue(0);
   }
@@ -317,15 +317,15 @@ final class MonitoringTest {
     "/mon/domains/domain?id=0x100000000000000000000000000000000, bad-parameter, 400",
     "/mon/domains/domain?id=340282366920938463463374607431768211456, bad-parameter, 400"
   })
-  void aWrongNameIsRefused(String target, String code, int status) {
+  void anInvalidNameIsRefused(String target, String code, int status) {
     Reply reply = gateway.get(target);
     assertThat(reply.status()).isEqualTo(status);
     assertThat(reply.text()).startsWith("{\"code\":\"" + code + "\"");
   }
 
   @Test
-  void aChunkHasWhatItsCopiesKnowOfThemselves() {
-    gateway.ringo.copies = List.of(copy("D", A, true));
+  void aChunkHasWhatItsReplicasKnowOfThemselves() {
+    gateway.ringo.replicas = List.of(copy("D", A, true));
     gateway.ringo.silent = List.of(NodeName.parse(B));
     ChunkId chunk = ChunkId.of(0, DomainName.of("D"));
     BigInteger id = new BigInteger(chunk.toString(), 16);

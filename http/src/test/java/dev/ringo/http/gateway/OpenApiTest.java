@@ -59,7 +59,10 @@ final class OpenApiTest {
   private static Reply request(String method, String path) {
     String name = path.endsWith("node") ? FakeRingo.NODE.toString() : "D";
     String target =
-        path.replace("{address}", "A").replace("{domain}", "D").replace("{table}", "T").replace("{key}", "K")
+        path.replace("{address}", "A")
+                .replace("{domain}", "D")
+                .replace("{table}", "T")
+                .replace("{key}", "K")
             + "?name="
             + name;
     return node.send(method, target, "");

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /** A cluster of one node in memory, with its gateway on a free port. */
 final class RealNode implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final String SETTINGS =
       """
@@ -69,7 +69,7 @@ final class RealNode implements AutoCloseable {
     beforeStore.accept(system);
     RingoStore.start(system);
     RingoClient client = RingoClient.get(system);
-    if (!client.awaitNodes(PATIENCE).toCompletableFuture().join()) {
+    if (!client.awaitNodes(TIMEOUT).toCompletableFuture().join()) {
       throw new IllegalStateException("the node does not join itself");
     }
     beforeGateway.accept(system);
@@ -107,7 +107,7 @@ final class RealNode implements AutoCloseable {
 
   /** Stops the gateway like the end of a node. */
   CompletionStage<Done> endGateway() {
-    return gateway.end(PATIENCE);
+    return gateway.stop(TIMEOUT);
   }
 
   /** Sends a request on a new connection. Skips the body of a HEAD and of the cluster's events. */
@@ -127,7 +127,7 @@ final class RealNode implements AutoCloseable {
   void eventually(Runnable assertion) {
     TestProbe.create(system)
         .awaitAssert(
-            PATIENCE,
+            TIMEOUT,
             () -> {
               assertion.run();
               return null;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The form of requests: names, keys, parameters, methods and paths. */
+/** The syntax of requests: names, keys, parameters, methods and paths. */
 final class RequestsTest {
 
   private static final DomainName D = DomainName.of("D");
@@ -171,7 +171,7 @@ final class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-1", "abc", "100", "1000", "", "1.5", "+1", "99999999999999999999"})
-  void aWrongNumberOfCopiesIsRefused(String nrepl) {
+  void anInvalidNumberOfReplicasIsRefused(String nrepl) {
     Reply reply = gateway.post("/mon/data/E?create&nrepl=" + nrepl, "");
     isError(reply, 400, "bad-parameter");
     assertThat(reply.text()).contains("nrepl must be an integer from 0 to 99");
@@ -180,7 +180,7 @@ final class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 99})
-  void aRightNumberOfCopiesIsTaken(int nrepl) {
+  void aValidNumberOfReplicasIsTaken(int nrepl) {
     assertThat(gateway.post("/mon/data/E?create&nrepl=" + nrepl, "").status()).isEqualTo(200);
     assertThat(gateway.ringo.createOptions.replicas()).hasValue(nrepl + 1);
   }
@@ -200,7 +200,7 @@ final class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"abc", "-1", "0", "00", "", "1.5", "1e3", "%31"})
-  void aWrongTimeoutIsRefused(String timeout) {
+  void anInvalidTimeoutIsRefused(String timeout) {
     isError(gateway.get("/mon/data/D/K?timeout=" + timeout), 400, "bad-parameter");
     isError(gateway.post("/mon/data/D/K?timeout=" + timeout, "v"), 400, "bad-parameter");
     isError(gateway.post("/mon/data/E?create&timeout=" + timeout, ""), 400, "bad-parameter");

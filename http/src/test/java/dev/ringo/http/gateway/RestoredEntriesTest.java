@@ -2,10 +2,10 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Failure;
 import dev.ringo.client.PutResult;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.client.Failure;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Puts of entries in the form in which a read of a domain returns them. */
+/** Puts of entries in the format in which a read of a domain returns them. */
 final class RestoredEntriesTest {
 
   private static final DomainName D = DomainName.of("D");
@@ -57,11 +57,11 @@ final class RestoredEntriesTest {
     assertThat(gateway.ringo.stored(D, bytes("b"))).hasSize(1);
     assertThat(gateway.ringo.putOptions.id()).contains(ID);
     assertThat(gateway.ringo.putOptions.sequence()).isPresent();
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
-  void aLongValueIsPutByItselfWithItsId() {
+  void aBlobIsPutByItselfWithItsId() {
     gateway.post("/mon/data/D/a?restore=" + ID, "value", BYTES);
     assertThat(gateway.ringo.putOptions.id()).contains(ID);
     assertThat(gateway.post("/mon/data/D/a?restore=x", "value", BYTES).status()).isEqualTo(400);
@@ -76,7 +76,7 @@ final class RestoredEntriesTest {
             CompletableFuture.completedFuture(new PutResult.NotStored(Failure.busy("domain"))));
     assertThat(restore(entries(0, "a", "b", "c")).status()).isEqualTo(503);
     assertThat(gateway.ringo.puts).hasValue(1);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test

@@ -90,7 +90,7 @@ final class RunningGateway implements AutoCloseable {
    * Returns the number of fetched pages once it stays the same during 20 requests on another
    * connection.
    */
-  int pagesWhenNothingMoves() {
+  int pagesOnceStable() {
     try (Wire wire = connect()) {
       int same = 0;
       int pages = -1;
@@ -105,22 +105,22 @@ final class RunningGateway implements AutoCloseable {
   }
 
   /** Waits for the first charge. A connection that is reset before may still cause one. */
-  void hasBegunToTakeAValue() {
-    eventually(() -> assertThat(budgets.uploads().taken()).isPositive());
+  void awaitFirstCharge() {
+    eventually(() -> assertThat(budgets.uploads().used()).isPositive());
   }
 
   /** Waits until all budgets are free again. */
-  void allRoomComesBack() {
+  void awaitBudgetsReleased() {
     eventually(
         () -> {
-          assertThat(budgets.uploads().taken()).isZero();
-          assertThat(budgets.replies().taken()).isZero();
-          assertThat(budgets.watches().taken()).isZero();
+          assertThat(budgets.uploads().used()).isZero();
+          assertThat(budgets.replies().used()).isZero();
+          assertThat(budgets.watches().used()).isZero();
         });
   }
 
   CompletionStage<Done> end(Duration deadline) {
-    return gateway.end(deadline);
+    return gateway.stop(deadline);
   }
 
   /** Ends the actor system as Akka does when the cluster has removed the node. */

@@ -2,7 +2,7 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.storage.blob.ValueFiles;
+import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -31,14 +31,14 @@ final class ShortDrainTest {
             ringo.value { max = 3000000, inline-max = 100000 }
             ringo.http { max-upload-bytes = 3 MiB, drain-limit = 100000, body-timeout = 2s }
             """);
-    gateway.ringo.files = new ValueFiles(directory);
+    gateway.ringo.files = new BlobFiles(directory);
     gateway.ringo.files.clearIncoming();
     gateway.post("/mon/data/D?create", "");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {70_000, 500_001})
-  void aLargerValueInChunksIsTooLargeAndNotCutOff(int chunk) {
+  void aLargerValueInChunksIsTooLargeAndNotTruncated(int chunk) {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, "Transfer-Encoding: chunked");
       for (int sent = 0; sent <= MAX; sent += chunk) {
@@ -49,6 +49,6 @@ final class ShortDrainTest {
       }
       assertThat(wire.read().status()).isEqualTo(413);
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.NodeReport;
 import dev.ringo.monitoring.AbsentChunks;
-import dev.ringo.monitoring.ClusterHealth.Answer;
+import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.LoadReport;
-import dev.ringo.monitoring.NodeHealth.Filling;
 import dev.ringo.monitoring.NodeHealth;
-import dev.ringo.monitoring.OutdatedCopies;
+import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.monitoring.OutdatedReplicas;
 import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -86,7 +86,7 @@ final class StatusTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "61", "-1", "x", "", "99999999999"})
-  void aWrongNumberOfSpansIsRefused(String last) {
+  void anInvalidNumberOfSpansIsRefused(String last) {
     Reply reply = gateway.get("/mon/ring/load?last=" + last);
     assertThat(reply.status()).isEqualTo(400);
     assertThat(reply.text()).contains("last must be an integer from 1 to 60");
@@ -107,13 +107,13 @@ final class StatusTest {
             0,
             0,
             60,
-            List.of(new Filling(info, 40, 60)),
+            List.of(new CatchUpProgress(info, 40, 60)),
             List.of(),
             new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
             Map.of(),
-            OutdatedCopies.NONE,
+            OutdatedReplicas.NONE,
             AbsentChunks.NONE);
-    gateway.ringo.health = List.of(new Answer(A, true, false, true, Optional.of(health)));
+    gateway.ringo.health = List.of(new MemberReport(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(
             "{'state':'ok','summary':'Data is moving: 1 replica is catching up, with 60 entries to go.',"
@@ -130,7 +130,7 @@ final class StatusTest {
 
   @Test
   void whatIsWrongIsSaidWithItsTimeAndAdvice() {
-    gateway.ringo.health = List.of(new Answer(A, true, false, false, Optional.empty()));
+    gateway.ringo.health = List.of(new MemberReport(A, true, false, false, Optional.empty()));
     assertThat(gateway.get("/mon/ring/health").text())
         .startsWith("{\"state\":\"under-replicated\"")
         .contains("\"advice\":{\"works\":\"Everything can be read and written.\",\"todo\":\"")
@@ -166,7 +166,7 @@ final class StatusTest {
     }
   }
 
-  /** Scripts in a value would run with the rights of the person who looks at the value. */
+  /** Scripts in a value would run with the permissions of the person who looks at the value. */
   @Test
   void browsersDoNotRunValues() {
     gateway.post("/mon/data/pages?create", "");

@@ -2,10 +2,10 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -107,10 +107,10 @@ final class StreamingTest {
       slow.head("GET", TARGET);
       slow.readHead();
       // The kernel may buffer some pages. Others are fetched only when the page before is sent.
-      assertThat(gateway.pagesWhenNothingMoves()).isLessThan(values / 2);
+      assertThat(gateway.pagesOnceStable()).isLessThan(values / 2);
       assertThat(gateway.get(TARGET + "?single").status()).isEqualTo(200);
     }
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -120,25 +120,25 @@ final class StreamingTest {
     put(values, VALUE);
     try (Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192)) {
       slow.head("GET", TARGET);
-      gateway.pagesWhenNothingMoves();
+      gateway.pagesOnceStable();
       assertThat(slow.read().text()).isEqualTo(expected(values, VALUE));
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {TARGET, TARGET + "?single"})
-  void repliesUnderWayAreBounded(String target) {
+  void repliesInFlightAreBounded(String target) {
     put(1, VALUE);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     long others = gateway.budgets.replies().limit() - VALUE + 1;
-    gateway.budgets.replies().take(others);
+    gateway.budgets.replies().forceAcquire(others);
     Reply busy = gateway.get(target);
     assertThat(busy.status()).isEqualTo(503);
     assertThat(busy.text()).startsWith("{\"code\":\"busy\"");
     assertThat(busy.header("retry-after")).contains("1");
-    gateway.budgets.replies().giveBack(others);
+    gateway.budgets.replies().release(others);
     assertThat(gateway.get(target).status()).isEqualTo(200);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @ParameterizedTest
@@ -183,7 +183,7 @@ final class StreamingTest {
       assertThat(wire.get("/mon/ring/nodes").status()).isEqualTo(200);
     }
     assertThat(gateway.ringo.pages.get() - before).isLessThanOrEqualTo(2);
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
   }
 
   @Test

@@ -155,7 +155,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void whoHasTheVersionIsToldSoWithoutTheValue() {
+  void aClientWithTheVersionIsNotifiedWithoutTheValue() {
     long version = version(put("/mon/table/T/cached", "1"));
     Reply same = get("/mon/table/T/cached", "If-None-Match: \"3\", " + tag(version));
     assertThat(same.status()).isEqualTo(304);
@@ -207,7 +207,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void whatIsNotThereIsToldApart() {
+  void aMissingResourceIsDistinguished() {
     isError(get("/mon/table/T/none"), 404, "no-such-key");
     isError(get("/mon/table/none/k"), 404, "no-such-table", "?create");
     isError(get("/mon/table/none"), 404, "no-such-table");
@@ -269,7 +269,7 @@ final class TableRoutesTest {
     assertThat(longer.header("ringo-result")).contains("not-stored");
     assertThat(get("/mon/table/T/long").text()).isEqualTo(longest);
     version(delete("/mon/table/T/long"));
-    assertThat(node.budgets.uploads().taken()).isZero();
+    assertThat(node.budgets.uploads().used()).isZero();
   }
 
   @Test

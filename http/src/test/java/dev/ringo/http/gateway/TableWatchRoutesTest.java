@@ -2,9 +2,9 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.http.gateway.EventReader.Event;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
+import dev.ringo.http.gateway.EventReader.Event;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,11 +75,11 @@ final class TableWatchRoutesTest {
           .matches("id: [0-9.]+\nevent: delete\ndata: .*")
           .endsWith("{\"key\":\"a/b\",\"path\":\"a%2Fb\",\"version\":" + deleted + "}");
     }
-    node.eventually(() -> assertThat(node.budgets.replies().taken()).isZero());
+    node.eventually(() -> assertThat(node.budgets.replies().used()).isZero());
   }
 
   @Test
-  void whoConnectsAgainMissesNothingAndHearsNothingTwice() {
+  void aReconnectingClientMissesNothingAndHearsNothingTwice() {
     String table = create("again");
     Map<String, Long> expected = new TreeMap<>();
     for (int i = 0; i < 30; i++) {
@@ -161,7 +161,7 @@ final class TableWatchRoutesTest {
         expected.put(key, version);
         assertThat(quick.next().version()).isEqualTo(version);
       }
-      node.eventually(() -> assertThat(node.budgets.replies().taken()).isGreaterThan(5_000_000));
+      node.eventually(() -> assertThat(node.budgets.replies().used()).isGreaterThan(5_000_000));
       Map<String, Long> told = new HashMap<>();
       while (!told.equals(expected)) {
         Event event = slow.next();
@@ -174,27 +174,27 @@ final class TableWatchRoutesTest {
             });
       }
     }
-    node.eventually(() -> assertThat(node.budgets.replies().taken()).isZero());
+    node.eventually(() -> assertThat(node.budgets.replies().used()).isZero());
   }
 
   @Test
   void aReaderWhoKeepsUpIsNotChargedForWhatWasSent() {
     String table = create("busy");
     ByteBudget replies = node.budgets.replies();
-    node.eventually(() -> assertThat(replies.taken()).isZero());
+    node.eventually(() -> assertThat(replies.used()).isZero());
     try (EventReader events = watch(table + "?watch")) {
       assertThat(events.next().type()).isEqualTo("caught-up");
       for (int i = 0; i < 20; i++) {
         // One such change fits into the bytes that every watch holds anyway.
         long version = put(table + "/k", "x".repeat(5_000));
         assertThat(events.next().version()).isEqualTo(version);
-        assertThat(replies.taken()).isZero();
+        assertThat(replies.used()).isZero();
       }
     }
   }
 
   @Test
-  void oneWhoWaitsGetsSignsOfLife() {
+  void anIdleReaderGetsHeartbeats() {
     String table = create("quiet");
     try (EventReader all = watch(table + "?watch");
         EventReader key = watch(table + "/k?watch&from=0")) {
@@ -209,24 +209,24 @@ final class TableWatchRoutesTest {
   }
 
   @Test
-  void whoWaitsForChangesTakesNoRoomFromReplies() {
+  void anIdleWatchTakesNoCapacityFromReplies() {
     String table = create("idle");
     ByteBudget replies = node.budgets.replies();
     ByteBudget watches = node.budgets.watches();
     // The watches of earlier tests end when the node notices that their readers are gone.
-    node.eventually(() -> assertThat(watches.taken()).isZero());
+    node.eventually(() -> assertThat(watches.used()).isZero());
     try (EventReader waiting = watch(table + "?watch")) {
       assertThat(waiting.next().type()).isEqualTo("caught-up");
       put(table + "/k", "x".repeat(100_000));
       assertThat(waiting.next().type()).isEqualTo("put");
-      node.eventually(() -> assertThat(replies.taken()).isZero());
-      assertThat(watches.taken()).isEqualTo(Charge.WAITING);
-      long others = watches.limit() - Charge.WAITING;
-      watches.take(others);
+      node.eventually(() -> assertThat(replies.used()).isZero());
+      assertThat(watches.used()).isEqualTo(Charge.IDLE_WATCH_BYTES);
+      long others = watches.limit() - Charge.IDLE_WATCH_BYTES;
+      watches.forceAcquire(others);
       isError(table + "?watch", 503, "busy");
-      watches.giveBack(others);
+      watches.release(others);
     }
-    node.eventually(() -> assertThat(watches.taken()).isZero());
+    node.eventually(() -> assertThat(watches.used()).isZero());
   }
 
   @Test
@@ -247,7 +247,7 @@ final class TableWatchRoutesTest {
     isError(table + "?watch&from=900.1.1", 400, "invalid");
     String longest = "123456789~123456790.".repeat(1023) + "1";
     isError(table + "?watch", 400, "invalid", "Last-Event-ID: " + longest);
-    node.eventually(() -> assertThat(node.budgets.replies().taken()).isZero());
+    node.eventually(() -> assertThat(node.budgets.replies().used()).isZero());
   }
 
   @Test

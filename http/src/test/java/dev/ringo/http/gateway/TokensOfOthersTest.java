@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.InternalActorRef;
 import akka.actor.typed.ActorSystem;
-import dev.ringo.cluster.Membership;
 import dev.ringo.client.Codec;
-import dev.ringo.http.exchange.Route;
-import dev.ringo.ring.NodeId;
 import dev.ringo.client.SizeResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
+import dev.ringo.cluster.Membership;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.ring.NodeId;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,9 +75,9 @@ final class TokensOfOthersTest {
     catalog.suspend();
   }
 
-  /** The list of tables is not on disk: a node rebuilds it from its copies, after its start. */
+  /** The list of tables is not on disk: a node rebuilds it from its replicas, after its start. */
   @Test
-  void aNodeThatStartsAloneKnowsFromItsOwnCopyThatTokensAreOn(@TempDir Path directory) {
+  void aNodeThatStartsAloneKnowsFromItsOwnReplicaThatTokensAreOn(@TempDir Path directory) {
     String onDisk =
         """
         akka.cluster.roles = ["%s"]
@@ -105,9 +105,9 @@ final class TokensOfOthersTest {
     }
   }
 
-  /** As an administrator deletes it whose cluster has lost most of the table's copies. */
+  /** Simulates an administrator deleting the table after a majority of its replicas are lost. */
   @Test
-  void tokensStayOnWhenTheirTableIsDeletedAndMadeAnew() {
+  void tokensStayOnWhenTheirTableIsDeletedAndMadeAgain() {
     try (RealNode node = RealNode.start()) {
       Table<String, String> table =
           node.client().table(Route.TOKEN_TABLE, Codec.utf8(), Codec.utf8());

@@ -83,7 +83,7 @@ final class TokensTest {
     HttpResponse reply =
         new Access(Tokens.get(node.system))
             .admit(call, how)
-            .thenCompose(Operation::answer)
+            .thenCompose(Operation::execute)
             .toCompletableFuture()
             .join();
     assertThat(reply.status().intValue()).isEqualTo(200);
@@ -182,7 +182,7 @@ final class TokensTest {
   }
 
   @Test
-  void aWrongTokenIsNotMade() {
+  void anInvalidTokenIsNotMade() {
     for (String wrong :
         new String[] {
           "x?read",
@@ -241,7 +241,8 @@ final class TokensTest {
     String table = "/mon/table/ringo.backups";
     String some = create("some", "admin=ringo*");
     assertThat(send(some, "GET", table, "").status()).isEqualTo(403);
-    assertThat(send(some, "DELETE", "/mon/table/ringo.tokens", "").text()).contains("does not have the permission");
+    assertThat(send(some, "DELETE", "/mon/table/ringo.tokens", "").text())
+        .contains("does not have the permission");
     assertThat(asAdmin("GET", table).text()).contains("no-such-table");
     assertThat(asAdmin("POST", table + "?create").text()).contains("partitions");
     assertThat(asAdmin("GET", "/mon/data/ringo.backups").text()).contains("use " + table);
@@ -307,7 +308,7 @@ final class TokensTest {
   }
 
   @Test
-  void aTokenThatUsesUpItsLimitIsToldWhenToGoOn() {
+  void aTokenThatUsesUpItsLimitIsToldWhenToContinue() {
     assertThat(asAdmin("POST", "/mon/data/heavy?create").status()).isEqualTo(200);
     String heavy = create("heavy", "append=heavy&bytes=1000");
     node.eventually(() -> assertThat(asAdmin("GET", "/mon/tokens").text()).contains("\"heavy\""));
@@ -330,7 +331,7 @@ final class TokensTest {
   }
 
   @Test
-  void aWrongSettingStopsTheStart(@TempDir Path directory) throws IOException {
+  void anInvalidSettingStopsTheStart(@TempDir Path directory) throws IOException {
     Path withSpaces = directory.resolve("spaces");
     Files.writeString(withSpaces, "a text that no header can carry as a token");
     for (String wrong :

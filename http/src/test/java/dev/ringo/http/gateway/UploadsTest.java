@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The gateway receives a value whole or not at all, and only a limited number at a time. */
+/** The gateway receives a value completely or not at all, and only a limited number at a time. */
 final class UploadsTest {
 
   private static final DomainName D = DomainName.of("D");
@@ -45,8 +45,8 @@ final class UploadsTest {
 
   /** Another test may need the whole budget. */
   @AfterEach
-  void allRoomComesBack() {
-    gateway.allRoomComesBack();
+  void awaitBudgetsReleased() {
+    gateway.awaitBudgetsReleased();
   }
 
   private static byte[] value(int length) {
@@ -92,7 +92,7 @@ final class UploadsTest {
   }
 
   @Test
-  void aLargerValueIsRefusedAndTheConnectionGoesOn() {
+  void aLargerValueIsRefusedAndTheConnectionContinues() {
     try (Wire wire = gateway.connect()) {
       Reply reply = wire.post(TARGET, value(LIMIT + 1));
       isRefused(reply, 413, "value-too-large");
@@ -102,7 +102,7 @@ final class UploadsTest {
   }
 
   @Test
-  void aLargerValueInChunksIsRefusedAndTheConnectionGoesOn() {
+  void aLargerValueInChunksIsRefusedAndTheConnectionContinues() {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, "Transfer-Encoding: chunked");
       for (int i = 0; i < 5; i++) {
@@ -124,7 +124,7 @@ final class UploadsTest {
   }
 
   @Test
-  void aCallerThatAsksFirstIsToldToGoOn() {
+  void aClientWithExpectHeaderGets100Continue() {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, "Expect: 100-continue", "Content-Length: " + LIMIT);
       assertThat(wire.readHead().status()).isEqualTo(100);
@@ -135,7 +135,7 @@ final class UploadsTest {
   }
 
   @Test
-  void aCallerThatAsksFirstIsToldThatItsValueIsTooLarge() {
+  void aClientWithExpectHeaderIsToldThatItsValueIsTooLarge() {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, "Expect: 100-continue", "Content-Length: " + (LIMIT + 1));
       isRefused(wire.read(), 413, "value-too-large");
@@ -158,9 +158,9 @@ final class UploadsTest {
     Wire wire = gateway.connect();
     wire.head("POST", TARGET, "Content-Length: " + LIMIT);
     wire.send(value(LIMIT / 2));
-    gateway.hasBegunToTakeAValue();
+    gateway.awaitFirstCharge();
     wire.reset();
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     assertThat(gateway.ringo.stored(D, K)).isEmpty();
   }
 
@@ -180,9 +180,9 @@ final class UploadsTest {
     Wire wire = gateway.connect();
     wire.head("POST", TARGET, "Transfer-Encoding: chunked");
     wire.chunk(value(LIMIT));
-    gateway.hasBegunToTakeAValue();
+    gateway.awaitFirstCharge();
     wire.reset();
-    gateway.allRoomComesBack();
+    gateway.awaitBudgetsReleased();
     assertThat(gateway.ringo.stored(D, K)).isEmpty();
   }
 
@@ -197,7 +197,7 @@ final class UploadsTest {
   }
 
   @Test
-  void whatIsUnderWayIsBounded() {
+  void whatIsInFlightIsBounded() {
     CompletableFuture<PutResult> held = new CompletableFuture<>();
     gateway.ringo.putAnswer = Optional.of(held);
     try (Wire first = gateway.connect();

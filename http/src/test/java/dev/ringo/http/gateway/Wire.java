@@ -18,7 +18,7 @@ import java.util.Map;
 /** A connection to the gateway on which a test controls every byte. */
 final class Wire implements Closeable {
 
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private final Socket socket;
   private final InputStream in;
@@ -42,7 +42,7 @@ final class Wire implements Closeable {
     try {
       this.socket = socket;
       socket.connect(address);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       this.in = new BufferedInputStream(socket.getInputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -23,8 +23,28 @@ final class RemovalSafetyTest {
 
   private ClusterHealth health() {
     return new ClusterHealth(
-        3, nodes, unresponsive, 0, 0, 10, missing, 0, unavailable, 0, moving, 0, 0, 0, 0, 0, 0, 0,
-        List.of(), List.of(), List.of(new MissingNode(LOST.toString(), Instant.EPOCH)), true,
+        3,
+        nodes,
+        unresponsive,
+        0,
+        0,
+        10,
+        missing,
+        0,
+        unavailable,
+        0,
+        moving,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        List.of(),
+        List.of(new MissingNode(LOST.toString(), Instant.EPOCH)),
+        true,
         Map.of());
   }
 

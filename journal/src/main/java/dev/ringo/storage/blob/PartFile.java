@@ -1,8 +1,8 @@
 package dev.ringo.storage.blob;
 
-import dev.ringo.format.file.FileAccess;
-import dev.ringo.format.ExternalValue;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FileAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -16,7 +16,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The incomplete file of a value that is pulled block by block, perhaps in several pulls. */
+/** The incomplete file of a blob that is pulled block by block, perhaps in several pulls. */
 public final class PartFile implements AutoCloseable {
 
   /** Bytes after which written data is synced, so that the end does not wait for all of it. */
@@ -24,7 +24,7 @@ public final class PartFile implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartFile.class);
 
-  private final ExternalValue value;
+  private final BlobRef value;
   private final Path file;
   private final Path part;
   private final FileChannel channel;
@@ -34,7 +34,7 @@ public final class PartFile implements AutoCloseable {
   /** Whether the file had no valid block when it was opened. */
   private boolean isNew;
 
-  private PartFile(ExternalValue value, Path file, Path part, FileChannel channel) {
+  private PartFile(BlobRef value, Path file, Path part, FileChannel channel) {
     this.value = value;
     this.file = file;
     this.part = part;
@@ -42,16 +42,16 @@ public final class PartFile implements AutoCloseable {
     missing.set(0, value.blockCount());
   }
 
-  /** Creates the incomplete form of {@code file}, or opens it if it exists. */
-  public static PartFile open(FileAccess access, Path file, ExternalValue value) throws IOException {
-    makeDirectoryOf(file);
-    Path part = ValueFiles.partOf(file);
+  /** Creates the partial file for {@code file}, or opens it if it exists. */
+  public static PartFile open(FileAccess access, Path file, BlobRef value) throws IOException {
+    createDirectoryOf(file);
+    Path part = BlobFiles.partOf(file);
     FileChannel channel =
         access.open(
             part, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     PartFile opened = new PartFile(value, file, part, channel);
     try {
-      opened.lookForBlocks();
+      opened.findMissingBlocks();
       opened.isNew = opened.missing.cardinality() == value.blockCount();
       return opened;
     } catch (IOException e) {
@@ -61,19 +61,19 @@ public final class PartFile implements AutoCloseable {
   }
 
   /** Finds the missing blocks. Checks all blocks, as one that was never written may be zeros. */
-  private void lookForBlocks() throws IOException {
+  private void findMissingBlocks() throws IOException {
     long size = channel.size();
     for (int block = 0; block < value.blockCount(); block++) {
       long end = value.startOf(block) + value.lengthOf(block);
-      missing.set(block, end > size || !isRight(block));
+      missing.set(block, end > size || !isValid(block));
     }
   }
 
   /** Whether a block is valid. A block that the disk cannot read counts as missing. */
-  private boolean isRight(int block) throws ClosedChannelException {
+  private boolean isValid(int block) throws ClosedChannelException {
     try {
       byte[] bytes = Disk.read(channel, value.startOf(block), value.lengthOf(block));
-      return value.isBlock(block, bytes);
+      return value.matchesBlock(block, bytes);
     } catch (ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
@@ -100,7 +100,7 @@ public final class PartFile implements AutoCloseable {
     }
   }
 
-  /** Gives the complete file its name. To be called by {@link ValueFiles#name}. */
+  /** Renames the complete file to its final name. To be called by {@link BlobFiles#name}. */
   public boolean finish() throws IOException {
     channel.truncate(value.length());
     channel.force(true);
@@ -109,8 +109,8 @@ public final class PartFile implements AutoCloseable {
     return true;
   }
 
-  /** Creates the directory of a copy that has no events yet, and writes its name to the disk. */
-  public static void makeDirectoryOf(Path file) throws IOException {
+  /** Creates the directory of a replica that has no events yet, and syncs its parent. */
+  public static void createDirectoryOf(Path file) throws IOException {
     Path directory = file.getParent();
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
@@ -118,7 +118,7 @@ public final class PartFile implements AutoCloseable {
     }
   }
 
-  /** Gives up. Keeps a file that had valid blocks before, as no other node may have them. */
+  /** Aborts the pull. Keeps a file that had valid blocks before, as no other node may have them. */
   public void drop() throws IOException {
     channel.close();
     if (isNew) {

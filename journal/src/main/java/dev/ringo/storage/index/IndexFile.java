@@ -4,7 +4,7 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.BinarySearch;
-import dev.ringo.format.file.IndexHead;
+import dev.ringo.format.file.IndexHeader;
 import dev.ringo.format.file.TimeIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,58 +15,58 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * The index of a sealed chunk's entries, in a file that never changes. A damaged file is rebuilt
- * from the entries. Mapping the file checks its CRC, and each lookup checks that the index fits the
- * entries. The places of the few entries after the seal are in memory. Thread-safe. The format, as
+ * The index of a sealed chunk's entries, in an immutable file. A damaged file is rebuilt from the
+ * entries. Mapping the file checks its CRC, and each lookup checks that the index matches the
+ * entries. The offsets of the few entries after the seal are in memory. Thread-safe. The format, as
  * in {@code docs/disk-format.md}:
  *
  * <pre>
- *   head | place of each entry | newest second up to each 16th entry | entries with a note
+ *   header | offset of each entry | newest second up to each 16th entry | entries with an idempotency key
  *        | end of each bucket  | hash and slot of each entry with a key, bucket by bucket
  *        | oldest second from each 16th entry on
  * </pre>
  */
 public final class IndexFile implements LogIndex {
 
-  public static final String NAME = IndexHead.FILE;
+  public static final String NAME = IndexHeader.FILE;
 
   private final MappedFile file;
-  private final IndexHead head;
+  private final IndexHeader header;
 
-  /** The places of the entries after the seal. Replaced when an entry is added. */
+  /** The offsets of the entries after the seal. Replaced when an entry is added. */
   private volatile long[] after;
 
-  private IndexFile(MappedFile file, IndexHead head, long[] after) {
+  private IndexFile(MappedFile file, IndexHeader header, long[] after) {
     this.file = file;
-    this.head = head;
+    this.header = header;
     this.after = after;
   }
 
-  /** Opens a file; empty if it is missing, belongs to other data, or has a damaged head. */
+  /** Opens a file; empty if it is missing, belongs to other data, or has a damaged header. */
   public static Optional<IndexFile> open(Path file, long dataId, Runnable onDamage) {
     try {
       long length = Files.size(file);
-      return IndexHead.of(MappedFile.head(file, IndexHead.BYTES))
-          .filter(head -> head.dataId() == dataId && head.length() == length)
+      return IndexHeader.of(MappedFile.header(file, IndexHeader.BYTES))
+          .filter(header -> header.dataId() == dataId && header.length() == length)
           .map(
-              head ->
+              header ->
                   new IndexFile(
                       new MappedFile(
                           file,
-                          IndexHead.BYTES,
+                          IndexHeader.BYTES,
                           (int) length,
-                          crc -> crc == head.bodyCrc(),
+                          crc -> crc == header.bodyCrc(),
                           onDamage),
-                      head,
+                      header,
                       new long[0]));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  /** Returns this index with the places of the entries after the seal. */
-  public IndexFile with(long[] placesAfter) {
-    return new IndexFile(file, head, placesAfter);
+  /** Returns this index with the offsets of the entries after the seal. */
+  public IndexFile with(long[] offsetsAfterSeal) {
+    return new IndexFile(file, header, offsetsAfterSeal);
   }
 
   private ByteBuffer body() {
@@ -79,87 +79,90 @@ public final class IndexFile implements LogIndex {
   }
 
   /** Fails if the index is damaged; otherwise returns an error that blames the entry. */
-  private DamagedEntryException doesNotFit(int slot) {
+  private DamagedEntryException mismatch(int slot) {
     check();
     return new DamagedEntryException(0, "entry " + (slot + 1) + " is not at its indexed offset");
   }
 
   public int entries() {
-    return head.entries();
+    return header.entries();
   }
 
   @Override
   public int size() {
-    return head.entries() + after.length;
+    return header.entries() + after.length;
   }
 
   @Override
-  public void add(long place) {
+  public void add(long offset) {
     long[] more = Arrays.copyOf(after, after.length + 1);
-    more[after.length] = place;
+    more[after.length] = offset;
     after = more;
   }
 
   @Override
-  public void add(long place, boolean isKeyed, int hash, long second, boolean isNoted) {
+  public void add(long offset, boolean isKeyed, int hash, long second, boolean hasIdempotencyKey) {
     throw new IllegalStateException("user data after a seal");
   }
 
-  /** Sealed entries are never cut off, so {@code count} is never below the number in the file. */
+  /** Sealed entries are never truncated, so {@code count} is never below the number in the file. */
   @Override
   public IndexFile first(int count) {
-    return with(Arrays.copyOf(after, count - head.entries()));
+    return with(Arrays.copyOf(after, count - header.entries()));
   }
 
-  /** Also checks that the places rise, as the journal wrote the entries in the order of the log. */
+  /**
+   * Also checks that the offsets increase, as the journal wrote the entries in the order of the
+   * log.
+   */
   @Override
-  public long place(int slot) {
-    if (slot >= head.entries()) {
-      return after[slot - head.entries()];
+  public long offset(int slot) {
+    if (slot >= header.entries()) {
+      return after[slot - header.entries()];
     }
     ByteBuffer body = body();
-    long place = placeIn(body, slot);
+    long offset = offsetIn(body, slot);
     boolean isInOrder =
-        place > (slot == 0 ? -1 : placeIn(body, slot - 1))
-            && (slot + 1 == head.entries() || place < placeIn(body, slot + 1));
+        offset > (slot == 0 ? -1 : offsetIn(body, slot - 1))
+            && (slot + 1 == header.entries() || offset < offsetIn(body, slot + 1));
     if (!isInOrder) {
-      throw doesNotFit(slot);
+      throw mismatch(slot);
     }
-    return place;
+    return offset;
   }
 
-  private static long placeIn(ByteBuffer body, int slot) {
-    return body.getLong(IndexHead.BYTES + Long.BYTES * slot);
+  private static long offsetIn(ByteBuffer body, int slot) {
+    return body.getLong(IndexHeader.BYTES + Long.BYTES * slot);
   }
 
-  /** Checks that the entry ends before the next one, and that its key leads to it. */
+  /** Checks that the entry ends before the next one, and that it is indexed under its key. */
   @Override
   public void verify(int slot, EntryScan entry) {
-    if (slot >= head.entries()) {
+    if (slot >= header.entries()) {
       return;
     }
     ByteBuffer body = body();
-    boolean isLast = slot + 1 == head.entries();
+    boolean isLast = slot + 1 == header.entries();
     int length = entry.end() - entry.start();
-    boolean ends = isLast || place(slot) + length <= placeIn(body, slot + 1);
-    boolean hasKey = head.keyed() > 0 && !entry.frame().has(Frame.SKIP);
+    boolean ends = isLast || offset(slot) + length <= offsetIn(body, slot + 1);
+    boolean hasKey = header.keyed() > 0 && !entry.frame().has(Frame.SKIP);
     if (!ends || (hasKey && !isKeyed(body, slot, entry.frame().keyCrc()))) {
-      throw doesNotFit(slot);
+      throw mismatch(slot);
     }
   }
 
   private boolean isKeyed(ByteBuffer body, int slot, int hash) {
     Bucket bucket = bucket(body, hash);
-    int at = BinarySearch.firstNotBelow(slot, bucket.from(), bucket.to(), i -> slotIn(body, i));
+    int at = BinarySearch.lowerBound(slot, bucket.from(), bucket.to(), i -> slotIn(body, i));
     return at < bucket.to() && slotIn(body, at) == slot && hashIn(body, at) == hash;
   }
 
   private int hashIn(ByteBuffer body, int keyed) {
-    return body.getInt(head.keyedAt() + 2 * Integer.BYTES * keyed);
+    return body.getInt(header.keyedAt() + 2 * Integer.BYTES * keyed);
   }
 
   private int slotIn(ByteBuffer body, int keyed) {
-    return body.getInt(head.keyedAt() + 2 * Integer.BYTES * keyed + Integer.BYTES);
+    return body.getInt(header.keyedAt() + 2 * Integer.BYTES * keyed + Integer.BYTES);
   }
 
   @Override
@@ -173,9 +176,9 @@ public final class IndexFile implements LogIndex {
         int keyed = next[0]++;
         int slot = slotIn(body, keyed);
         int found = hashIn(body, keyed);
-        boolean isOfBucket = ((found ^ hash) & (head.buckets() - 1)) == 0;
-        if (!isOfBucket || slot <= before[0] || slot >= head.entries()) {
-          throw doesNotFit(slot);
+        boolean isOfBucket = ((found ^ hash) & (header.buckets() - 1)) == 0;
+        if (!isOfBucket || slot <= before[0] || slot >= header.entries()) {
+          throw mismatch(slot);
         }
         before[0] = slot;
         if (slot > upTo) {
@@ -189,13 +192,13 @@ public final class IndexFile implements LogIndex {
     };
   }
 
-  /** The part of the file's list of hashes that has one bucket; {@code to} is not included. */
+  /** One bucket's range in the file's list of hashes; {@code to} is exclusive. */
   private record Bucket(int from, int to) {}
 
   private Bucket bucket(ByteBuffer body, int hash) {
-    int number = hash & (head.buckets() - 1);
+    int number = hash & (header.buckets() - 1);
     Bucket bucket = new Bucket(number == 0 ? 0 : endOf(body, number - 1), endOf(body, number));
-    if (bucket.from() < 0 || bucket.to() < bucket.from() || bucket.to() > head.keyed()) {
+    if (bucket.from() < 0 || bucket.to() < bucket.from() || bucket.to() > header.keyed()) {
       check();
       throw new DamagedEntryException(0, file + " does not match its entries");
     }
@@ -203,43 +206,46 @@ public final class IndexFile implements LogIndex {
   }
 
   private int endOf(ByteBuffer body, int bucket) {
-    return body.getInt(head.bucketsAt() + Integer.BYTES * bucket);
+    return body.getInt(header.bucketsAt() + Integer.BYTES * bucket);
   }
 
   @Override
   public long newestSecond(int slot) {
-    int block = Math.min(slot, head.entries() - 1) / TimeIndex.BLOCK;
-    return body().getLong(head.secondsAt() + Long.BYTES * block);
+    int block = Math.min(slot, header.entries() - 1) / TimeIndex.BLOCK;
+    return body().getLong(header.secondsAt() + Long.BYTES * block);
   }
 
   /** Returns the first slot of the first block whose second is not below {@code second}. */
   private int firstNotBelow(long second, int secondsAt) {
     ByteBuffer body = body();
-    int blocks = TimeIndex.blocksOf(head.entries());
+    int blocks = TimeIndex.blocksOf(header.entries());
     return TimeIndex.BLOCK
-        * BinarySearch.firstNotBelow(
+        * BinarySearch.lowerBound(
             second, 0, blocks, block -> body.getLong(secondsAt + Long.BYTES * block));
   }
 
   @Override
   public int firstSince(long second) {
-    int first = firstNotBelow(second, head.secondsAt());
-    return first < head.entries() ? first : size();
+    int first = firstNotBelow(second, header.secondsAt());
+    return first < header.entries() ? first : size();
   }
 
   @Override
   public int endBefore(long second) {
-    return Math.min(head.entries(), firstNotBelow(second, head.oldestAt()));
+    return Math.min(header.entries(), firstNotBelow(second, header.oldestAt()));
   }
 
   @Override
-  public long nextNoted(long from, long otherwise) {
+  public long nextIdempotent(long from, long otherwise) {
     ByteBuffer body = body();
     int at =
-        BinarySearch.firstNotBelow(
-            from, 0, head.noted(), i -> body.getLong(head.notedAt() + Long.BYTES * i));
-    return at < head.noted()
-        ? Math.min(otherwise, body.getLong(head.notedAt() + Long.BYTES * at))
+        BinarySearch.lowerBound(
+            from,
+            0,
+            header.idempotent(),
+            i -> body.getLong(header.idempotentAt() + Long.BYTES * i));
+    return at < header.idempotent()
+        ? Math.min(otherwise, body.getLong(header.idempotentAt() + Long.BYTES * at))
         : otherwise;
   }
 }

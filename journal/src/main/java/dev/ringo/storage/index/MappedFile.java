@@ -20,30 +20,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that never changes, mapped into memory. It is checked when it is mapped: at the first
- * read, and again if it was unmapped because too many others were read. A damaged file can be
- * rebuilt from the copy's entries. Thread-safe.
+ * An immutable memory-mapped file. It is checked when it is mapped: at the first read, and again if
+ * it was unmapped because too many others were read. A damaged file can be rebuilt from the
+ * replica's entries. Thread-safe.
  */
-public final class MappedFile implements OpenFiles.Reopening {
+public final class MappedFile implements OpenFiles.Reopenable {
 
   /** Below the default limit of Linux for the mappings of a process, 65,530 (vm.max_map_count). */
   private static final OpenFiles MAPPED = new OpenFiles(30_000);
 
-  /** The mappings, released ones included, above which the garbage is collected. */
-  private static final int MOST_WITH_RELEASED = 45_000;
+  /** The number of mappings, including released ones, above which a GC is triggered. */
+  private static final int GC_THRESHOLD = 45_000;
 
-  /** The number of new mappings between two counts, which gives a collection time to end some. */
-  private static final int COUNTED_AFTER = 2_000;
+  /** The number of new mappings between checks, which gives the GC time to unmap some. */
+  private static final int CHECK_INTERVAL = 2_000;
 
-  private static final AtomicLong MAPPINGS_MADE = new AtomicLong();
+  private static final AtomicLong MAPPINGS_CREATED = new AtomicLong();
 
   private static final Logger LOG = LoggerFactory.getLogger(MappedFile.class);
 
-  /** Bytes that one read of the check takes. */
-  private static final int PART = 64 * 1024;
+  /** Read buffer size for the check. */
+  private static final int BUFFER_BYTES = 64 * 1024;
 
   private final Path path;
-  private final int head;
+  private final int header;
   private final int length;
   private final IntPredicate check;
   private final Runnable onDamage;
@@ -53,20 +53,20 @@ public final class MappedFile implements OpenFiles.Reopening {
   private boolean wasUsed;
 
   /**
-   * @param head number of bytes that the CRC omits
+   * @param header number of bytes that the CRC omits
    * @param check whether the CRC of the other bytes is right; called when the file is mapped
    * @param onDamage called by any thread when the file turns out to be damaged
    */
-  public MappedFile(Path path, int head, int length, IntPredicate check, Runnable onDamage) {
+  public MappedFile(Path path, int header, int length, IntPredicate check, Runnable onDamage) {
     this.path = path;
-    this.head = head;
+    this.header = header;
     this.length = length;
     this.check = check;
     this.onDamage = onDamage;
   }
 
   /** Reads the first bytes of a file, little-endian. */
-  public static ByteBuffer head(Path file, int bytes) throws IOException {
+  public static ByteBuffer header(Path file, int bytes) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       return ByteBuffer.wrap(Disk.read(channel, 0, bytes)).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -81,8 +81,8 @@ public final class MappedFile implements OpenFiles.Reopening {
     if (bytes == null) {
       bytes = map();
       MAPPED.opened(this);
-      if (MAPPINGS_MADE.incrementAndGet() % COUNTED_AFTER == 0 && mappings() > MOST_WITH_RELEASED) {
-        // Only a collection ends a released mapping, and a heap with room may never need one.
+      if (MAPPINGS_CREATED.incrementAndGet() % CHECK_INTERVAL == 0 && mappings() > GC_THRESHOLD) {
+        // Only a GC unmaps a released mapping, and a mostly empty heap may never need one.
         System.gc();
       }
     }
@@ -109,12 +109,12 @@ public final class MappedFile implements OpenFiles.Reopening {
     checked(channel -> ByteBuffer.allocate(0));
   }
 
-  private interface Use {
+  private interface ChannelFunction {
     ByteBuffer of(FileChannel file) throws IOException;
   }
 
   /** Uses the file if it is intact. */
-  private ByteBuffer checked(Use use) {
+  private ByteBuffer checked(ChannelFunction use) {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       if (isIntact(channel)) {
         return use.of(channel).order(ByteOrder.LITTLE_ENDIAN);
@@ -127,15 +127,18 @@ public final class MappedFile implements OpenFiles.Reopening {
     throw damaged();
   }
 
-  /** Reads the whole file, as a sector that cannot be read ends the process if it is mapped. */
+  /**
+   * Reads the whole file, because accessing an unreadable sector through a mapping crashes the
+   * process.
+   */
   private boolean isIntact(FileChannel channel) throws IOException {
     if (channel.size() != length) {
       return false;
     }
     CRC32 crc = new CRC32();
     try {
-      for (int place = head; place < length; place += PART) {
-        crc.update(Disk.read(channel, place, Math.min(PART, length - place)));
+      for (int offset = header; offset < length; offset += BUFFER_BYTES) {
+        crc.update(Disk.read(channel, offset, Math.min(BUFFER_BYTES, length - offset)));
       }
     } catch (IOException e) {
       LOG.warn("{} cannot be read: {}", path, e.toString());
@@ -158,7 +161,7 @@ public final class MappedFile implements OpenFiles.Reopening {
     return was;
   }
 
-  /** Forgets the mapping, which ends when no reader uses it any more. */
+  /** Drops the mapping, which is unmapped once no reader uses it. */
   @Override
   public void release() {
     mapped = null;

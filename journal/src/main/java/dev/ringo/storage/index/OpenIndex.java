@@ -15,29 +15,29 @@ import java.util.function.IntSupplier;
  */
 public final class OpenIndex implements LogIndex {
 
-  private static final int SMALLEST = 16;
+  private static final int MIN_CAPACITY = 16;
 
   /** Largest average number of entries per bucket. */
-  private static final int CHAIN = 2;
+  private static final int LOAD_FACTOR = 2;
 
   /** Arrays of one size. Full arrays are replaced, so that a reader never sees half-copied ones. */
   private record Table(
-      long[] places, int[] hashes, int[] newer, int[] oldestInBucket, int[] newestInBucket) {
+      long[] offsets, int[] hashes, int[] newer, int[] oldestInBucket, int[] newestInBucket) {
 
     static Table smallest() {
       return new Table(
-          new long[SMALLEST],
-          new int[SMALLEST],
-          new int[SMALLEST],
-          filled(SMALLEST / CHAIN),
-          filled(SMALLEST / CHAIN));
+          new long[MIN_CAPACITY],
+          new int[MIN_CAPACITY],
+          new int[MIN_CAPACITY],
+          filled(MIN_CAPACITY / LOAD_FACTOR),
+          filled(MIN_CAPACITY / LOAD_FACTOR));
     }
 
     /** Returns arrays for a quarter more entries. To double the size would waste memory. */
     Table larger() {
-      int size = places.length + places.length / 4 + SMALLEST;
+      int size = offsets.length + offsets.length / 4 + MIN_CAPACITY;
       return new Table(
-          Arrays.copyOf(places, size),
+          Arrays.copyOf(offsets, size),
           Arrays.copyOf(hashes, size),
           Arrays.copyOf(newer, size),
           oldestInBucket,
@@ -46,7 +46,7 @@ public final class OpenIndex implements LogIndex {
 
     Table withMoreBuckets() {
       int buckets = 2 * oldestInBucket.length;
-      return new Table(places, hashes, new int[newer.length], filled(buckets), filled(buckets));
+      return new Table(offsets, hashes, new int[newer.length], filled(buckets), filled(buckets));
     }
 
     private static int[] filled(int length) {
@@ -75,49 +75,49 @@ public final class OpenIndex implements LogIndex {
 
   private volatile Table table = Table.smallest();
 
-  /** Number of slots in use, and the slots that have a key. For the writer's thread alone. */
+  /** Number of slots in use, and the slots that have a key. Writer thread only. */
   private int size;
 
   private final BitSet keyed = new BitSet();
   private final TimeIndex seconds;
 
   /** The indexes of the entries that were put with an idempotency key, and how many there are. */
-  private volatile long[] noted;
+  private volatile long[] idempotent;
 
-  private volatile int notedCount;
+  private volatile int idempotentCount;
 
   public OpenIndex() {
     this(new TimeIndex(), new long[16], 0);
   }
 
-  private OpenIndex(TimeIndex seconds, long[] noted, int notedCount) {
+  private OpenIndex(TimeIndex seconds, long[] idempotent, int idempotentCount) {
     this.seconds = seconds;
-    this.noted = noted;
-    this.notedCount = notedCount;
+    this.idempotent = idempotent;
+    this.idempotentCount = idempotentCount;
   }
 
   @Override
-  public void add(long place) {
-    add(place, false, 0, 0, false);
+  public void add(long offset) {
+    add(offset, false, 0, 0, false);
   }
 
   @Override
-  public void add(long place, boolean isKeyed, int hash, long second, boolean isNoted) {
-    put(place, isKeyed, hash);
+  public void add(long offset, boolean isKeyed, int hash, long second, boolean hasIdempotencyKey) {
+    put(offset, isKeyed, hash);
     seconds.add(second);
-    if (isNoted) {
-      int count = notedCount;
-      if (count == noted.length) {
-        noted = Arrays.copyOf(noted, 2 * count);
+    if (hasIdempotencyKey) {
+      int count = idempotentCount;
+      if (count == idempotent.length) {
+        idempotent = Arrays.copyOf(idempotent, 2 * count);
       }
-      noted[count] = size;
-      notedCount = count + 1;
+      idempotent[count] = size;
+      idempotentCount = count + 1;
     }
   }
 
-  private void put(long place, boolean isKeyed, int hash) {
+  private void put(long offset, boolean isKeyed, int hash) {
     Table grown = grown();
-    grown.places[size] = place;
+    grown.offsets[size] = offset;
     if (isKeyed) {
       grown.hashes[size] = hash;
       keyed.set(size);
@@ -128,10 +128,10 @@ public final class OpenIndex implements LogIndex {
 
   private Table grown() {
     Table now = table;
-    if (size == now.places.length) {
+    if (size == now.offsets.length) {
       now = now.larger();
     }
-    if (size >= CHAIN * now.oldestInBucket.length) {
+    if (size >= LOAD_FACTOR * now.oldestInBucket.length) {
       now = now.withMoreBuckets();
       keyed.stream().forEach(now::link);
     }
@@ -145,16 +145,18 @@ public final class OpenIndex implements LogIndex {
   }
 
   @Override
-  public long place(int slot) {
-    return table.places[slot];
+  public long offset(int slot) {
+    return table.offsets[slot];
   }
 
-  /** Whether a key leads to the entry in a slot. For the writer's thread, or for a sealed log. */
+  /**
+   * Whether the entry in a slot is indexed by key. For the writer's thread, or for a sealed log.
+   */
   boolean isKeyed(int slot) {
     return keyed.get(slot);
   }
 
-  /** Returns the hash of the key of the entry in a slot; 0 if no key leads to it. */
+  /** Returns the hash of the key of the entry in a slot; 0 if it is not indexed. */
   int hash(int slot) {
     return table.hashes[slot];
   }
@@ -172,8 +174,8 @@ public final class OpenIndex implements LogIndex {
       this.upTo = upTo;
       // A read that continues begins with a slot of this very chain, so the walk can start there.
       // Slots without a key have hash 0.
-      boolean goesOn = from > 0 && from <= upTo && hash != 0 && seen.hashes[from] == hash;
-      slot = goesOn ? from : seen.oldestInBucket[seen.bucket(hash)];
+      boolean isContinuation = from > 0 && from <= upTo && hash != 0 && seen.hashes[from] == hash;
+      slot = isContinuation ? from : seen.oldestInBucket[seen.bucket(hash)];
       while (slot != NONE && slot < from) {
         slot = seen.newer[slot];
       }
@@ -217,17 +219,17 @@ public final class OpenIndex implements LogIndex {
   }
 
   @Override
-  public long nextNoted(long from, long otherwise) {
-    int count = notedCount;
-    long[] seen = noted;
-    int next = BinarySearch.firstNotBelow(from, 0, count, i -> seen[i]);
+  public long nextIdempotent(long from, long otherwise) {
+    int count = idempotentCount;
+    long[] seen = idempotent;
+    int next = BinarySearch.lowerBound(from, 0, count, i -> seen[i]);
     return next < count ? Math.min(seen[next], otherwise) : otherwise;
   }
 
   /** Returns the indexes, up to {@code lastIndex}, of the entries with an idempotency key. */
-  long[] notedUpTo(long lastIndex) {
+  long[] idempotentUpTo(long lastIndex) {
     return Arrays.copyOf(
-        noted, BinarySearch.firstNotBelow(lastIndex + 1, 0, notedCount, i -> noted[i]));
+        idempotent, BinarySearch.lowerBound(lastIndex + 1, 0, idempotentCount, i -> idempotent[i]));
   }
 
   @Override
@@ -235,19 +237,19 @@ public final class OpenIndex implements LogIndex {
     return first(count, Set.of());
   }
 
-  /** Returns the index without the keys of the entries at some places. */
-  public OpenIndex withoutKeysOf(Set<Long> places) {
-    return first(size, places);
+  /** Returns the index without the keys of the entries at the given offsets. */
+  public OpenIndex withoutKeysOf(Set<Long> offsets) {
+    return first(size, offsets);
   }
 
   private OpenIndex first(int count, Set<Long> withoutKeys) {
-    long[] kept = notedUpTo(count);
+    long[] kept = idempotentUpTo(count);
     OpenIndex first =
         new OpenIndex(
             seconds.first(count), Arrays.copyOf(kept, Math.max(16, kept.length)), kept.length);
     for (int slot = 0; slot < count; slot++) {
-      boolean hasKey = isKeyed(slot) && !withoutKeys.contains(place(slot));
-      first.put(place(slot), hasKey, hash(slot));
+      boolean hasKey = isKeyed(slot) && !withoutKeys.contains(offset(slot));
+      first.put(offset(slot), hasKey, hash(slot));
     }
     return first;
   }

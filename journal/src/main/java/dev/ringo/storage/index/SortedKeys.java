@@ -3,7 +3,7 @@ package dev.ringo.storage.index;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.BinarySearch;
-import dev.ringo.format.file.IndexHead;
+import dev.ringo.format.file.IndexHeader;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -18,92 +18,95 @@ import java.util.function.Supplier;
  * as in {@code docs/disk-format.md}:
  *
  * <pre>
- *   head | blocks | place of each block
+ *   header | blocks | offset of each block
  * </pre>
  */
 public final class SortedKeys {
 
   /**
-   * The head of the bytes.
+   * The header.
    *
    * @param upTo index of the last entry whose key is included
-   * @param placesAt start of the list of the blocks' places, which ends the bytes
+   * @param offsetsAt start of the trailing list of block offsets
    */
-  public record Head(long dataId, long upTo, int blocks, int placesAt) {
+  public record Header(long dataId, long upTo, int blocks, int offsetsAt) {
 
     public static final int BYTES = 32;
     private static final int MAGIC = 0x7379656b;
 
     public int length() {
-      return placesAt + Integer.BYTES * blocks;
+      return offsetsAt + Integer.BYTES * blocks;
     }
 
     void writeTo(ByteBuffer out) {
       out.putInt(0, MAGIC).putLong(8, dataId).putLong(16, upTo);
-      out.putInt(24, blocks).putInt(28, placesAt);
-      out.putInt(4, IndexHead.crc(out, 8, BYTES));
+      out.putInt(24, blocks).putInt(28, offsetsAt);
+      out.putInt(4, IndexHeader.crc(out, 8, BYTES));
     }
 
-    /** Whether a head is intact and belongs to a file of {@code length} bytes. */
+    /** Whether a header is intact and belongs to a file of {@code length} bytes. */
     public static boolean isValid(ByteBuffer in, long length) {
       return in.capacity() >= BYTES
           && in.getInt(0) == MAGIC
-          && in.getInt(4) == IndexHead.crc(in, 8, BYTES)
+          && in.getInt(4) == IndexHeader.crc(in, 8, BYTES)
           && of(in).length() == length;
     }
 
-    public static Head of(ByteBuffer in) {
-      return new Head(in.getLong(8), in.getLong(16), in.getInt(24), in.getInt(28));
+    public static Header of(ByteBuffer in) {
+      return new Header(in.getLong(8), in.getLong(16), in.getInt(24), in.getInt(28));
     }
   }
 
   /** Size in bytes at which a block ends, after the key that reaches it. */
   private static final int BLOCK = 4096;
 
-  private static final int MOST_OF_BLOCK = BLOCK + Frame.MAX_KEY_BYTES + 16;
+  private static final int MAX_BLOCK_BYTES = BLOCK + Frame.MAX_KEY_BYTES + 16;
 
   private final Supplier<ByteBuffer> bytes;
-  private final Head head;
+  private final Header header;
   private final Supplier<DamagedEntryException> onDamage;
 
   /**
    * @param onDamage called by any thread when a block is damaged; returns the error to throw
    */
-  public SortedKeys(Supplier<ByteBuffer> bytes, Head head, Supplier<DamagedEntryException> onDamage) {
+  public SortedKeys(
+      Supplier<ByteBuffer> bytes, Header header, Supplier<DamagedEntryException> onDamage) {
     this.bytes = bytes;
-    this.head = head;
+    this.header = header;
     this.onDamage = onDamage;
   }
 
   /** Returns keys in memory. */
-  public static SortedKeys of(byte[] written) {
-    ByteBuffer bytes = ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN);
+  public static SortedKeys of(byte[] encoded) {
+    ByteBuffer bytes = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
     return new SortedKeys(
-        () -> bytes, Head.of(bytes), () -> new DamagedEntryException(0, "the keys in memory are corrupt"));
+        () -> bytes,
+        Header.of(bytes),
+        () -> new DamagedEntryException(0, "the keys in memory are corrupt"));
   }
 
   /** Returns the size in bytes. */
   public int length() {
-    return head.length();
+    return header.length();
   }
 
   /** Encodes keys, each of which must be greater than the key before. */
-  public static byte[] written(long dataId, long upTo, Iterator<byte[]> keys) {
+  public static byte[] encoded(long dataId, long upTo, Iterator<byte[]> keys) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(new byte[Head.BYTES]);
-    ByteArrayOutputStream places = new ByteArrayOutputStream();
-    ByteBuffer block = ByteBuffer.allocate(MOST_OF_BLOCK).order(ByteOrder.LITTLE_ENDIAN);
-    ByteBuffer place = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    out.writeBytes(new byte[Header.BYTES]);
+    ByteArrayOutputStream offsets = new ByteArrayOutputStream();
+    ByteBuffer block = ByteBuffer.allocate(MAX_BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer offset = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     while (keys.hasNext()) {
-      places.writeBytes(place.putInt(0, out.size()).array());
+      offsets.writeBytes(offset.putInt(0, out.size()).array());
       fill(block.clear().position(Integer.BYTES), keys);
-      block.putInt(0, IndexHead.crc(block, Integer.BYTES, block.position()));
+      block.putInt(0, IndexHeader.crc(block, Integer.BYTES, block.position()));
       out.write(block.array(), 0, block.position());
     }
-    int placesAt = out.size();
-    out.writeBytes(places.toByteArray());
+    int offsetsAt = out.size();
+    out.writeBytes(offsets.toByteArray());
     byte[] all = out.toByteArray();
-    new Head(dataId, upTo, places.size() / Integer.BYTES, placesAt)
+    new Header(dataId, upTo, offsets.size() / Integer.BYTES, offsetsAt)
         .writeTo(ByteBuffer.wrap(all).order(ByteOrder.LITTLE_ENDIAN));
     return all;
   }
@@ -120,20 +123,20 @@ public final class SortedKeys {
   }
 
   public long dataId() {
-    return head.dataId();
+    return header.dataId();
   }
 
   public long upTo() {
-    return head.upTo();
+    return header.upTo();
   }
 
-  /** Returns the keys that are not below {@code least}. */
-  public Iterator<byte[]> from(byte[] least) {
+  /** Returns the keys that are not below {@code min}. */
+  public Iterator<byte[]> from(byte[] min) {
     // The first block whose first key is greater. The block before it may have {@code least}.
     int block =
-        BinarySearch.firstNotBelow(
-            1, 0, head.blocks(), i -> Arrays.compareUnsigned(keyIn(block(i), new byte[0]), least));
-    return new Walk(Math.max(0, block - 1), least);
+        BinarySearch.lowerBound(
+            1, 0, header.blocks(), i -> Arrays.compareUnsigned(keyIn(block(i), new byte[0]), min));
+    return new Walk(Math.max(0, block - 1), min);
   }
 
   /** Reads the next key of a block. */
@@ -146,19 +149,20 @@ public final class SortedKeys {
 
   private ByteBuffer block(int number) {
     ByteBuffer all = bytes.get();
-    int from = placeOf(all, number);
-    int to = placeOf(all, number + 1);
-    boolean isInPlace = from >= Head.BYTES && from + Integer.BYTES < to && to <= head.placesAt();
-    if (!isInPlace || all.getInt(from) != IndexHead.crc(all, from + Integer.BYTES, to)) {
+    int from = offsetOf(all, number);
+    int to = offsetOf(all, number + 1);
+    boolean isInBounds =
+        from >= Header.BYTES && from + Integer.BYTES < to && to <= header.offsetsAt();
+    if (!isInBounds || all.getInt(from) != IndexHeader.crc(all, from + Integer.BYTES, to)) {
       throw onDamage.get();
     }
     return all.slice(from, to - from).order(ByteOrder.LITTLE_ENDIAN).position(Integer.BYTES);
   }
 
-  private int placeOf(ByteBuffer all, int number) {
-    return number == head.blocks()
-        ? head.placesAt()
-        : all.getInt(head.placesAt() + Integer.BYTES * number);
+  private int offsetOf(ByteBuffer all, int number) {
+    return number == header.blocks()
+        ? header.offsetsAt()
+        : all.getInt(header.offsetsAt() + Integer.BYTES * number);
   }
 
   /** Reads the keys one after the other, a block at a time. */
@@ -167,17 +171,17 @@ public final class SortedKeys {
     private ByteBuffer block = ByteBuffer.allocate(0);
     private byte[] next = {};
 
-    Walk(int firstBlock, byte[] least) {
+    Walk(int firstBlock, byte[] min) {
       nextBlock = firstBlock;
       do {
         advance();
-      } while (next != null && Arrays.compareUnsigned(next, least) < 0);
+      } while (next != null && Arrays.compareUnsigned(next, min) < 0);
     }
 
     private void advance() {
       if (block.hasRemaining()) {
         next = keyIn(block, next);
-      } else if (nextBlock < head.blocks()) {
+      } else if (nextBlock < header.blocks()) {
         block = block(nextBlock++);
         next = keyIn(block, next);
       } else {

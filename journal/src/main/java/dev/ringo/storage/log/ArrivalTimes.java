@@ -6,17 +6,19 @@ import java.util.Deque;
 import java.util.Iterator;
 
 /**
- * The times when a log's entries arrived, by the monotonic clock. The ids of the entries would not
- * do, as their writers' wall clocks made them. Covers no time before this process began.
- * Thread-safe.
+ * The times when a log's entries arrived, by the monotonic clock. Entry ids are unsuitable because
+ * they come from the writers' wall clocks. Covers no time before this process began. Thread-safe.
  */
 final class ArrivalTimes {
 
-  /** Least time between two marks. */
+  /** Minimum time between two marks. */
   static final Duration SPACING = Duration.ofSeconds(30);
 
-  /** The part of its age by which an old mark has to be later than the one before it. */
-  private static final int FINENESS = 16;
+  /**
+   * An old mark is kept only if its distance from the previous one is at least its age divided by
+   * this.
+   */
+  private static final int RESOLUTION = 16;
 
   /** Entries before {@code index} had arrived at {@code nanos}; the others had not. */
   private record Mark(long nanos, long index) {}
@@ -24,25 +26,25 @@ final class ArrivalTimes {
   private final Deque<Mark> marks = new ArrayDeque<>();
   private long lastNanos;
 
-  /** Notes that the entries from an index on arrive at a time. */
+  /** Records that the entries from an index on arrive at a time. */
   synchronized void arrived(long index, long nanos) {
-    // The entries after this one were cut off.
+    // The entries after this one were truncated.
     while (!marks.isEmpty() && marks.getLast().index() > index) {
       marks.removeLast();
     }
     if (marks.isEmpty() || nanos - marks.getLast().nanos() >= SPACING.toNanos()) {
       marks.addLast(new Mark(nanos, index));
-      thinOut(nanos);
+      downsample(nanos);
     }
     lastNanos = nanos;
   }
 
   /** Removes marks that are too close together for their age. Even after years, 200 are left. */
-  private void thinOut(long now) {
+  private void downsample(long now) {
     long kept = 2 * marks.getFirst().nanos() - now;
     for (Iterator<Mark> each = marks.iterator(); each.hasNext(); ) {
       long nanos = each.next().nanos();
-      if (nanos - kept < (now - nanos) / FINENESS) {
+      if (nanos - kept < (now - nanos) / RESOLUTION) {
         each.remove();
       } else {
         kept = nanos;

@@ -10,56 +10,58 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/** The known damage of a copy's log. Reads add to it, and repairs remove from it. Thread-safe. */
+/**
+ * The known damage of a replica's log. Reads add to it, and repairs remove from it. Thread-safe.
+ */
 public final class Damage {
 
   /**
-   * Consecutive entries, some of which cannot be found any more, as heads of frames are damaged.
+   * Consecutive entries, some of which can no longer be located because frame headers are damaged.
    *
    * @param keysKnown whether the keys of all these entries are known
    */
-  public record Gap(long first, long last, long place, int bytes, boolean keysKnown) {
+  public record Gap(long first, long last, long offset, int bytes, boolean keysKnown) {
 
     public boolean has(long index) {
       return first <= index && index <= last;
     }
   }
 
-  /** Largest number of entries that are remembered. The next scrub finds the others again. */
+  /** Maximum number of tracked entries. The next scrub finds the others again. */
   private static final int MAX_ENTRIES = 10_000;
 
   private final NavigableSet<Long> entries = new ConcurrentSkipListSet<>();
   private final List<Gap> gaps = new CopyOnWriteArrayList<>();
   private volatile long wanted;
 
-  public void found(long index) {
-    if (hasRoomFor(index)) {
+  public void add(long index) {
+    if (canTrack(index)) {
       entries.add(index);
     }
   }
 
-  /** Whether an entry is not remembered yet, and there is room for it. */
-  boolean hasRoomFor(long index) {
+  /** Whether an entry is not yet tracked and the limit has not been reached. */
+  boolean canTrack(long index) {
     return entries.size() < MAX_ENTRIES && !entries.contains(index);
   }
 
-  public void found(Gap gap) {
+  public void add(Gap gap) {
     gaps.add(gap);
   }
 
-  /** Notes that another copy asked for an entry that is damaged here. */
+  /** Records that another replica asked for an entry that is damaged here. */
   public void wanted(long index) {
     wanted = index;
   }
 
-  /** Returns the entry that another copy asked for last; 0 if it is not damaged any more. */
+  /** Returns the entry that another replica asked for last; 0 if it is not damaged any more. */
   long blockedAt() {
     long index = wanted;
     boolean isDamaged = has(index) || gaps.stream().anyMatch(gap -> gap.has(index));
     return isDamaged ? index : 0;
   }
 
-  void mended(long index) {
+  void markRepaired(long index) {
     entries.remove(index);
   }
 
@@ -67,7 +69,7 @@ public final class Damage {
     return entries.contains(index);
   }
 
-  boolean isNone() {
+  boolean isEmpty() {
     return entries.isEmpty() && gaps.isEmpty();
   }
 
@@ -88,12 +90,12 @@ public final class Damage {
     return Optional.ofNullable(entries.higher(index));
   }
 
-  /** Whether a part of the file has known damage. {@code places} returns an entry's place. */
-  boolean explains(FileCheck.Span span, LongUnaryOperator places) {
-    LongPredicate isIn = place -> place >= span.from() && place < span.to();
+  /** Whether a part of the file has known damage. {@code offsets} returns an entry's offset. */
+  boolean explains(FileCheck.Span span, LongUnaryOperator offsets) {
+    LongPredicate isIn = offset -> offset >= span.from() && offset < span.to();
     try {
       for (long entry : entries) {
-        if (isIn.test(places.applyAsLong(entry))) {
+        if (isIn.test(offsets.applyAsLong(entry))) {
           return true;
         }
       }
@@ -101,7 +103,7 @@ public final class Damage {
       // The index is damaged. The scrubber asks again after the index was rebuilt.
       return true;
     }
-    return gaps.stream().anyMatch(gap -> isIn.test(gap.place()));
+    return gaps.stream().anyMatch(gap -> isIn.test(gap.offset()));
   }
 
   public List<Gap> gaps() {

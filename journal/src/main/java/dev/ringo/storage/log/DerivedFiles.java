@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The files that a copy derives from its {@code data}, and rebuilds if they are damaged. */
+/** The files that a replica derives from its {@code data}, and rebuilds if they are damaged. */
 public final class DerivedFiles {
 
   private DerivedFiles() {}
 
-  /** Returns messages about a copy's damaged files. A missing file is not damaged. */
+  /** Returns messages about a replica's damaged files. A missing file is not damaged. */
   public static List<String> damage(ChunkFile chunk) throws IOException {
     return damage(chunk.directory(), chunk.id()).stream()
         .map(what -> chunk.name() + ": " + what)
@@ -30,14 +30,14 @@ public final class DerivedFiles {
                 "the index is damaged",
                 file ->
                     IndexFile.open(file, dataId, () -> {})
-                        .orElseThrow(DerivedFiles::wrongHead)
+                        .orElseThrow(DerivedFiles::invalidHeader)
                         .check()),
             damage(
                 directory.resolve(KeyOrder.FILE),
                 "the sorted keys are damaged",
                 file ->
                     KeyOrder.open(file, dataId, () -> {})
-                        .orElseThrow(DerivedFiles::wrongHead)
+                        .orElseThrow(DerivedFiles::invalidHeader)
                         .from(new byte[0])
                         .forEachRemaining(key -> {})))
         .flatMap(Optional::stream)
@@ -55,7 +55,7 @@ public final class DerivedFiles {
     }
   }
 
-  private static DamagedEntryException wrongHead() {
+  private static DamagedEntryException invalidHeader() {
     return new DamagedEntryException(0, "invalid header");
   }
 }

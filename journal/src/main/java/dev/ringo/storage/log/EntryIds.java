@@ -1,7 +1,7 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.file.BinarySearch;
 import dev.ringo.storage.log.StoredLog.Identity;
 import java.util.List;
 import java.util.Optional;
@@ -9,12 +9,12 @@ import java.util.Optional;
 /**
  * The ids of the newest entries of a table's log. Immutable; an extended list shares the ids.
  *
- * @param most number of ids that are kept at most
+ * @param max maximum number of ids retained
  * @param forgottenIndex index up to which ids may be missing
  * @param forgottenSecond the newest second in the missing ids
  */
 public record EntryIds(
-    int most, GrowingList<Known> known, long forgottenIndex, long forgottenSecond) {
+    int max, GrowingList<Known> known, long forgottenIndex, long forgottenSecond) {
 
   record Known(long index, long id, int contentHash) {
 
@@ -23,13 +23,13 @@ public record EntryIds(
     }
   }
 
-  EntryIds(int most) {
-    this(most, new GrowingList<>(List.of()), 0, 0);
+  EntryIds(int max) {
+    this(max, new GrowingList<>(List.of()), 0, 0);
   }
 
   public static EntryIds of(
-      int most, long forgottenIndex, long forgottenSecond, List<Identity> kept) {
-    EntryIds ids = new EntryIds(most).forgotten(forgottenIndex, forgottenSecond);
+      int max, long forgottenIndex, long forgottenSecond, List<Identity> kept) {
+    EntryIds ids = new EntryIds(max).forgotten(forgottenIndex, forgottenSecond);
     for (Identity identity : kept) {
       ids = ids.plus(identity.index(), identity.id(), identity.contentHash());
     }
@@ -48,23 +48,23 @@ public record EntryIds(
   }
 
   EntryIds plus(long index, EntryId id, int contentHash) {
-    EntryIds room = known.size() == most ? withoutFirst() : this;
-    return room.with(room.known.plus(new Known(index, id.value(), contentHash)));
+    EntryIds trimmed = known.size() == max ? withoutFirst() : this;
+    return trimmed.with(trimmed.known.plus(new Known(index, id.value(), contentHash)));
   }
 
   private EntryIds with(GrowingList<Known> entries) {
-    return new EntryIds(most, entries, forgottenIndex, forgottenSecond);
+    return new EntryIds(max, entries, forgottenIndex, forgottenSecond);
   }
 
   private EntryIds withoutFirst() {
     Known first = known.get(0);
-    return with(known.between(1, most)).forgotten(first.index(), new EntryId(first.id()).seconds());
+    return with(known.between(1, max)).forgotten(first.index(), new EntryId(first.id()).seconds());
   }
 
-  /** Notes that ids up to an index are missing, with seconds up to {@code second}. */
+  /** Records that ids up to an index are missing, with seconds up to {@code second}. */
   EntryIds forgotten(long index, long second) {
     return new EntryIds(
-        most, known, Math.max(forgottenIndex, index), Math.max(forgottenSecond, second));
+        max, known, Math.max(forgottenIndex, index), Math.max(forgottenSecond, second));
   }
 
   EntryIds upTo(long index) {
@@ -72,7 +72,7 @@ public record EntryIds(
   }
 
   private int slotAfter(long index) {
-    return BinarySearch.firstNotBelow(index, 0, known.size(), slot -> known.get(slot).index() - 1);
+    return BinarySearch.lowerBound(index, 0, known.size(), slot -> known.get(slot).index() - 1);
   }
 
   List<Identity> between(long index, long upTo, int limit) {

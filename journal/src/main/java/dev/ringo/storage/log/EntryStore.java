@@ -12,17 +12,17 @@ import java.util.Optional;
 public interface EntryStore {
 
   /**
-   * Adds the entries of a batch, and returns the place of the first one.
+   * Adds the entries of a batch, and returns the offset of the first one.
    *
-   * @param written place of the batch in the file of a journal on disk
+   * @param written offset of the batch in the file of a journal on disk
    */
   long add(Batch batch, long written);
 
-  /** Finds entries by their places. For one thread. */
+  /** Reads entries by offset. Not thread-safe. */
   interface Reader {
 
-    /** Returns a scan whose next entry is the one at a place. Fails if that entry is damaged. */
-    EntryScan at(long place);
+    /** Returns a scan whose next entry is the one at an offset. Fails if that entry is damaged. */
+    EntryScan at(long offset);
   }
 
   /** Returns a reader that loads about {@code ahead} bytes at a time, for consecutive entries. */

@@ -8,7 +8,7 @@ import dev.ringo.replication.Batch;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/** Entries in the file of a journal, at the places where the journal wrote them. */
+/** Entries in the file of a journal, at the offsets where the journal wrote them. */
 public record FileEntries(EntryFile file) implements EntryStore {
 
   @Override
@@ -42,36 +42,36 @@ public record FileEntries(EntryFile file) implements EntryStore {
     }
 
     @Override
-    public EntryScan at(long place) {
-      long end = place;
+    public EntryScan at(long offset) {
+      long end = offset;
       boolean ends = false;
       while (!ends) {
-        load(place, end, Frame.OVERHEAD);
+        load(offset, end, Frame.OVERHEAD);
         long length = Frame.lengthAt(bytes, (int) (end - from));
         if (length < 0 || length > Integer.MAX_VALUE / 2) {
           throw new DamagedEntryException(end, "no intact header");
         }
-        load(place, end, (int) length);
+        load(offset, end, (int) length);
         ends = Frame.at(bytes, (int) (end - from)).endsEntry();
         end += length;
       }
-      return new EntryScan(bytes, (int) (place - from));
+      return new EntryScan(bytes, (int) (offset - from));
     }
 
-    /** Loads the bytes from {@code keep} to {@code length} after {@code place}, if needed. */
-    private void load(long keep, long place, int length) {
-      if (keep >= from && place + length <= from + bytes.length) {
+    /** Loads the bytes from {@code keep} to {@code length} after {@code offset}, if needed. */
+    private void load(long keep, long offset, int length) {
+      if (keep >= from && offset + length <= from + bytes.length) {
         return;
       }
-      int wanted = (int) Math.max(ahead, place + length - keep);
+      int wanted = (int) Math.max(ahead, offset + length - keep);
       try {
         bytes = file.read(keep, wanted);
       } catch (UncheckedIOException e) {
-        throw new DamagedEntryException(place, e.getMessage());
+        throw new DamagedEntryException(offset, e.getMessage());
       }
       from = keep;
-      if (place + length > from + bytes.length) {
-        throw new DamagedEntryException(place, "truncated");
+      if (offset + length > from + bytes.length) {
+        throw new DamagedEntryException(offset, "truncated");
       }
     }
   }

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An immutable list. The first longer list that is made from it shares its array; a second one gets
- * an array of its own. One thread makes the lists; any thread may read them.
+ * A persistent append-only list. The first append to a list shares its backing array; a second
+ * append to the same list copies it. One thread appends; any thread may read.
  */
 final class GrowingList<T> extends AbstractList<T> {
 
-  private static final int SMALLEST = 16;
+  private static final int MIN_CAPACITY = 16;
 
   /** An array that lists share. Each list reads only the slots in its own range. */
   private static final class Slots {
@@ -39,7 +39,7 @@ final class GrowingList<T> extends AbstractList<T> {
 
   GrowingList<T> plus(T item) {
     if (slots.used != to || to == slots.items.length) {
-      Object[] larger = Arrays.copyOf(toArray(), Math.max(SMALLEST, 2 * size()));
+      Object[] larger = Arrays.copyOf(toArray(), Math.max(MIN_CAPACITY, 2 * size()));
       return new GrowingList<T>(new Slots(larger, size()), 0, size()).plus(item);
     }
     slots.items[to] = item;
@@ -47,7 +47,7 @@ final class GrowingList<T> extends AbstractList<T> {
     return new GrowingList<>(slots, from, to + 1);
   }
 
-  /** Returns the items between two places; the second place is not included. */
+  /** Returns the items from {@code first}, inclusive, to {@code end}, exclusive. */
   GrowingList<T> between(int first, int end) {
     return new GrowingList<>(slots, from + first, from + end);
   }
@@ -59,8 +59,8 @@ final class GrowingList<T> extends AbstractList<T> {
 
   @Override
   @SuppressWarnings("unchecked")
-  public T get(int place) {
-    return (T) slots.items[from + place];
+  public T get(int index) {
+    return (T) slots.items[from + index];
   }
 
   @Override

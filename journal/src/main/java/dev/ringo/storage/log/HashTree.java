@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A tree of hashes over ranges of a log, by which two copies find the ranges where they differ
+ * A tree of hashes over ranges of a log, by which two replicas find the ranges where they differ
  * without sending the log. A leaf covers 1,024 entries, and each node above covers up to 16 nodes
  * of the level below. All are subtrees of the {@link MerkleTree} over the log. Pure and immutable.
  *
@@ -22,7 +22,7 @@ public final class HashTree {
   /** Entries in a leaf. */
   public static final int LEAF = 1024;
 
-  /** Largest number of children of a node. */
+  /** Maximum number of children of a node. */
   static final int FANOUT = 16;
 
   /** A node; the leaves have level 0. */
@@ -33,7 +33,7 @@ public final class HashTree {
   private HashTree(List<byte[]> leaves) {
     levels.add(List.copyOf(leaves));
     while (root().size() > 1) {
-      levels.add(above(root()));
+      levels.add(parentsOf(root()));
     }
   }
 
@@ -41,7 +41,7 @@ public final class HashTree {
     return new HashTree(leaves);
   }
 
-  private static List<byte[]> above(List<byte[]> level) {
+  private static List<byte[]> parentsOf(List<byte[]> level) {
     List<byte[]> nodes = new ArrayList<>();
     for (int from = 0; from < level.size(); from += FANOUT) {
       nodes.add(MerkleTree.root(level.subList(from, Math.min(level.size(), from + FANOUT))));
@@ -64,7 +64,7 @@ public final class HashTree {
   }
 
   /** Returns the hashes of a node's children. */
-  public List<byte[]> below(Node node) {
+  public List<byte[]> childrenOf(Node node) {
     List<byte[]> level =
         node.level() < 1 || node.level() > levels.size() ? List.of() : levels.get(node.level() - 1);
     long from = (long) node.number() * FANOUT;
@@ -80,14 +80,14 @@ public final class HashTree {
    * @param others returns the hashes of a node's children in the other tree
    * @return the numbers of the leaves, in ascending order
    */
-  public List<Integer> differing(Function<Node, List<byte[]>> others) {
+  public List<Integer> differingLeaves(Function<Node, List<byte[]>> others) {
     List<Integer> leaves = new ArrayList<>();
     compare(top(), others, leaves);
     return leaves;
   }
 
   private void compare(Node node, Function<Node, List<byte[]>> others, List<Integer> leaves) {
-    List<byte[]> own = below(node);
+    List<byte[]> own = childrenOf(node);
     List<byte[]> other = others.apply(node);
     for (int i = 0; i < own.size(); i++) {
       int number = node.number() * FANOUT + i;

@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sorted keys of a copy's log. A background thread sorts the keys of the first entries in runs,
- * and merges runs of about the same size; each search sorts the few other keys. On disk, the keys
- * of a sealed chunk go to a file. The replica rebuilds this file from the entries if it is missing
- * or damaged. Thread-safe.
+ * The sorted keys of a replica's log. A background thread sorts the keys of the first entries in
+ * runs, and merges runs of about the same size; each search sorts the few other keys. On disk, the
+ * keys of a sealed chunk go to a file. The replica rebuilds this file from the entries if it is
+ * missing or damaged. Thread-safe.
  *
  * <pre>
  *   1 ....................... sorted up to ....... last
@@ -46,58 +46,60 @@ final class KeyOrder {
   private static final int RUN = 4096;
 
   /** Number of runs of the same size that are merged into one. */
-  private static final int MERGED = 8;
+  private static final int MERGE_FACTOR = 8;
 
-  /** Largest number of entries, in runs, whose keys a search sorts itself, within milliseconds. */
-  private static final int MOST_UNSORTED = 8;
+  /** Maximum number of entries, in runs, whose keys a search sorts itself, within milliseconds. */
+  private static final int MAX_UNSORTED = 8;
 
-  /** A search has new keys sorted as soon as they are this fraction of a run: 1/16. */
-  private static final int SEARCHED = 16;
+  /**
+   * A search triggers background sorting once the unsorted keys reach this fraction of a run: 1/16.
+   */
+  private static final int SEARCH_SORT_DIVISOR = 16;
 
   /** Bytes of a sorted key that the estimate for the memory of an entry includes. */
   private static final int SHORT_KEY = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyOrder.class);
 
-  /** A single thread for all copies, so that sorting does not take all processors. */
+  /** A single thread for all replicas, so that sorting does not occupy every CPU. */
   private static final Executor SORTER = sorter();
 
   /**
    * The runs that are sorted.
    *
-   * @param sizes number of times that the entries of each run were merged
+   * @param levels number of times that the entries of each run were merged
    * @param upTo index of the last entry in them
    */
-  private record Sorted(List<SortedKeys> runs, List<Integer> sizes, long upTo) {
+  private record Sorted(List<SortedKeys> runs, List<Integer> levels, long upTo) {
 
     static final Sorted NONE = new Sorted(List.of(), List.of(), 0);
 
     Sorted plus(SortedKeys run) {
       List<SortedKeys> all = new ArrayList<>(runs);
-      List<Integer> allSizes = new ArrayList<>(sizes);
+      List<Integer> allLevels = new ArrayList<>(levels);
       all.add(run);
-      allSizes.add(0);
-      return new Sorted(all, allSizes, run.upTo()).merged();
+      allLevels.add(0);
+      return new Sorted(all, allLevels, run.upTo()).merged();
     }
 
     private Sorted merged() {
-      int first = runs.size() - MERGED;
-      if (first < 0 || !sizes.get(first).equals(sizes.get(runs.size() - 1))) {
+      int first = runs.size() - MERGE_FACTOR;
+      if (first < 0 || !levels.get(first).equals(levels.get(runs.size() - 1))) {
         return this;
       }
       List<SortedKeys> all = new ArrayList<>(runs.subList(0, first));
-      List<Integer> allSizes = new ArrayList<>(sizes.subList(0, first));
-      all.add(SortedKeys.of(written(0, runs.subList(first, runs.size()))));
-      allSizes.add(sizes.get(first) + 1);
-      return new Sorted(all, allSizes, upTo).merged();
+      List<Integer> allLevels = new ArrayList<>(levels.subList(0, first));
+      all.add(SortedKeys.of(encode(0, runs.subList(first, runs.size()))));
+      allLevels.add(levels.get(first) + 1);
+      return new Sorted(all, allLevels, upTo).merged();
     }
 
-    byte[] written(long dataId, List<SortedKeys> some) {
-      return SortedKeys.written(dataId, upTo, new MergedKeys(from(some, new byte[0])));
+    byte[] encode(long dataId, List<SortedKeys> some) {
+      return SortedKeys.encoded(dataId, upTo, new MergedKeys(from(some, new byte[0])));
     }
 
-    static List<Iterator<byte[]>> from(List<SortedKeys> some, byte[] least) {
-      return new ArrayList<>(some.stream().map(run -> run.from(least)).toList());
+    static List<Iterator<byte[]>> from(List<SortedKeys> some, byte[] min) {
+      return new ArrayList<>(some.stream().map(run -> run.from(min)).toList());
     }
   }
 
@@ -114,7 +116,7 @@ final class KeyOrder {
   /** The receiver of each change of {@link #counted}. */
   private final LongConsumer memory;
 
-  /** The bytes that long keys take of the memory, unless they are bound for a file. */
+  /** The memory used by long keys, in bytes, unless they will be written to a file. */
   private long counted;
 
   private KeyOrder(int run, Optional<EntryFile> data, Sorted sorted, LongConsumer memory) {
@@ -170,20 +172,20 @@ final class KeyOrder {
   /**
    * Sorts the keys of new entries in the background, if there are many, or if the file is missing.
    *
-   * @param upTo index of an entry that will not be cut off
+   * @param upTo index of an entry that will not be truncated
    */
   void sort(Supplier<LogScan> log, long upTo) {
     sort(log, upTo, run);
   }
 
-  /** Sorts the keys of at least {@code least} new entries, or of fewer if the file is missing. */
-  private void sort(Supplier<LogScan> log, long upTo, int least) {
-    boolean isWorthIt = upTo - sorted.upTo() >= least || (data.isPresent() && !isInFile);
-    if (isWorthIt && isSorting.compareAndSet(false, true)) {
+  /** Sorts the keys of at least {@code min} new entries, or of fewer if the file is missing. */
+  private void sort(Supplier<LogScan> log, long upTo, int min) {
+    boolean shouldSort = upTo - sorted.upTo() >= min || (data.isPresent() && !isInFile);
+    if (shouldSort && isSorting.compareAndSet(false, true)) {
       SORTER.execute(
           () -> {
             try {
-              sortNow(log.get(), upTo, data.isPresent() ? 1 : least);
+              sortNow(log.get(), upTo, data.isPresent() ? 1 : min);
             } catch (DamagedEntryException | UncheckedIOException e) {
               LOG.debug("Keys cannot be sorted now: {}", e.toString());
             } finally {
@@ -193,15 +195,15 @@ final class KeyOrder {
     }
   }
 
-  private void sortNow(LogScan scan, long upTo, int least) {
+  private void sortNow(LogScan scan, long upTo, int min) {
     if (data.isPresent() && !isInFile && open()) {
       return;
     }
     Sorted now = sorted;
-    while (upTo - now.upTo() >= least) {
+    while (upTo - now.upTo() >= min) {
       long last = Math.min(upTo, now.upTo() + run);
       Iterator<byte[]> keys = sortedKeys(scan, now.upTo() + 1, last, new byte[0]);
-      Sorted more = now.plus(SortedKeys.of(SortedKeys.written(0, last, keys)));
+      Sorted more = now.plus(SortedKeys.of(SortedKeys.encoded(0, last, keys)));
       if (!replace(now, more)) {
         return;
       }
@@ -222,31 +224,31 @@ final class KeyOrder {
     return true;
   }
 
-  private static Iterator<byte[]> sortedKeys(LogScan scan, long from, long upTo, byte[] least) {
+  private static Iterator<byte[]> sortedKeys(LogScan scan, long from, long upTo, byte[] min) {
     List<byte[]> keys = scan.keys(from, upTo);
-    keys.removeIf(key -> Arrays.compareUnsigned(key, least) < 0);
+    keys.removeIf(key -> Arrays.compareUnsigned(key, min) < 0);
     keys.sort(Arrays::compareUnsigned);
     return new MergedKeys(List.of(keys.iterator()));
   }
 
   private void write(EntryFile entries, Sorted all) {
-    byte[] file = all.written(entries.id(), all.runs());
+    byte[] file = all.encode(entries.id(), all.runs());
     synchronized (this) {
       if (!isClosed) {
         try {
-          Disk.replace(entries.beside(FILE), file);
+          Disk.replace(entries.sibling(FILE), file);
           open();
         } catch (IOException e) {
-          LOG.warn("{} cannot be written: {}", entries.beside(FILE), e.toString());
+          LOG.warn("{} cannot be written: {}", entries.sibling(FILE), e.toString());
         }
       }
     }
   }
 
-  /** Takes the keys from the file; false if there is no file that belongs to the entries. */
+  /** Loads the keys from the file; false if there is no file that belongs to the entries. */
   private synchronized boolean open() {
     Optional<SortedKeys> keys =
-        data.flatMap(entries -> open(entries.beside(FILE), entries.id(), this::discard));
+        data.flatMap(entries -> open(entries.sibling(FILE), entries.id(), this::discard));
     keys.ifPresent(
         all -> {
           sorted = new Sorted(List.of(all), List.of(0), all.upTo());
@@ -258,10 +260,10 @@ final class KeyOrder {
   static Optional<SortedKeys> open(Path path, long dataId, Runnable onDamage) {
     try {
       long length = Files.size(path);
-      ByteBuffer head = MappedFile.head(path, SortedKeys.Head.BYTES);
-      if (SortedKeys.Head.isValid(head, length)) {
+      ByteBuffer head = MappedFile.header(path, SortedKeys.Header.BYTES);
+      if (SortedKeys.Header.isValid(head, length)) {
         MappedFile file = new MappedFile(path, 0, (int) length, crc -> true, onDamage);
-        return Optional.of(new SortedKeys(file::bytes, SortedKeys.Head.of(head), file::damaged))
+        return Optional.of(new SortedKeys(file::bytes, SortedKeys.Header.of(head), file::damaged))
             .filter(keys -> keys.dataId() == dataId);
       }
     } catch (IOException e) {
@@ -273,7 +275,7 @@ final class KeyOrder {
   private synchronized void discard() {
     isInFile = false;
     sorted = Sorted.NONE;
-    Path path = data.orElseThrow().beside(FILE);
+    Path path = data.orElseThrow().sibling(FILE);
     LOG.warn("{} is damaged and will be rebuilt", path);
     try {
       Files.deleteIfExists(path);
@@ -282,22 +284,22 @@ final class KeyOrder {
     }
   }
 
-  /** Whether enough keys are sorted for a search. If not, sorting is under way. */
+  /** Whether enough keys are sorted for a search. If not, sorting is in flight. */
   boolean isReady(Supplier<LogScan> log, long upTo) {
     if (data.isPresent() && !isInFile && !isSorting.get()) {
       open();
     }
     // So the next search has fewer keys to sort itself.
-    sort(log, upTo, Math.max(1, run / SEARCHED));
-    return upTo - sorted.upTo() <= (long) MOST_UNSORTED * run;
+    sort(log, upTo, Math.max(1, run / SEARCH_SORT_DIVISOR));
+    return upTo - sorted.upTo() <= (long) MAX_UNSORTED * run;
   }
 
   /** Returns the wanted keys of the entries up to an index: as many as fit, at least one. */
   Found find(LogScan scan, Selection wanted, long upTo, int maxEntries, int maxBytes) {
     Sorted now = sorted;
-    List<Iterator<byte[]>> sources = Sorted.from(now.runs(), wanted.least());
+    List<Iterator<byte[]>> sources = Sorted.from(now.runs(), wanted.lowerBound());
     if (now.upTo() < upTo) {
-      sources.add(sortedKeys(scan, now.upTo() + 1, upTo, wanted.least()));
+      sources.add(sortedKeys(scan, now.upTo() + 1, upTo, wanted.lowerBound()));
     }
     return wanted.page(new MergedKeys(sources), maxEntries, maxBytes);
   }
@@ -309,7 +311,7 @@ final class KeyOrder {
     counted = bytes;
   }
 
-  /** Ends the sorting and the counting, and makes sure that no file is written from now on. */
+  /** Stops sorting and memory accounting, and prevents further file writes. */
   synchronized void close() {
     isClosed = true;
     count();

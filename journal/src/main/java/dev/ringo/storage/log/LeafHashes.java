@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * The leaves of a copy's {@link HashTree}, computed by reading its log from the beginning. The log
- * notes which entries are damaged; a leaf with a damaged entry gets a hash that no other copy has.
- * Keeps no reference to the copy. For one thread.
+ * The leaves of a replica's {@link HashTree}, computed by reading its log from the beginning. The
+ * log records which entries are damaged; a leaf with a damaged entry gets a hash that no other
+ * replica has. Keeps no reference to the replica. Not thread-safe.
  */
 public final class LeafHashes {
 
-  /** Largest size in bytes of a last leaf that is read to answer another node. */
+  /** Maximum size in bytes of a last leaf that is read to answer another node. */
   private static final int MAX_TAIL_BYTES = 16 * 1024 * 1024;
 
   /** The hash of a leaf with a damaged entry; random. */
@@ -68,7 +68,7 @@ public final class LeafHashes {
     return read;
   }
 
-  /** Forgets the hashes that only further reads need. There must be no more. */
+  /** Releases the hashes needed only by further reads. No reads may follow. */
   public void end() {
     entries = List.of();
   }
@@ -79,7 +79,7 @@ public final class LeafHashes {
 
   private long readSome(StoredLog log, long upTo, int bytes, Consumer<Batch> seen) {
     try {
-      return add(log.read(next, upTo, Math.min(bytes, CopyLog.MAX_READ_BYTES)), seen);
+      return add(log.read(next, upTo, Math.min(bytes, LocalLog.MAX_READ_BYTES)), seen);
     } catch (DamagedEntryException e) {
       return readOne(log, seen);
     }
@@ -87,7 +87,7 @@ public final class LeafHashes {
 
   private long readOne(StoredLog log, Consumer<Batch> seen) {
     try {
-      return add(log.read(next, next, CopyLog.MAX_READ_BYTES), seen);
+      return add(log.read(next, next, LocalLog.MAX_READ_BYTES), seen);
     } catch (DamagedEntryException e) {
       isReadable = false;
       next++;
@@ -136,7 +136,7 @@ public final class LeafHashes {
   }
 
   /**
-   * Returns the hashes over any part of the log up to an index. They are for one thread, read the
+   * Returns the hashes over any part of the log up to an index. They are not thread-safe, read the
    * entries of some leaves again, and fail with a {@link DamagedEntryException} if one is damaged.
    *
    * @param upTo an index in a leaf that was read, or in the last leaf
@@ -173,7 +173,7 @@ public final class LeafHashes {
   private static List<byte[]> entries(StoredLog log, long from, long upTo) {
     List<byte[]> hashes = new ArrayList<>();
     for (long index = from; index <= upTo; ) {
-      for (Batch batch : log.read(index, upTo, CopyLog.MAX_READ_BYTES)) {
+      for (Batch batch : log.read(index, upTo, LocalLog.MAX_READ_BYTES)) {
         hashEntries(batch, hashes);
         index = batch.last() + 1;
       }

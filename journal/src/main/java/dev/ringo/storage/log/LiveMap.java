@@ -55,8 +55,8 @@ public record LiveMap(
   }
 
   /**
-   * Returns the size that the next compaction should be worth. Tombstones count little: many stay
-   * for one compaction, and would make each interval longer than the one before.
+   * Returns the size on which the next compaction threshold is based. Tombstones are discounted:
+   * many survive one compaction and would make each interval longer than the last.
    */
   long weight() {
     long live = valueBytes + values * OVERHEAD;
@@ -80,16 +80,16 @@ public record LiveMap(
 
   /** Drops entries overwritten up to an index, and tombstones up to {@code heldByAll}. */
   Compacted compacted(long index, long heldByAll) {
-    long most = Math.min(index, heldByAll);
+    long max = Math.min(index, heldByAll);
     LiveMap left = this;
     long dropped = 0;
     for (Iterator<Tuple2<TableKey, TableEntry>> each = map.iterator(); each.hasNext(); ) {
       Tuple2<TableKey, TableEntry> pair = each.next();
       TableEntry before = pair._2();
-      TableEntry after = before.compacted(index, most);
+      TableEntry after = before.compacted(index, max);
       if (TableEntry.depthOf(after) < before.depth()) {
         TableEntry settled = before.at(index);
-        if (settled != null && settled.isTombstone() && settled.version() <= most) {
+        if (settled != null && settled.isTombstone() && settled.version() <= max) {
           dropped = Math.max(dropped, settled.version());
         }
         left = left.replaced(pair._1(), before, after, written);

@@ -21,20 +21,20 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A reader of a log's entries for one answer. It notes damaged entries. For one thread. */
+/** Reads a log's entries for one reply and records the damaged ones. Not thread-safe. */
 record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reader reader) {
 
   /** Bytes to read ahead for a single entry, or for a key: most entries are small. */
   static final int ONE_ENTRY = 4096;
 
-  /** The place of an entry that is so damaged that it cannot be found. */
+  /** The offset of an entry that is too damaged to locate. */
   static final long LOST = -1;
 
-  /** Largest number of indexes in one answer. */
-  static final int MOST_INDEXES = 10_000;
+  /** Maximum number of indexes in one reply. */
+  static final int MAX_INDEXES = 10_000;
 
-  /** Largest size in bytes of the entries that are read for one answer, but omitted from it. */
-  private static final long MOST_UNWANTED = 8L * 1024 * 1024;
+  /** Maximum bytes of entries that are read for one reply but filtered out. */
+  private static final long MAX_SKIPPED_BYTES = 8L * 1024 * 1024;
 
   private static final byte[] NOTHING = {};
 
@@ -44,21 +44,21 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   }
 
   private EntryScan entryAt(int slot) {
-    return whole(slot, () -> placedAt(slot));
+    return readChecked(slot, () -> locate(slot));
   }
 
-  private EntryScan placedAt(int slot) {
-    long place = index.place(slot);
-    if (place == LOST) {
+  private EntryScan locate(int slot) {
+    long offset = index.offset(slot);
+    if (offset == LOST) {
       throw new DamagedEntryException(0, "entry " + (slot + 1) + " is lost");
     }
-    EntryScan scan = reader.at(place);
+    EntryScan scan = reader.at(offset);
     scan.next();
     index.verify(slot, scan);
     return scan;
   }
 
-  /** Returns the entry that the hash of a key led to, or the remains of an erased entry. */
+  /** Returns the entry found under a key hash, or the placeholder of an erased entry. */
   private EntryScan entryOf(int slot, int hash) {
     EntryScan entry = entryAt(slot);
     if (entry.frame().keyCrc() != hash && !entry.frame().has(Frame.ERASED)) {
@@ -68,16 +68,16 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return entry;
   }
 
-  /** Reads a part of an entry, and notes the entry if it is damaged. */
-  private <T> T whole(int slot, Supplier<T> read) {
+  /** Reads a part of an entry, and records the entry if it is damaged. */
+  private <T> T readChecked(int slot, Supplier<T> read) {
     try {
       return read.get();
     } catch (DamagedEntryException e) {
       long entry = slot + 1L;
-      if (index.place(slot) != LOST && damage.hasRoomFor(entry)) {
-        // A repair will write to the entry's place, so the index has to be right.
+      if (index.offset(slot) != LOST && damage.canTrack(entry)) {
+        // A repair will write to the entry's offset, so the index must be correct.
         index.check();
-        damage.found(entry);
+        damage.add(entry);
       }
       throw e;
     }
@@ -92,14 +92,14 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   /** Returns the size of an entry on disk; 0 if it is damaged, or not user data. */
   long userBytesAt(int slot) {
     try {
-      EntryScan entry = placedAt(slot);
+      EntryScan entry = locate(slot);
       return entry.frame().has(Frame.SKIP) ? 0 : entry.storedBytes();
     } catch (DamagedEntryException e) {
       return 0;
     }
   }
 
-  /** The frames that may have a key: all, if keys do not lead to entries. */
+  /** The frames that may have a key: all, if keys are not indexed. */
   Stream<Frame> candidates(byte[] key, boolean isIndexed, int entries) {
     int hash = Frame.crcOf(key);
     Stream<EntryScan> found =
@@ -109,18 +109,18 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return found.map(EntryScan::frame);
   }
 
-  SortedMap<Long, byte[]> entriesOf(byte[] key, int entries, int most) {
+  SortedMap<Long, byte[]> entriesOf(byte[] key, int entries, int max) {
     SortedMap<Long, byte[]> found = new TreeMap<>();
     int hash = Frame.crcOf(key);
     PrimitiveIterator.OfInt slots = slotsOf(hash, entries - 1).iterator();
-    while (slots.hasNext() && found.size() < most) {
+    while (slots.hasNext() && found.size() < max) {
       int slot = slots.next();
       EntryScan entry = entryOf(slot, hash);
       if (entry.frame().hasKey(key)) {
-        found.put(slot + 1L, whole(slot, entry::copy));
+        found.put(slot + 1L, readChecked(slot, entry::toByteArray));
       } else {
         // Fails if the key differs only because it is damaged.
-        whole(slot, entry.frame()::key);
+        readChecked(slot, entry.frame()::key);
       }
     }
     return found;
@@ -139,12 +139,12 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       Frame frame = scan.frame();
       if (!frame.hasKey(wanted.key())) {
         // Either another key has the same hash, or this key is damaged, and the next line fails.
-        whole(slot, frame::key);
+        readChecked(slot, frame::key);
         continue;
       } else if (!wanted.times().has(frame.id())) {
         continue;
       }
-      byte[] found = whole(slot, scan::forReader);
+      byte[] found = readChecked(slot, scan::forReader);
       bytes += found.length;
       if (bytes > maxBytes) {
         return new Found(frames, slot + 1L);
@@ -161,24 +161,26 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   Found all(TimeSpan times, long from, long upTo, int maxEntries, int maxBytes) {
     List<byte[]> items = new ArrayList<>();
     long bytes = 0;
-    long unwanted = 0;
+    long skippedBytes = 0;
     int entries = 0;
     for (long next = from; next <= upTo; next++) {
-      if (entries == maxEntries || items.size() == MOST_INDEXES || unwanted > MOST_UNWANTED) {
+      if (entries == maxEntries
+          || items.size() == MAX_INDEXES
+          || skippedBytes > MAX_SKIPPED_BYTES) {
         return new Found(items, next);
       }
       try {
         int slot = (int) next - 1;
         EntryScan entry = entryAt(slot);
         boolean isWanted = !entry.frame().has(Frame.SKIP) && times.has(entry.frame().id());
-        byte[] item = isWanted ? whole(slot, entry::forReader) : NOTHING;
+        byte[] item = isWanted ? readChecked(slot, entry::forReader) : NOTHING;
         bytes += item.length;
         if (bytes > maxBytes) {
           return new Found(items, next);
         }
         items.add(item);
         entries += isWanted ? 1 : 0;
-        unwanted += isWanted ? 0 : entry.frame().length();
+        skippedBytes += isWanted ? 0 : entry.frame().length();
       } catch (DamagedEntryException e) {
         if (items.isEmpty()) {
           throw e;
@@ -195,7 +197,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     for (int slot = (int) from - 1; slot < upTo; slot++) {
       Frame frame = entryAt(slot).frame();
       if (!frame.has(Frame.SKIP)) {
-        keys.add(whole(slot, frame::key));
+        keys.add(readChecked(slot, frame::key));
       }
     }
     return keys;
@@ -229,7 +231,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   /** Returns the bytes of an entry; empty if it is damaged. Fails if the first entry is damaged. */
   private Optional<byte[]> bytesOf(int slot, boolean isFirst) {
     try {
-      return Optional.of(whole(slot, entryAt(slot)::copy));
+      return Optional.of(readChecked(slot, entryAt(slot)::toByteArray));
     } catch (DamagedEntryException e) {
       if (isFirst) {
         throw e;
@@ -238,12 +240,12 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     }
   }
 
-  Identities identities(long from, long allFrom, long upTo, int most, boolean areAllKnown) {
+  Identities identities(long from, long allFrom, long upTo, int max, boolean areAllKnown) {
     boolean isComplete = areAllKnown;
     List<Identity> identities = new ArrayList<>();
     long next = from - 1;
-    for (int looked = 0; looked < most && next < upTo; looked++) {
-      next = next + 1 < allFrom ? index.nextNoted(next + 1, allFrom) : next + 1;
+    for (int examined = 0; examined < max && next < upTo; examined++) {
+      next = next + 1 < allFrom ? index.nextIdempotent(next + 1, allFrom) : next + 1;
       if (next > upTo) {
         return new Identities(identities, upTo, isComplete);
       }
@@ -261,7 +263,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     Frame frame = scan.frame();
     return frame.has(Frame.SKIP)
         ? Optional.empty()
-        : whole(
+        : readChecked(
             slot,
             () ->
                 Optional.of(

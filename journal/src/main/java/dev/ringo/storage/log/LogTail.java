@@ -1,7 +1,7 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.file.BinarySearch;
 import dev.ringo.replication.Batch;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,13 +50,13 @@ record LogTail(GrowingList<Batch> batches, long bytes) {
     above(index).stream()
         .limit(1)
         .filter(next -> next.first() <= index)
-        .forEach(cut -> left.add(cut.between(cut.first(), index)));
+        .forEach(partial -> left.add(partial.between(partial.first(), index)));
     return of(left);
   }
 
   /** Returns the slot of the first batch that ends at or after an index, or else the size. */
   private int slotOf(long index) {
-    return BinarySearch.firstNotBelow(index, 0, batches.size(), slot -> batches.get(slot).last());
+    return BinarySearch.lowerBound(index, 0, batches.size(), slot -> batches.get(slot).last());
   }
 
   /** Returns the entries between two indexes: as many as fit, at least one. */
@@ -70,7 +70,7 @@ record LogTail(GrowingList<Batch> batches, long bytes) {
       Batch batch = whole.between(Math.max(index, whole.first()), Math.min(upTo, whole.last()));
       if (batch.bytes().length > left) {
         if (read.isEmpty()) {
-          read.add(shortened(batch, left));
+          read.add(truncate(batch, left));
         }
         break;
       }
@@ -80,7 +80,7 @@ record LogTail(GrowingList<Batch> batches, long bytes) {
     return read;
   }
 
-  private static Batch shortened(Batch batch, int maxBytes) {
+  private static Batch truncate(Batch batch, int maxBytes) {
     if (batch.kind() != Batch.Kind.DATA) {
       return batch;
     }

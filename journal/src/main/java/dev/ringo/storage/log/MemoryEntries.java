@@ -12,7 +12,7 @@ public final class MemoryEntries implements EntryStore {
 
   private int count;
 
-  /** Returns the batch's number in the upper half; the lower half is a place in its bytes. */
+  /** Returns the batch's number in the upper half; the lower half is an offset in its bytes. */
   @Override
   public long add(Batch batch, long written) {
     if (count == batches.length) {
@@ -24,7 +24,7 @@ public final class MemoryEntries implements EntryStore {
 
   @Override
   public Reader reader(int ahead) {
-    return place -> new EntryScan(batches[(int) (place >>> 32)].bytes(), (int) place);
+    return offset -> new EntryScan(batches[(int) (offset >>> 32)].bytes(), (int) offset);
   }
 
   @Override

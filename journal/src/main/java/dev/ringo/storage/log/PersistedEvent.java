@@ -3,11 +3,11 @@ package dev.ringo.storage.log;
 import dev.ringo.format.file.EntrySerializer;
 import dev.ringo.replication.ReplicaLog.Event;
 
-/** An event of a replica's log, with the place of its entries in a journal on disk. */
-public final class PersistedEvent implements EntrySerializer.Placed {
+/** An event of a replica's log, with the file offset of its entries in a journal on disk. */
+public final class PersistedEvent implements EntrySerializer.OffsetAware {
 
   private final Event event;
-  private volatile long place;
+  private volatile long offset;
   private boolean damaged;
 
   public PersistedEvent(Event event) {
@@ -18,13 +18,13 @@ public final class PersistedEvent implements EntrySerializer.Placed {
     return event;
   }
 
-  /** Returns the place of the first entry; without meaning for a journal in memory. */
-  public long place() {
-    return place;
+  /** Returns the file offset of the first entry; undefined for an in-memory journal. */
+  public long offset() {
+    return offset;
   }
 
   /** Marks some of the entries as damaged. To be called before other threads see the event. */
-  public void foundDamaged() {
+  public void markDamaged() {
     damaged = true;
   }
 
@@ -33,7 +33,7 @@ public final class PersistedEvent implements EntrySerializer.Placed {
   }
 
   @Override
-  public void placedAt(long first) {
-    place = first;
+  public void setFileOffset(long first) {
+    offset = first;
   }
 }

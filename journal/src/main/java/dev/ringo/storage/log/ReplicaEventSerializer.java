@@ -1,9 +1,9 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.format.file.EventForm;
 import akka.serialization.SerializerWithStringManifest;
-import dev.ringo.format.codec.Form;
+import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.format.file.EventCodec;
 import dev.ringo.journal.PartSerializer;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -35,7 +35,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
     if (persisted instanceof TableSnapshot) {
       return TABLE;
     }
-    return EventForm.manifest(((PersistedEvent) persisted).event());
+    return EventCodec.manifest(((PersistedEvent) persisted).event());
   }
 
   @Override
@@ -45,15 +45,15 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
         event instanceof Appended appended
             ? appended.batches().stream().map(Batch::bytes).toList()
             : List.of();
-    return new Parts(entries, EventForm.rest(event));
+    return new Parts(entries, EventCodec.rest(event));
   }
 
   @Override
   public Object join(StoredEntries entries, byte[] rest, String manifest) {
-    PersistedEvent persisted = new PersistedEvent(EventForm.read(manifest, rest, entries.bytes()));
-    persisted.placedAt(entries.place());
+    PersistedEvent persisted = new PersistedEvent(EventCodec.read(manifest, rest, entries.bytes()));
+    persisted.setFileOffset(entries.offset());
     if (entries.damaged()) {
-      persisted.foundDamaged();
+      persisted.markDamaged();
     }
     return persisted;
   }
@@ -74,13 +74,13 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   /** Writes the snapshot of a sealed chunk. That of a table is written in parts. */
   @Override
   public byte[] toBinary(Object snapshot) {
-    return Form.of(ReplicaSnapshot.class).written((ReplicaSnapshot) snapshot);
+    return BinaryCodec.of(ReplicaSnapshot.class).encode((ReplicaSnapshot) snapshot);
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
     requireManifest(SEALED, manifest);
-    return Form.of(ReplicaSnapshot.class).read(bytes);
+    return BinaryCodec.of(ReplicaSnapshot.class).read(bytes);
   }
 
   private static void requireManifest(String expected, String manifest) {

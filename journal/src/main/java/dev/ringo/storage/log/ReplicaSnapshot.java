@@ -6,7 +6,7 @@ import dev.ringo.replication.ReplicaLog;
  * The snapshot of a sealed chunk's replica. The {@link IndexFile} has the entries up to the seal.
  *
  * @param entries number of entries of user data; {@code bytes} is their size
- * @param placesAfter places in the data file of the entries after the seal
+ * @param offsetsAfterSeal offsets in the data file of the entries after the seal
  */
 public record ReplicaSnapshot(
-    ReplicaLog.Snapshot log, LogRuns runs, long entries, long bytes, long[] placesAfter) {}
+    ReplicaLog.Snapshot log, LogRuns runs, long entries, long bytes, long[] offsetsAfterSeal) {}

@@ -53,11 +53,11 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
   }
 
   /** Returns a lower bound of the wanted keys. */
-  byte[] least() {
+  byte[] lowerBound() {
     return Arrays.compareUnsigned(key, after) > 0 ? key : after;
   }
 
-  /** Whether a key that is not below {@link #least} is wanted. */
+  /** Whether a key that is not below {@link #lowerBound} is wanted. */
   boolean hasKey(byte[] found) {
     return found.length >= key.length
         && Arrays.equals(found, 0, key.length, key, 0, key.length)
@@ -67,7 +67,7 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
   /**
    * Returns the wanted keys out of some sorted ones: as many as fit, at least one.
    *
-   * @param sorted keys from {@link #least} on
+   * @param sorted keys from {@link #lowerBound} on
    */
   Found page(Iterator<byte[]> sorted, int maxEntries, int maxBytes) {
     List<byte[]> frames = new ArrayList<>();

@@ -1,18 +1,18 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.storage.index.IndexFile;
-import dev.ringo.format.file.IntactRest;
-import dev.ringo.storage.index.LogIndex;
-import dev.ringo.storage.index.OpenIndex;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.format.file.IntactSuffix;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.storage.index.IndexFile;
+import dev.ringo.storage.index.LogIndex;
+import dev.ringo.storage.index.OpenIndex;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of one copy of a domain's chunk, whose entries are found by index and by key. Only the
+ * The log of one replica of a domain's chunk, whose entries are found by index and by key. Only the
  * replica appends; any thread may read up to an index that it got from the replica.
  */
-public final class StoredLog implements CopyLog {
+public final class StoredLog implements LocalLog {
 
   public record Identity(long index, EntryId id, int contentHash, Optional<IdempotencyKey> key) {}
 
@@ -39,8 +39,8 @@ public final class StoredLog implements CopyLog {
   public record Identities(List<Identity> list, long through, boolean isComplete) {}
 
   /**
-   * Entries as whole frames, and the index from which to continue; 0 if there are no more. The list
-   * may be empty although there are more.
+   * Entries as complete frames, and the index from which to continue; 0 if there are no more. The
+   * list may be empty although there are more.
    */
   public record Found(List<byte[]> frames, long next) {}
 
@@ -103,7 +103,7 @@ public final class StoredLog implements CopyLog {
     return new StoredLog(
         store,
         !snapshot.log().info().noindex(),
-        file.with(snapshot.placesAfter()),
+        file.with(snapshot.offsetsAfterSeal()),
         snapshot.runs(),
         snapshot.entries(),
         snapshot.bytes(),
@@ -114,9 +114,9 @@ public final class StoredLog implements CopyLog {
 
   /** Returns a snapshot, which omits the index of the entries up to the seal. */
   public ReplicaSnapshot snapshot(ReplicaLog.Snapshot log) {
-    long[] places =
-        LongStream.range(log.end().seal(), index.size()).map(s -> index.place((int) s)).toArray();
-    return new ReplicaSnapshot(log, runs, entries, entryBytes, places);
+    long[] offsets =
+        LongStream.range(log.end().seal(), index.size()).map(s -> index.offset((int) s)).toArray();
+    return new ReplicaSnapshot(log, runs, entries, entryBytes, offsets);
   }
 
   /** Returns the index of all entries, if it is in memory and no entry is lost. */
@@ -128,25 +128,25 @@ public final class StoredLog implements CopyLog {
 
   /** Adds the entries of the next batch, which a journal on disk wrote at {@code written}. */
   public void add(Batch batch, long written) {
-    long place = store.add(batch, written);
+    long offset = store.add(batch, written);
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     try {
       while (scan.next()) {
-        add(scan, place + scan.start(), scan.hasIdempotencyKey());
+        add(scan, offset + scan.start(), scan.hasIdempotencyKey());
       }
     } catch (DamagedEntryException e) {
-      addRest(batch, place, scan.start());
+      addRest(batch, offset, scan.start());
     }
     runs = runs.plus(batch);
   }
 
-  private void add(EntryScan entry, long place, boolean isNoted) {
+  private void add(EntryScan entry, long offset, boolean hasIdempotencyKey) {
     Frame frame = entry.frame();
     if (frame.has(Frame.SKIP)) {
-      index.add(place);
+      index.add(offset);
       return;
     }
-    index.add(place, isIndexed, frame.keyCrc(), frame.id().seconds(), isNoted);
+    index.add(offset, isIndexed, frame.keyCrc(), frame.id().seconds(), hasIdempotencyKey);
     long allEntries = entries + 1;
     entries = allEntries;
     long allBytes = entryBytes + entry.storedBytes();
@@ -154,31 +154,32 @@ public final class StoredLog implements CopyLog {
   }
 
   /** Adds the rest of a batch from a damaged entry on: first lost entries, then intact ones. */
-  private void addRest(Batch batch, long place, int damagedAt) {
+  private void addRest(Batch batch, long offset, int damagedAt) {
     long first = index.size() + 1L;
     int left = (int) (batch.last() - index.size());
-    IntactRest intact = IntactRest.after(batch.bytes(), damagedAt, left);
+    IntactSuffix intact = IntactSuffix.after(batch.bytes(), damagedAt, left);
     EntryScan rest = new EntryScan(batch.bytes(), intact.from());
     boolean ends = !rest.next();
     int gapEnds = ends ? intact.from() : rest.end();
-    // The gap includes the first intact frame, which may be an entry without its notes.
+    // The gap includes the first intact frame, which may be an entry without its metadata frames.
     long last = first + left - intact.count() - (ends ? 1 : 0);
-    long at = place + damagedAt;
-    boolean keysKnown = intact.count() == left && intact.lacksOnlyNotes(batch.bytes(), damagedAt);
-    damage.found(new Damage.Gap(first, last, at, gapEnds - damagedAt, keysKnown));
+    long at = offset + damagedAt;
+    boolean keysKnown =
+        intact.count() == left && intact.isOnlyMetadataDamaged(batch.bytes(), damagedAt);
+    damage.add(new Damage.Gap(first, last, at, gapEnds - damagedAt, keysKnown));
     if (keysKnown) {
-      // Only the notes of this entry are damaged, and its place is where they begin.
+      // Only this entry's metadata frames are damaged, and its offset is where they begin.
       add(rest, at, false);
     }
     while (index.size() < last) {
       index.add(LogScan.LOST);
     }
     while (rest.next()) {
-      add(rest, place + rest.start(), rest.hasIdempotencyKey());
+      add(rest, offset + rest.start(), rest.hasIdempotencyKey());
     }
   }
 
-  /** Returns the index of the last entry. For the replica's thread alone. */
+  /** Returns the index of the last entry. Replica thread only. */
   public long last() {
     return index.size();
   }
@@ -208,12 +209,12 @@ public final class StoredLog implements CopyLog {
   /**
    * Returns the log after some entries were erased in place.
    *
-   * @param erased size of each erased entry, by its place
+   * @param erased size of each erased entry, by file offset
    */
   public StoredLog without(Map<Long, Long> erased) {
     long[] found =
         IntStream.range(0, index.size())
-            .mapToLong(index::place)
+            .mapToLong(index::offset)
             .filter(erased::containsKey)
             .toArray();
     return new StoredLog(
@@ -245,7 +246,7 @@ public final class StoredLog implements CopyLog {
 
   /** Whether the log has known damage. Other entries can still be read. */
   public boolean isDamaged() {
-    return !damage.isNone();
+    return !damage.isEmpty();
   }
 
   public Damage damage() {
@@ -253,7 +254,7 @@ public final class StoredLog implements CopyLog {
   }
 
   @Override
-  public int damagedPlaces() {
+  public int damageCount() {
     return damage.size();
   }
 
@@ -281,13 +282,13 @@ public final class StoredLog implements CopyLog {
         : scan(MAX_READ_BYTES).all(times, first, last, maxEntries, maxBytes);
   }
 
-  /** Returns the first {@code most} whole entries of a key up to an index, by their indexes. */
-  public SortedMap<Long, byte[]> entriesOf(byte[] key, long upTo, int most) {
+  /** Returns the first {@code max} whole entries of a key up to an index, by their indexes. */
+  public SortedMap<Long, byte[]> entriesOf(byte[] key, long upTo, int max) {
     checkKeysAreKnown();
-    return scan(LogScan.ONE_ENTRY).entriesOf(key, (int) upTo, most);
+    return scan(LogScan.ONE_ENTRY).entriesOf(key, (int) upTo, max);
   }
 
-  /** Whether the keys are sorted. If not, sorting is under way. */
+  /** Whether the keys are sorted. If not, sorting is in flight. */
   public boolean hasSortedKeys(long upTo) {
     return keys.isReady(() -> scan(MAX_READ_BYTES), upTo);
   }
@@ -314,7 +315,7 @@ public final class StoredLog implements CopyLog {
     }
   }
 
-  /** Whether the entries survive the end of the process. */
+  /** Whether the entries survive a process exit. */
   public boolean isOnDisk() {
     return store.journalFile().isPresent();
   }
@@ -324,7 +325,7 @@ public final class StoredLog implements CopyLog {
     return candidates(key, upTo).anyMatch(frame -> frame.id().equals(id));
   }
 
-  /** Whether there is an entry with a key, also if keys do not lead to entries. */
+  /** Whether there is an entry with a key, even if keys are not indexed. */
   public boolean holds(byte[] key, long upTo) {
     return candidates(key, upTo)
         .anyMatch(frame -> !frame.has(Frame.SKIP) && Arrays.equals(frame.key(), key));
@@ -346,7 +347,7 @@ public final class StoredLog implements CopyLog {
     for (long next = from; next <= upTo; next++) {
       try {
         read(next, next, LogScan.ONE_ENTRY);
-        damage.mended(next);
+        damage.markRepaired(next);
       } catch (DamagedEntryException e) {
         LOG.debug("entry {}: {}", next, e.getMessage());
       }
@@ -355,12 +356,12 @@ public final class StoredLog implements CopyLog {
 
   /** Whether damage in this part of the file belongs to entries that are known to be damaged. */
   public boolean explains(FileCheck.Span span) {
-    return damage.explains(span, this::placeOf);
+    return damage.explains(span, this::offsetOf);
   }
 
-  /** Returns the place of an entry of a copy on disk; negative if the entry is lost. */
-  public long placeOf(long entryIndex) {
-    return index.place((int) entryIndex - 1);
+  /** Returns the file offset of an entry of a replica on disk; negative if the entry is lost. */
+  public long offsetOf(long entryIndex) {
+    return index.offset((int) entryIndex - 1);
   }
 
   /** Returns the entries up to the first damaged one: as many as fit, at least one. */
@@ -370,15 +371,17 @@ public final class StoredLog implements CopyLog {
 
   /**
    * Returns the identities of the user's entries from an index on; before {@code allFrom}, only of
-   * entries with an idempotency key. Looks at {@code most} entries, and omits damaged ones.
+   * entries with an idempotency key. Looks at {@code max} entries, and omits damaged ones.
    */
-  public Identities identities(long from, long allFrom, long upTo, int most) {
+  public Identities identities(long from, long allFrom, long upTo, int max) {
     index.check();
-    return scan(MAX_READ_BYTES).identities(from, allFrom, upTo, most, !damage.hasGapIn(from, upTo));
+    return scan(MAX_READ_BYTES).identities(from, allFrom, upTo, max, !damage.hasGapIn(from, upTo));
   }
 
-  /** Notes that the entries from an index on arrive now. Not to be called for replayed entries. */
-  public void arrived(long first) {
+  /**
+   * Records that the entries from an index on arrive now. Not to be called for replayed entries.
+   */
+  public void recordArrival(long first) {
     arrivals.arrived(first, System.nanoTime());
   }
 

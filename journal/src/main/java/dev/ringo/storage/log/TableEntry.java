@@ -21,7 +21,7 @@ public record TableEntry(
     long version, byte[] frames, boolean isTombstone, TableEntry older, int depth) {
 
   /** Length at which a chain is first searched for entries that no read can ask for any more. */
-  private static final int WORTH_TRIMMING = 8;
+  private static final int TRIM_THRESHOLD = 8;
 
   public static TableEntry of(long version, byte[] frames) {
     EntryScan scan = new EntryScan(frames, 0);
@@ -67,7 +67,7 @@ public record TableEntry(
       return this;
     }
     boolean isPowerOfTwo = Integer.bitCount(before.depth) == 1;
-    boolean trims = before.version <= settled || (before.depth >= WORTH_TRIMMING && isPowerOfTwo);
+    boolean trims = before.version <= settled || (before.depth >= TRIM_THRESHOLD && isPowerOfTwo);
     return onto(trims ? before.compacted(settled, Long.MIN_VALUE) : before);
   }
 

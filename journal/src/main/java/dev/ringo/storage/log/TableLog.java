@@ -16,22 +16,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * The log of one copy of a table's partition: its last batches, and the map with the newest entry
- * of each key. Overwritten entries before those batches are dropped. Immutable, so later entries do
- * not disturb its readers. Each log is made from the newest one, by one thread.
+ * The log of one replica of a table's partition: its last batches, and the map with the newest
+ * entry of each key. Overwritten entries before those batches are dropped. Immutable, so later
+ * entries do not affect its readers. Each log is derived from the newest one, by one thread.
  *
  * <pre>
  *   1 ............ compactedTo ............ last
  *   only the map       |  the batches too
  * </pre>
  */
-public final class TableLog implements CopyLog {
+public final class TableLog implements LocalLog {
 
-  /** Number of feed orders that are kept, for copies that are filled at the same time. */
-  private static final int MOST_ORDERS = 4;
+  /** Number of cached catch-up orders, for replicas that catch up concurrently. */
+  private static final int MAX_ORDERS = 4;
 
-  /** Number of copies of a partition that are compacted in turn, and not at the same time. */
-  private static final int TURNS = 4;
+  /** Number of slots over which the compactions of a partition's replicas are staggered. */
+  private static final int STAGGER_SLOTS = 4;
 
   private LiveMap map = LiveMap.EMPTY;
   private LogTail tail = LogTail.EMPTY;
@@ -45,16 +45,16 @@ public final class TableLog implements CopyLog {
   private long compactedBytes;
 
   /**
-   * The lists of copies up to the compaction point. A copy that is filled from this log has to
-   * learn which list is in force.
+   * The replica sets up to the compaction point. A replica that catches up from this log has to
+   * learn which set is current.
    */
-  private List<Batch> lists = List.of();
+  private List<Batch> replicaSets = List.of();
 
   /**
-   * The feed orders, by the indexes up to which they go. Each is sorted when the first copy asks
-   * for it, and dropped when the log is compacted.
+   * The catch-up orders, by last index. Each is sorted when the first replica asks for it, and
+   * dropped when the log is compacted.
    */
-  private Map<Long, FeedOrder> orders = new ConcurrentHashMap<>();
+  private Map<Long, CatchUpOrder> orders = new ConcurrentHashMap<>();
 
   public TableLog(int knownEntries) {
     ids = new EntryIds(knownEntries);
@@ -69,7 +69,7 @@ public final class TableLog implements CopyLog {
     settled = other.settled;
     horizon = other.horizon;
     compactedBytes = other.compactedBytes;
-    lists = other.lists;
+    replicaSets = other.replicaSets;
     orders = other.orders;
   }
 
@@ -92,7 +92,7 @@ public final class TableLog implements CopyLog {
     return horizon;
   }
 
-  /** Whether the map is the result of all entries. That of a copy that is being filled is not. */
+  /** Whether the map reflects all entries. False while the replica is catching up. */
   public boolean isComplete() {
     return last >= settled;
   }
@@ -111,9 +111,9 @@ public final class TableLog implements CopyLog {
     return map.bytes() + tail.bytes();
   }
 
-  /** Returns 0: damage in its file keeps a table's copy from starting at all. */
+  /** Returns 0: damage in its file keeps a table's replica from starting at all. */
   @Override
-  public int damagedPlaces() {
+  public int damageCount() {
     return 0;
   }
 
@@ -154,23 +154,23 @@ public final class TableLog implements CopyLog {
     if (keep >= last) {
       return this;
     }
-    TableLog cut = new TableLog(this);
-    cut.map = mapUpTo(keep);
-    cut.tail = tail.upTo(keep);
-    cut.ids = ids.upTo(keep);
-    cut.last = keep;
-    return cut;
+    TableLog truncated = new TableLog(this);
+    truncated.map = mapUpTo(keep);
+    truncated.tail = tail.upTo(keep);
+    truncated.ids = ids.upTo(keep);
+    truncated.last = keep;
+    return truncated;
   }
 
   private LiveMap mapUpTo(long keep) {
-    LiveMap cut = map;
+    LiveMap truncated = map;
     for (Batch batch : tail.above(keep)) {
       for (TableEntry entry :
           TableEntry.of(batch.between(Math.max(batch.first(), keep + 1), batch.last()))) {
-        cut = cut.without(new TableKey(entry.frame().key()), keep);
+        truncated = truncated.without(new TableKey(entry.frame().key()), keep);
       }
     }
-    return cut;
+    return truncated;
   }
 
   /** Returns the map at an index, or at a later one that is committed. */
@@ -183,17 +183,17 @@ public final class TableLog implements CopyLog {
   }
 
   /**
-   * Whether the log should be compacted now. A copy with a higher {@code turn} waits for longer.
+   * Whether the log should be compacted now. A replica with a higher {@code slot} waits for longer.
    *
-   * @param most size in bytes of the batches that are kept in any case, however small the map is
+   * @param max size in bytes of the batches that are kept in any case, however small the map is
    */
-  public boolean isWorthCompacting(long most, long committed, int turn) {
-    return tail.bytes() > threshold(most, turn) && tail.endOfBatchBefore(committed) > compactedTo;
+  public boolean shouldCompact(long max, long committed, int slot) {
+    return tail.bytes() > threshold(max, slot) && tail.endOfBatchBefore(committed) > compactedTo;
   }
 
   /** Whether a compaction is worth it because short entries have replaced long ones. */
-  public boolean hasShrunk(long most, long committed, int turn) {
-    long worthBelow = compactedBytes - threshold(most, turn);
+  public boolean hasShrunk(long max, long committed, int slot) {
+    long worthBelow = compactedBytes - threshold(max, slot);
     if (map.bytes() >= worthBelow) {
       return false;
     }
@@ -201,8 +201,8 @@ public final class TableLog implements CopyLog {
     return upTo > compactedTo && mapUpTo(upTo).bytes() < worthBelow;
   }
 
-  private long threshold(long most, int turn) {
-    return Math.max(most, map.weight() / 2) / TURNS * (TURNS + turn % TURNS);
+  private long threshold(long max, int slot) {
+    return Math.max(max, map.weight() / 2) / STAGGER_SLOTS * (STAGGER_SLOTS + slot % STAGGER_SLOTS);
   }
 
   /**
@@ -217,27 +217,27 @@ public final class TableLog implements CopyLog {
     next.horizon = Math.max(horizon, left.newestDropped());
     next.compactedTo = upTo;
     next.settled = Math.max(settled, upTo);
-    next.lists = neededAbove(listsUpTo(upTo), heldByAll);
+    next.replicaSets = neededAbove(replicaSetsUpTo(upTo), heldByAll);
     next.tail = LogTail.of(tail.above(upTo));
     next.compactedBytes = next.mapUpTo(upTo).bytes();
     next.orders = new ConcurrentHashMap<>();
     return next;
   }
 
-  /** Returns the lists of copies up to an index, which is not before the compaction point. */
-  private List<Batch> listsUpTo(long index) {
-    List<Batch> all = new ArrayList<>(lists);
-    tail.before(index).stream().filter(batch -> batch.kind().listsCopies()).forEach(all::add);
+  /** Returns the replica sets up to an index, which is not before the compaction point. */
+  private List<Batch> replicaSetsUpTo(long index) {
+    List<Batch> all = new ArrayList<>(replicaSets);
+    tail.before(index).stream().filter(batch -> batch.kind().hasReplicaSet()).forEach(all::add);
     return all;
   }
 
-  /** Returns the lists of copies above an index, and the newest one that is not above it. */
-  private static List<Batch> neededAbove(List<Batch> lists, long index) {
+  /** Returns the replica sets above an index, and the newest one that is not above it. */
+  private static List<Batch> neededAbove(List<Batch> replicaSets, long index) {
     int first = 0;
-    while (first + 1 < lists.size() && lists.get(first + 1).first() <= index) {
+    while (first + 1 < replicaSets.size() && replicaSets.get(first + 1).first() <= index) {
       first++;
     }
-    return List.copyOf(lists.subList(first, lists.size()));
+    return List.copyOf(replicaSets.subList(first, replicaSets.size()));
   }
 
   /** Returns a key's entry as of an index; a tombstone if its deletion is still known. */
@@ -266,7 +266,7 @@ public final class TableLog implements CopyLog {
           boolean isFull = first.size() > maxEntries;
           if (!entry.isTombstone()
               && wanted.hasKey(key)
-              && Arrays.compareUnsigned(key, wanted.least()) >= 0
+              && Arrays.compareUnsigned(key, wanted.lowerBound()) >= 0
               && (!isFull || Arrays.compareUnsigned(key, first.last()) < 0)) {
             first.add(key);
             if (isFull) {
@@ -286,10 +286,10 @@ public final class TableLog implements CopyLog {
     if (from > compacted) {
       return tail.read(from, upTo, maxBytes);
     }
-    if (orders.size() >= MOST_ORDERS && !orders.containsKey(compacted)) {
+    if (orders.size() >= MAX_ORDERS && !orders.containsKey(compacted)) {
       orders.clear();
     }
-    FeedOrder sorted = orders.computeIfAbsent(compacted, this::inOrder);
+    CatchUpOrder sorted = orders.computeIfAbsent(compacted, this::inOrder);
     List<Batch> batches = new ArrayList<>();
     long end = Math.min(upTo, compacted);
     int left = maxBytes;
@@ -302,20 +302,20 @@ public final class TableLog implements CopyLog {
     return batches;
   }
 
-  private FeedOrder inOrder(long upTo) {
+  private CatchUpOrder inOrder(long upTo) {
     List<TableEntry> entries = map.entriesAt(upTo);
     entries.sort(Comparator.comparingLong(TableEntry::version));
-    return new FeedOrder(
+    return new CatchUpOrder(
         entries.toArray(new TableEntry[0]),
-        listsUpTo(upTo),
+        replicaSetsUpTo(upTo),
         Math.max(settled, upTo),
         ids.secondBefore(upTo + 1));
   }
 
-  /** Returns the known identities of entries from an index on, {@code most} at most. */
-  public StoredLog.Identities identities(long from, long upTo, int most) {
-    List<StoredLog.Identity> list = ids.between(from, upTo, most);
-    long through = list.size() < most ? upTo : list.get(list.size() - 1).index();
+  /** Returns the known identities of entries from an index on, {@code max} at most. */
+  public StoredLog.Identities identities(long from, long upTo, int max) {
+    List<StoredLog.Identity> list = ids.between(from, upTo, max);
+    long through = list.size() < max ? upTo : list.get(list.size() - 1).index();
     return new StoredLog.Identities(list, through, true);
   }
 
@@ -326,7 +326,13 @@ public final class TableLog implements CopyLog {
 
   public Content content() {
     return new Content(
-        compactedTo, settled, horizon, lists, map.entriesAt(compactedTo), tail.batches(), ids);
+        compactedTo,
+        settled,
+        horizon,
+        replicaSets,
+        map.entriesAt(compactedTo),
+        tail.batches(),
+        ids);
   }
 
   /** The parts of a log, for a snapshot. */
@@ -334,7 +340,7 @@ public final class TableLog implements CopyLog {
       long compactedTo,
       long settled,
       long horizon,
-      List<Batch> lists,
+      List<Batch> replicaSets,
       List<TableEntry> entries,
       List<Batch> tail,
       EntryIds ids) {
@@ -353,7 +359,7 @@ public final class TableLog implements CopyLog {
       log.tail = LogTail.of(tail);
       log.settled = settled;
       log.horizon = horizon;
-      log.lists = lists;
+      log.replicaSets = replicaSets;
       log.ids = ids;
       return log;
     }

@@ -1,6 +1,6 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.format.codec.Form;
+import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.format.codec.WireReader;
 import dev.ringo.format.codec.WireWriter;
 import dev.ringo.replication.Batch;
@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * The snapshot of a table's copy in parts: a head, then lists of entries, batches and ids. Each
- * list has about {@link #BYTES}, or one item. See {@code docs/disk-format.md}.
+ * The snapshot of a table's replica in parts: a header, then lists of entries, batches and ids.
+ * Each list has about {@link #BYTES}, or one item. See {@code docs/disk-format.md}.
  */
 final class TableParts implements Iterator<byte[]> {
 
@@ -26,43 +26,43 @@ final class TableParts implements Iterator<byte[]> {
   /** Upper limit for the encoded size of an entry or a batch besides its bytes. */
   private static final int OVERHEAD = 64;
 
-  private record Head(
+  private record Header(
       ReplicaLog.Snapshot log,
       long compactedTo,
       long settled,
       long horizon,
-      List<Batch> lists,
-      int mostIds,
+      List<Batch> replicaSets,
+      int maxIds,
       long forgottenIndex,
       long forgottenSecond) {
 
-    static Head of(TableSnapshot snapshot) {
+    static Header of(TableSnapshot snapshot) {
       TableLog.Content content = snapshot.entries();
-      return new Head(
+      return new Header(
           snapshot.log(),
           content.compactedTo(),
           content.settled(),
           content.horizon(),
-          content.lists(),
-          content.ids().most(),
+          content.replicaSets(),
+          content.ids().max(),
           content.ids().forgottenIndex(),
           content.ids().forgottenSecond());
     }
   }
 
-  private record Kept(long version, byte[] frames) {}
+  private record LiveEntry(long version, byte[] frames) {}
 
   private final TableSnapshot snapshot;
-  private final Iterator<Kept> entries;
+  private final Iterator<LiveEntry> entries;
   private final Iterator<Batch> batches;
   private final Iterator<Identity> ids;
-  private boolean isBegun;
+  private boolean isHeaderWritten;
 
   TableParts(TableSnapshot snapshot) {
     this.snapshot = snapshot;
     entries =
         snapshot.entries().entries().stream()
-            .map(entry -> new Kept(entry.version(), entry.frames()))
+            .map(entry -> new LiveEntry(entry.version(), entry.frames()))
             .iterator();
     batches = snapshot.entries().tail().iterator();
     ids = snapshot.entries().ids().all().iterator();
@@ -70,26 +70,27 @@ final class TableParts implements Iterator<byte[]> {
 
   @Override
   public boolean hasNext() {
-    return !isBegun || entries.hasNext() || batches.hasNext() || ids.hasNext();
+    return !isHeaderWritten || entries.hasNext() || batches.hasNext() || ids.hasNext();
   }
 
   @Override
   public byte[] next() {
-    if (!isBegun) {
-      isBegun = true;
-      return Form.of(Head.class).written(Head.of(snapshot));
+    if (!isHeaderWritten) {
+      isHeaderWritten = true;
+      return BinaryCodec.of(Header.class).encode(Header.of(snapshot));
     }
     if (entries.hasNext()) {
-      return part(ENTRIES, entries, entry -> entry.frames().length, Form.of(Kept.class));
+      return part(
+          ENTRIES, entries, entry -> entry.frames().length, BinaryCodec.of(LiveEntry.class));
     }
     if (batches.hasNext()) {
-      return part(BATCHES, batches, batch -> batch.bytes().length, Form.of(Batch.class));
+      return part(BATCHES, batches, batch -> batch.bytes().length, BinaryCodec.of(Batch.class));
     }
-    return part(IDS, ids, id -> BYTES_OF_ID, Form.of(Identity.class));
+    return part(IDS, ids, id -> BYTES_OF_ID, BinaryCodec.of(Identity.class));
   }
 
   private static <T> byte[] part(
-      int kind, Iterator<T> items, ToIntFunction<T> length, Form<T> form) {
+      int kind, Iterator<T> items, ToIntFunction<T> length, BinaryCodec<T> codec) {
     List<T> some = new ArrayList<>();
     int bytes = OVERHEAD;
     while (items.hasNext() && bytes < BYTES) {
@@ -100,13 +101,13 @@ final class TableParts implements Iterator<byte[]> {
     return WireWriter.encoded(
         out -> {
           out.int8(kind);
-          form.writeAll(out, some);
+          codec.writeAll(out, some);
         },
         bytes);
   }
 
   static TableSnapshot join(Iterator<byte[]> parts) {
-    Head head = Form.of(Head.class).read(parts.next());
+    Header header = BinaryCodec.of(Header.class).read(parts.next());
     List<TableEntry> entries = new ArrayList<>();
     List<Batch> tail = new ArrayList<>();
     List<Identity> ids = new ArrayList<>();
@@ -115,23 +116,23 @@ final class TableParts implements Iterator<byte[]> {
       int kind = in.int8();
       switch (kind) {
         case ENTRIES ->
-            Form.of(Kept.class)
+            BinaryCodec.of(LiveEntry.class)
                 .readAll(in)
                 .forEach(kept -> entries.add(TableEntry.of(kept.version(), kept.frames())));
-        case BATCHES -> tail.addAll(Form.of(Batch.class).readAll(in));
-        case IDS -> ids.addAll(Form.of(Identity.class).readAll(in));
+        case BATCHES -> tail.addAll(BinaryCodec.of(Batch.class).readAll(in));
+        case IDS -> ids.addAll(BinaryCodec.of(Identity.class).readAll(in));
         default -> throw new IllegalArgumentException("unknown part of a table snapshot: " + kind);
       }
     }
     return new TableSnapshot(
-        head.log(),
+        header.log(),
         new TableLog.Content(
-            head.compactedTo(),
-            head.settled(),
-            head.horizon(),
-            head.lists(),
+            header.compactedTo(),
+            header.settled(),
+            header.horizon(),
+            header.replicaSets(),
             entries,
             tail,
-            EntryIds.of(head.mostIds(), head.forgottenIndex(), head.forgottenSecond(), ids)));
+            EntryIds.of(header.maxIds(), header.forgottenIndex(), header.forgottenSecond(), ids)));
   }
 }

@@ -19,7 +19,9 @@ final class MappedFileTest {
 
   @TempDir private Path directory;
 
-  /** Its pages would end the process, again after each start, as nobody would make it anew. */
+  /**
+   * Accessing its pages would crash the process after every start, since nothing would rebuild it.
+   */
   @Test
   void aFileThatCannotBeReadIsDamaged() throws IOException {
     Files.createFile(directory.resolve("file"));
@@ -35,7 +37,7 @@ final class MappedFileTest {
 
   /** With 65,530 mappings, Linux would give the JVM no more memory. */
   @Test
-  void releasedMappingsEndAlthoughTheHeapHasRoom() throws IOException {
+  void releasedMappingsEndAlthoughTheHeapHasCapacity() throws IOException {
     Path path = Files.write(directory.resolve("file"), new byte[1]);
     List<MappedFile> files =
         Stream.generate(() -> new MappedFile(path, 0, 1, crc -> true, () -> {}))

@@ -52,7 +52,7 @@ final class OpenIndexTest {
               .isEqualTo(slots.stream().filter(slot -> slot >= from && slot <= upTo).toList());
         });
     for (int slot = 0; slot < ENTRIES; slot++) {
-      assertThat(index.place(slot)).isEqualTo(slot * 100L);
+      assertThat(index.offset(slot)).isEqualTo(slot * 100L);
     }
   }
 

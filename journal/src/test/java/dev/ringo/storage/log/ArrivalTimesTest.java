@@ -37,7 +37,7 @@ final class ArrivalTimesTest {
   }
 
   @Test
-  void idsTellOfWhatArrivedBeforeTheProcessBegan() {
+  void idsDateEntriesFromBeforeTheProcessStarted() {
     assertThat(arrivals.firstSince(0, BY_IDS)).isEqualTo(BY_IDS);
     arrivals.arrived(100, 10);
     assertThat(arrivals.firstSince(0, BY_IDS)).isEqualTo(BY_IDS);
@@ -46,7 +46,7 @@ final class ArrivalTimesTest {
   }
 
   @Test
-  void anIndexThatWasCutOffAndIsGivenAgainIsNew() {
+  void anIndexThatWasTruncatedAndIsGivenAgainIsNew() {
     arrivals.arrived(1, 0);
     arrivals.arrived(100, SPACING);
     arrivals.arrived(50, 2 * SPACING);

@@ -2,8 +2,8 @@ package dev.ringo.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.storage.log.HashTree.Node;
 import dev.ringo.proof.MerkleTree;
+import dev.ringo.storage.log.HashTree.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -46,28 +46,28 @@ final class HashTreeTest {
     List<Node> asked = new ArrayList<>();
     List<Integer> differing =
         HashTree.of(own)
-            .differing(
+            .differingLeaves(
                 node -> {
                   asked.add(node);
-                  return there.below(node);
+                  return there.childrenOf(node);
                 });
     assertThat(differing).containsExactlyElementsOf(changed);
     assertThat(asked).hasSizeLessThanOrEqualTo(1 + changed.size() * 3);
   }
 
   @Test
-  void anAnswerThatIsTooShortDiffers() {
+  void aReplyThatIsTooShortDiffers() {
     HashTree tree = HashTree.of(leaves(new Random(1), 20));
-    assertThat(tree.differing(node -> List.of())).hasSize(20);
+    assertThat(tree.differingLeaves(node -> List.of())).hasSize(20);
   }
 
   @Test
-  void whatIsNoNodeHasNothingBelow() {
+  void anInvalidNodeHasNoChildren() {
     HashTree tree = HashTree.of(leaves(new Random(1), 20));
-    assertThat(tree.below(new Node(2, 0))).hasSize(2);
-    assertThat(tree.below(new Node(1, 1))).hasSize(4);
+    assertThat(tree.childrenOf(new Node(2, 0))).hasSize(2);
+    assertThat(tree.childrenOf(new Node(1, 1))).hasSize(4);
     for (Node none : List.of(new Node(0, 0), new Node(9, 0), new Node(1, 2), new Node(1, -1))) {
-      assertThat(tree.below(none)).isEmpty();
+      assertThat(tree.childrenOf(none)).isEmpty();
     }
     assertThat(HashTree.of(List.of()).root()).isEmpty();
   }

@@ -1,7 +1,5 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.storage.index.IndexFile;
-import dev.ringo.storage.index.IndexWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,15 +12,17 @@ import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.storage.index.IndexFile;
+import dev.ringo.storage.index.IndexWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -40,7 +40,7 @@ final class IndexFileTest {
   private static final int ENTRIES = 20;
   private static final int HEAD = 40;
   private static final Epoch EPOCH = new Epoch(1, 1);
-  private static final ReplicaId COPY = new ReplicaId(new NodeId(new RingPosition(1, 0)), 1, 1);
+  private static final ReplicaId REPLICA = new ReplicaId(new NodeId(new RingPosition(1, 0)), 1, 1);
   private static final ChunkInfo CHUNK = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
 
   @TempDir Path directory;
@@ -80,7 +80,8 @@ final class IndexFileTest {
   /** Creates an entry. All have one length, so that a wrong position leads to another entry. */
   private static byte[] entry(int i) {
     byte[] key = {'k', (byte) (i % 5)};
-    byte[] noted = i % 8 == 0 ? IdempotencyKey.of(new byte[] {(byte) i}).note() : new byte[0];
+    byte[] noted =
+        i % 8 == 0 ? IdempotencyKey.of(new byte[] {(byte) i}).metadataFrame() : new byte[0];
     byte[] frame =
         Frame.encode(
             EntryId.at(1_000 + i), 0, key, new byte[128 - Frame.OVERHEAD - 2 - noted.length]);
@@ -105,14 +106,14 @@ final class IndexFileTest {
     IndexWriter.write(file, 7, open.indexInMemory().orElseThrow(), ENTRIES);
     ReplicaLog.Snapshot snapshot =
         new ReplicaLog.Snapshot(
-            COPY,
+            REPLICA,
             CHUNK,
             EPOCH,
             EpochRuns.EMPTY.plus(EPOCH, ENTRIES),
             ENTRIES,
             new ChunkEnd(ENTRIES, ENTRIES),
             true,
-            List.of(CopiesAt.first(EPOCH, new Copies(List.of(COPY)))));
+            List.of(ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)))));
     IndexFile index = IndexFile.open(file, 7, reports::incrementAndGet).orElseThrow();
     log = new StoredLog(image, true, bytes -> {}).sealed(index, open.snapshot(snapshot));
     checkAll();
@@ -179,7 +180,7 @@ final class IndexFileTest {
 
   /** A changed position may point to another entry of the same length. */
   @Test
-  void noEntryIsGivenOutForAnotherOne() throws IOException {
+  void theWrongEntryIsNeverReturned() throws IOException {
     withEachByteChanged(
         () -> {
           for (int i = 0; i < ENTRIES; i++) {
@@ -197,7 +198,7 @@ final class IndexFileTest {
   }
 
   @Test
-  void anEntryThatAHashLeadsToWronglyIsNoOtherKeysEntry() throws IOException {
+  void aCorruptHashIsNotMistakenForACollision() throws IOException {
     AtomicInteger missed = new AtomicInteger();
     withEachByteChanged(
         () -> {

@@ -1,6 +1,5 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.storage.index.OpenIndex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,9 +8,10 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.OpenFiles;
-import dev.ringo.storage.log.StoredLog.Found;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
+import dev.ringo.storage.index.OpenIndex;
+import dev.ringo.storage.log.StoredLog.Found;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ final class KeyOrderTest {
   private static final byte[] NOTHING = {};
   private static final int RUN = 3;
 
-  /** The data file of a copy, as a journal writes it, and its index. */
+  /** The data file of a replica, as a journal writes it, and its index. */
   private static final class Log {
     private final Path directory = Files.createTempDirectory("keys");
     private final Path data = directory.resolve("data");
@@ -81,7 +81,7 @@ final class KeyOrderTest {
       sort();
     }
 
-    /** Restarts the copy. An open log's keys are sorted again; a sealed one's are in a file. */
+    /** Restarts the replica. An open log's keys are sorted again; a sealed one's are in a file. */
     void restart() {
       order.close();
       order = KeyOrder.create(RUN, bytes -> {});
@@ -90,13 +90,13 @@ final class KeyOrderTest {
       }
     }
 
-    Found find(byte[] prefix, byte[] after, int most) {
+    Found find(byte[] prefix, byte[] after, int max) {
       Awaitility.await()
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(1))
           .until(() -> order.isReady(this::scan, index.size()));
       Selection wanted = Selection.keys(prefix, after);
-      return order.find(scan(), wanted, index.size(), most, Integer.MAX_VALUE);
+      return order.find(scan(), wanted, index.size(), max, Integer.MAX_VALUE);
     }
 
     /** Returns all keys with a prefix, read page by page. */
@@ -164,7 +164,7 @@ final class KeyOrderTest {
   }
 
   @Test
-  void manyKeysAreInTheFileOfASealedLogAndADamagedOneIsMadeAnew() throws IOException {
+  void manyKeysAreInTheFileOfASealedLogAndADamagedOneIsRebuilt() throws IOException {
     Log log = new Log();
     for (int i = 0; i < 3_000; i++) {
       log.put(
@@ -194,7 +194,7 @@ final class KeyOrderTest {
   }
 
   @Test
-  void aLogThatIsCutForgetsTheKeysBehindTheCut() {
+  void truncationDropsTheKeysOfRemovedEntries() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int i = 1; i <= 3; i++) {
       byte[] entry = Frame.encode(new EntryId(1L << 32), 0, new byte[] {(byte) i}, NOTHING);

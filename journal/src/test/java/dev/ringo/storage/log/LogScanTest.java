@@ -24,7 +24,7 @@ final class LogScanTest {
 
   private static final Epoch EPOCH = new Epoch(1, 1);
   private static final int ANY_NUMBER = 1_000;
-  private static final int ROOM = 1_000_000;
+  private static final int MAX_BYTES = 1_000_000;
 
   private static byte[] entry(String key, String value) {
     return Frame.encode(new EntryId(7L << 32), 0, bytes(key), bytes(value));
@@ -44,7 +44,7 @@ final class LogScanTest {
   }
 
   private static StoredLog.Found all(StoredLog log, long from, long upTo) {
-    return log.find(Selection.ALL, from, upTo, ANY_NUMBER, ROOM);
+    return log.find(Selection.ALL, from, upTo, ANY_NUMBER, MAX_BYTES);
   }
 
   private static String text(byte[] item) {
@@ -71,7 +71,7 @@ final class LogScanTest {
 
   @Test
   void anEntryIsGivenAsItWasPutWithoutItsIdempotencyKey() {
-    byte[] note = IdempotencyKey.of(bytes("once")).note();
+    byte[] note = IdempotencyKey.of(bytes("once")).metadataFrame();
     byte[] entry = entry("a", "1");
     byte[] both = new byte[note.length + entry.length];
     System.arraycopy(note, 0, both, 0, note.length);
@@ -80,9 +80,9 @@ final class LogScanTest {
   }
 
   @Test
-  void anAnswerThatIsFullSaysWhereToGoOn() {
+  void aReplyThatIsFullSaysWhereToContinue() {
     StoredLog log = logOf(true, entry("a", "1"), entry("b", "2"), entry("c", "3"));
-    StoredLog.Found two = log.find(Selection.ALL, 1, 3, 2, ROOM);
+    StoredLog.Found two = log.find(Selection.ALL, 1, 3, 2, MAX_BYTES);
     assertThat(two.frames()).hasSize(2);
     assertThat(two.next()).isEqualTo(3);
     StoredLog.Found one = log.find(Selection.ALL, 1, 3, ANY_NUMBER, entry("a", "1").length);
@@ -93,19 +93,19 @@ final class LogScanTest {
     assertThat(none.next()).isEqualTo(2);
   }
 
-  /** An answer skips only a limited number of entries from other times. */
+  /** A reply skips only a limited number of entries from other times. */
   @Test
-  void anAnswerCoversABoundedNumberOfIndexes() {
-    byte[][] entries = new byte[LogScan.MOST_INDEXES + 20][];
+  void aReplyCoversABoundedNumberOfIndexes() {
+    byte[][] entries = new byte[LogScan.MAX_INDEXES + 20][];
     Arrays.fill(entries, entry("a", ""));
     entries[0] = at(20, "first");
     entries[entries.length - 1] = at(20, "last");
     StoredLog log = logOf(true, entries);
     Selection wanted = Selection.all(new TimeSpan(20, 21));
-    StoredLog.Found some = log.find(wanted, 1, entries.length, ANY_NUMBER, ROOM);
-    assertThat(some.frames()).hasSize(LogScan.MOST_INDEXES);
-    assertThat(some.next()).isEqualTo(LogScan.MOST_INDEXES + 1L);
-    StoredLog.Found rest = log.find(wanted, some.next(), entries.length, ANY_NUMBER, ROOM);
+    StoredLog.Found some = log.find(wanted, 1, entries.length, ANY_NUMBER, MAX_BYTES);
+    assertThat(some.frames()).hasSize(LogScan.MAX_INDEXES);
+    assertThat(some.next()).isEqualTo(LogScan.MAX_INDEXES + 1L);
+    StoredLog.Found rest = log.find(wanted, some.next(), entries.length, ANY_NUMBER, MAX_BYTES);
     assertThat(rest.frames()).hasSize(20);
     assertThat(text(rest.frames().get(19))).isEqualTo("last=");
   }
@@ -139,7 +139,7 @@ final class LogScanTest {
   private static List<String> found(StoredLog log, Selection wanted, int entries) {
     List<String> found = new ArrayList<>();
     for (long from = 1; from > 0; ) {
-      StoredLog.Found some = log.find(wanted, from, entries, 7, ROOM);
+      StoredLog.Found some = log.find(wanted, from, entries, 7, MAX_BYTES);
       some.frames().stream().filter(item -> item.length > 0).forEach(item -> found.add(text(item)));
       from = some.next();
     }
@@ -147,7 +147,7 @@ final class LogScanTest {
   }
 
   @Test
-  void anAnswerEndsBeforeADamagedEntryAndFailsAtIt() {
+  void aReplyEndsBeforeADamagedEntryAndFailsAtIt() {
     byte[] damaged = entry("b", "value");
     damaged[damaged.length - 6] ^= 1;
     StoredLog log = logOf(true, entry("a", "1"), damaged, entry("c", "3"));

@@ -53,7 +53,7 @@ final class StoredLogTest {
 
   /** Compares the log with a plain list. Few keys make long chains, and batches have all sizes. */
   @Property(tries = 300)
-  void aKeyHasItsEntriesInLogOrderUpToAnyIndexAndAfterAnyCut(
+  void aKeyHasItsEntriesInLogOrderUpToAnyIndexAndAfterTruncation(
       @ForAll @Size(max = 60) List<@IntRange(max = 4) Integer> keys,
       @ForAll @IntRange(min = 1, max = 7) int batchSize,
       @ForAll @IntRange(max = 60) int cut) {
@@ -82,7 +82,7 @@ final class StoredLogTest {
   }
 
   @Test
-  void whatIsCutCanBeWrittenAnew() {
+  void whatIsTruncatedCanBeRewritten() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(batch(1, entry(1, "a", "old 1"), entry(1, "a", "old 2")), 0);
     StoredLog shorter = log.upTo(1);
@@ -92,7 +92,7 @@ final class StoredLogTest {
   }
 
   @Test
-  void anAnswerThatIsFullSaysWhereToGoOn() {
+  void aReplyThatIsFullSaysWhereToContinue() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(batch(1, entry(1, "a", "1"), entry(1, "b", "2"), entry(1, "a", "3")), 0);
     StoredLog.Found first =
@@ -123,10 +123,10 @@ final class StoredLogTest {
   void identitiesHaveTheIdempotencyKeysAndTheNewestSecondBeforeThem() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     IdempotencyKey key = IdempotencyKey.of(bytes("order-1"));
-    ByteArrayOutputStream noted = new ByteArrayOutputStream();
-    noted.writeBytes(key.note());
-    noted.writeBytes(entry(7, "a", "1"));
-    log.add(batch(1, noted.toByteArray(), entry(5, "b", "2")), 0);
+    ByteArrayOutputStream withIdempotencyKey = new ByteArrayOutputStream();
+    withIdempotencyKey.writeBytes(key.metadataFrame());
+    withIdempotencyKey.writeBytes(entry(7, "a", "1"));
+    log.add(batch(1, withIdempotencyKey.toByteArray(), entry(5, "b", "2")), 0);
     log.add(batch(3, entry(6, "c", "3")), 0);
     assertThat(log.identities(1, 1, 1, 9).list().get(0).key()).contains(key);
     assertThat(log.identities(2, 1, 3, 9).list())
@@ -141,12 +141,12 @@ final class StoredLogTest {
   void ofOldEntriesOnlyThoseWithAnIdempotencyKeyAreIdentifiedAndPagesFollowEachOther() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int i = 1; i <= 100; i++) {
-      ByteArrayOutputStream noted = new ByteArrayOutputStream();
+      ByteArrayOutputStream withIdempotencyKey = new ByteArrayOutputStream();
       if (i % 10 == 0) {
-        noted.writeBytes(IdempotencyKey.of(bytes("key " + i)).note());
+        withIdempotencyKey.writeBytes(IdempotencyKey.of(bytes("key " + i)).metadataFrame());
       }
-      noted.writeBytes(entry(i, "k", "v"));
-      log.add(batch(i, noted.toByteArray()), 0);
+      withIdempotencyKey.writeBytes(entry(i, "k", "v"));
+      log.add(batch(i, withIdempotencyKey.toByteArray()), 0);
     }
     List<Long> found = new ArrayList<>();
     long from = log.firstSince(35);
@@ -201,7 +201,7 @@ final class StoredLogTest {
 
   /** The hash still leads to the entry, although its key now differs from all that were put. */
   @Test
-  void anEntryWithADamagedKeyIsNotPassedOver() {
+  void anEntryWithADamagedKeyIsNotSkipped() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] damaged = entry(1, "abc", "value");
     damaged[Frame.OVERHEAD - 4] ^= 1;
@@ -209,7 +209,7 @@ final class StoredLogTest {
     assertThatThrownBy(() -> find(log, "abc", 1, 1)).isInstanceOf(DamagedEntryException.class);
   }
 
-  /** Otherwise, one damaged entry would hide all entries that an answer would have with it. */
+  /** Otherwise, one damaged entry would hide all entries that a reply would have with it. */
   @Test
   void theEntriesBeforeADamagedOneAreRead() {
     for (int at : new int[] {8, Frame.OVERHEAD + 1}) {
@@ -228,7 +228,7 @@ final class StoredLogTest {
 
   /** The time of a lost entry is not known, so it may be one of those that are wanted. */
   @Test
-  void aReadByTimeDoesNotPassOverALostEntry() {
+  void aReadByTimeDoesNotSkipALostEntry() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] last = entry(30, "c", "3");
     last[8] ^= 1;
@@ -243,25 +243,28 @@ final class StoredLogTest {
         .isInstanceOf(DamagedEntryException.class);
   }
 
-  private static byte[] noted(String key, byte[] entry) {
-    ByteArrayOutputStream noted = new ByteArrayOutputStream();
-    noted.writeBytes(IdempotencyKey.of(bytes(key)).note());
-    noted.writeBytes(entry);
-    return noted.toByteArray();
+  private static byte[] withIdempotencyKey(String key, byte[] entry) {
+    ByteArrayOutputStream withIdempotencyKey = new ByteArrayOutputStream();
+    withIdempotencyKey.writeBytes(IdempotencyKey.of(bytes(key)).metadataFrame());
+    withIdempotencyKey.writeBytes(entry);
+    return withIdempotencyKey.toByteArray();
   }
 
-  /** Creates a log whose second entry has a damaged head, its own or that of its note. */
+  /**
+   * Creates a log whose second entry has a damaged header, in its data frame or its metadata frame.
+   */
   private static StoredLog withGap(boolean isNote) {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
-    byte[] second = noted("order-2", entry(2, "b", "2"));
+    byte[] second = withIdempotencyKey("order-2", entry(2, "b", "2"));
     second[(isNote ? 0 : second.length - entry(2, "b", "2").length) + 8] ^= 1;
-    log.add(batch(1, noted("order-1", entry(1, "a", "1")), second, entry(3, "c", "3")), 0);
+    log.add(
+        batch(1, withIdempotencyKey("order-1", entry(1, "a", "1")), second, entry(3, "c", "3")), 0);
     log.add(batch(4, entry(4, "d", "4")), 0);
     return log;
   }
 
   @Test
-  void idempotencyKeysThatCannotBeReadAreNotTakenForThoseThatAreNotThere() {
+  void unreadableIdempotencyKeysAreNotTreatedAsAbsent() {
     for (boolean isNote : new boolean[] {true, false}) {
       StoredLog log = withGap(isNote);
       assertThat(log.identities(1, 5, 4, 9).isComplete()).isFalse();
@@ -273,7 +276,7 @@ final class StoredLogTest {
   }
 
   @Test
-  void whetherAnEntryIsThereIsNotSaidWhileSomeAreLost() {
+  void aLookupFailsWhileEntriesAreLost() {
     StoredLog log = withGap(false);
     EntryId second = new EntryId(2L << 32);
     assertThatThrownBy(() -> log.holds(bytes("b"), second, 4))
@@ -285,7 +288,7 @@ final class StoredLogTest {
   }
 
   @Test
-  void whoAsksForWhatIsLeftGetsItAndIsToldThatItIsNotAll() {
+  void aPartialResultIsMarkedIncomplete() {
     for (boolean isNote : new boolean[] {true, false}) {
       StoredLog log = withGap(isNote);
       for (long allFrom : new long[] {1, 4}) {
@@ -302,11 +305,11 @@ final class StoredLogTest {
   }
 
   @Test
-  void aNoteWithAWrongKeyIsKnownToBeDamaged() {
+  void aCorruptIdempotencyKeyIsMarkedDamaged() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
-    byte[] noted = noted("order-1", entry(1, "a", "1"));
-    noted[Frame.OVERHEAD] ^= 1;
-    log.add(batch(1, noted, entry(1, "b", "2")), 0);
+    byte[] withIdempotencyKey = withIdempotencyKey("order-1", entry(1, "a", "1"));
+    withIdempotencyKey[Frame.OVERHEAD] ^= 1;
+    log.add(batch(1, withIdempotencyKey, entry(1, "b", "2")), 0);
     StoredLog.Identities left = log.identities(1, 1, 2, 9);
     assertThat(log.damage().entries()).containsExactly(1L);
     assertThat(left.list()).extracting(StoredLog.Identity::index).containsExactly(2L);
@@ -315,7 +318,7 @@ final class StoredLogTest {
 
   /** The value ends with a frame without its last four bytes, which the value's own frame has. */
   @Test
-  void aFrameInTheValueOfADamagedEntryIsNotTakenForTheEntry() {
+  void aFrameInTheValueOfADamagedEntryIsNotMistakenForTheEntry() {
     byte[] embedded = entry(9, "other", "not an entry");
     for (int before : new int[] {0, 1, 19, 20, 24, 100}) {
       byte[] value = new byte[before + embedded.length - 4];
@@ -330,22 +333,22 @@ final class StoredLogTest {
   }
 
   @Test
-  void theKeyOfAnEntryWhoseNotesAreDamagedIsKnown() {
+  void theKeyOfAnEntryWhoseMetadataIsDamagedIsKnown() {
     byte[] blocks =
         Frame.encode(
             new EntryId(0),
-            Frame.SKIP | Frame.NOTE | Frame.BLOCKS,
+            Frame.SKIP | Frame.METADATA | Frame.BLOCKS,
             new byte[0],
             new byte[12 + 4 * 3]);
     byte[] external = Frame.encode(new EntryId(1L << 32), Frame.EXTERNAL, bytes("a"), new byte[30]);
-    ByteArrayOutputStream noted = new ByteArrayOutputStream();
-    noted.writeBytes(blocks);
-    noted.writeBytes(external);
+    ByteArrayOutputStream withIdempotencyKey = new ByteArrayOutputStream();
+    withIdempotencyKey.writeBytes(blocks);
+    withIdempotencyKey.writeBytes(external);
     for (byte[] entry :
         List.of(
-            noted("order-1", entry(1, "a", "1")),
-            noted.toByteArray(),
-            noted("order-1", noted.toByteArray()))) {
+            withIdempotencyKey("order-1", entry(1, "a", "1")),
+            withIdempotencyKey.toByteArray(),
+            withIdempotencyKey("order-1", withIdempotencyKey.toByteArray()))) {
       entry[8] ^= 1;
       StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
       log.add(batch(1, entry), 0);

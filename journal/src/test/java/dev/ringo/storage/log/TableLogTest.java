@@ -23,13 +23,13 @@ final class TableLogTest {
 
   private static Batch list(long index) {
     byte[] frame =
-        Frame.encode(new EntryId(0), Frame.SKIP | Frame.COPIES, new byte[0], new byte[8]);
-    return new Batch(EPOCH, index, 1, Batch.Kind.COPIES, frame);
+        Frame.encode(new EntryId(0), Frame.SKIP | Frame.REPLICA_SET, new byte[0], new byte[8]);
+    return new Batch(EPOCH, index, 1, Batch.Kind.REPLICA_SET, frame);
   }
 
-  /** A copy accepts no appends while it is compacted, and appends need a majority. */
+  /** A replica accepts no appends while it is compacted, and appends need a majority. */
   @Test
-  void theCopiesOfAPartitionAreCompactedOneAfterTheOther() {
+  void theReplicasOfAPartitionAreCompactedOneAfterTheOther() {
     assertThat(IntStream.range(0, 4).map(TableLogTest::entriesUntilCompacted).toArray())
         .isSorted()
         .doesNotHaveDuplicates();
@@ -38,7 +38,7 @@ final class TableLogTest {
   private static int entriesUntilCompacted(int turn) {
     TableLog log = new TableLog(10);
     int entries = 0;
-    while (!log.isWorthCompacting(1_000, entries, turn)) {
+    while (!log.shouldCompact(1_000, entries, turn)) {
       entries++;
       log = log.plus(put(entries), entries - 1);
     }
@@ -48,39 +48,39 @@ final class TableLogTest {
   /** The tombstones since the last compaction stay, and must not delay the next one. */
   @Test
   void aLogOfManyDeletedKeysDoesNotGrow() {
-    assertThat(deletedKeys(true).most()).isLessThan(100_000);
+    assertThat(deletedKeys(true).max()).isLessThan(100_000);
   }
 
-  /** Each compaction writes all tombstones that a copy elsewhere may still need. */
+  /** Each compaction writes all tombstones that a replica elsewhere may still need. */
   @Test
   void aLogThatKeepsItsTombstonesIsCompactedMoreAndMoreSeldom() {
     assertThat(deletedKeys(false).compactions()).isBetween(10, 60);
   }
 
-  private record Deleted(long most, int compactions) {}
+  private record Deleted(long max, int compactions) {}
 
-  /** Deletes many keys, and returns the largest size of the log and the number of compactions. */
+  /** Deletes many keys, and returns the maximum size of the log and the number of compactions. */
   private static Deleted deletedKeys(boolean areHeldByAll) {
     TableLog log = new TableLog(10);
-    long most = 0;
+    long max = 0;
     int compactions = 0;
     for (int index = 1; index <= 20_000; index++) {
       byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
       byte[] frame =
           Frame.encode(EntryId.at(1_000), Frame.SKIP | Frame.TOMBSTONE, key, new byte[0]);
       log = log.plus(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
-      if (log.isWorthCompacting(10_000, index, 3)) {
+      if (log.shouldCompact(10_000, index, 3)) {
         log = log.compacted(index, areHeldByAll ? index : 0);
         compactions++;
       }
-      most = Math.max(most, log.bytes());
+      max = Math.max(max, log.bytes());
     }
-    return new Deleted(most, compactions);
+    return new Deleted(max, compactions);
   }
 
-  /** The list of copies is in the part of the log that this copy has compacted. */
+  /** The replica set is in the part of the log that this replica has compacted. */
   @Test
-  void aCopyThatIsFedWhatIsLiveGetsTheNewestListOfCopies() {
+  void aCatchUpFromLiveEntriesIncludesTheNewestReplicaSet() {
     TableLog log = new TableLog(10);
     for (Batch batch : List.of(list(1), put(2), put(3), list(4), put(5))) {
       log = log.plus(batch, batch.first() - 1);
@@ -90,15 +90,15 @@ final class TableLogTest {
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 5);
     List<Batch> fed = compacted.read(runs, 1, 5, 5, 100_000);
     assertThat(fed)
-        .filteredOn(batch -> batch.kind() == Batch.Kind.COPIES)
+        .filteredOn(batch -> batch.kind() == Batch.Kind.REPLICA_SET)
         .extracting(Batch::first)
         .containsExactly(1L, 4L);
     assertThat(fed.get(fed.size() - 1).last()).isEqualTo(5);
   }
 
-  /** The filling of a copy may stop anywhere. The copy then votes by the last list that it has. */
+  /** A catch-up may stop anywhere. The replica then votes by the last replica set that it has. */
   @Test
-  void aCopyThatIsFedGetsEachListOfCopiesThatItMayLack() {
+  void aCatchUpIncludesEveryReplicaSetThatMayBeMissing() {
     TableLog log = new TableLog(10);
     for (Batch batch : List.of(list(1), put(2), list(3), put(4), list(5), put(6), list(7))) {
       log = log.plus(batch, batch.first() - 1);
@@ -106,7 +106,7 @@ final class TableLogTest {
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 7);
     List<Batch> fed = log.compacted(7, 4).content().log().read(runs, 4, 7, 0, 100_000);
     assertThat(fed)
-        .filteredOn(batch -> batch.kind() == Batch.Kind.COPIES)
+        .filteredOn(batch -> batch.kind() == Batch.Kind.REPLICA_SET)
         .extracting(Batch::first)
         .containsExactly(5L, 7L);
   }

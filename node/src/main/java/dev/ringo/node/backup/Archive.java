@@ -1,7 +1,7 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.format.backup.Encryption;
 import dev.ringo.format.Digests;
+import dev.ringo.format.backup.Encryption;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.cli.CommandFailure;
@@ -41,13 +41,13 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   private static final String OBJECTS = "objects";
   private static final String BACKUPS = "backups";
 
-  /** Folder of lists of objects that may be in no backup. */
+  /** Folder of manifests for objects that may not belong to any backup. */
   private static final String LOOSE = "loose";
 
   /** Folder of a single file, whose name is the id of the target. */
   private static final String ID = "id";
 
-  /** The name of a file. That of a backup's list also has a time. */
+  /** The name of a file. A backup manifest's name also contains a time. */
   private static final Pattern NAME = Pattern.compile("\\w+/(?:([\\dTZ:.-]+)-)?\\p{XDigit}{64}");
 
   private static final int BUFFER_BYTES = 1 << 17;
@@ -139,7 +139,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     add(BACKUPS, time + "-", false, backup::writeTo);
   }
 
-  /** Returns the names of the backups' lists, from the oldest to the newest. */
+  /** Returns the names of the backup manifests, from the oldest to the newest. */
   List<String> backups() throws IOException {
     return list(BACKUPS);
   }
@@ -154,7 +154,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     return NAME.matcher(backup).replaceFirst("$1");
   }
 
-  /** Returns the time that names a new backup: later than those of all others in any case. */
+  /** Returns the time that names a new backup: always later than all existing ones. */
   String timeAfterLast(Instant now) throws IOException {
     List<String> all = backups();
     Instant next =
@@ -163,8 +163,8 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /**
-   * Returns the newest backup whose list is intact; empty if there is none. With a key, encrypted
-   * lists come first, because anybody can add a plain one.
+   * Returns the newest backup whose manifest is intact; empty if there is none. With a key,
+   * encrypted manifests come first, because anybody can add a plain one.
    */
   Optional<Backup> last() throws IOException {
     List<String> all = backups();
@@ -175,13 +175,13 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   private Optional<Backup> last(List<String> all, boolean skipsPlain) throws IOException {
     Optional<Backup> last = Optional.empty();
     for (int i = all.size() - 1; i >= 0 && last.isEmpty(); i--) {
-      last = skipsPlain && isPlain(all.get(i)) ? last : intact(all.get(i));
+      last = skipsPlain && isPlain(all.get(i)) ? last : readIfIntact(all.get(i));
     }
     return last;
   }
 
-  /** Reads a list. Returns empty if it is damaged, which concerns no other backup. */
-  Optional<Backup> intact(String list) throws IOException {
+  /** Reads a manifest. Returns empty if it is damaged, which affects no other backup. */
+  Optional<Backup> readIfIntact(String list) throws IOException {
     try {
       return Optional.of(read(list));
     } catch (IOException e) {
@@ -198,20 +198,20 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     }
   }
 
-  /** Reads a list like {@link #read}, but with a key only an encrypted one. */
+  /** Reads a manifest like {@link #read}, but with a key only an encrypted one. */
   Backup readTrusted(String backup) throws IOException {
     try (InputStream file = store.open(backup)) {
       return Backup.readFrom(backup, Encryption.list(backup, trusted(backup, file), this::key));
     }
   }
 
-  /** Whether there is a key, and a list with this beginning was written without one. */
+  /** Whether a key is set, but a manifest with this start time is unencrypted. */
   boolean hasUnencrypted(Instant begin) throws IOException {
     if (encryption.isEmpty()) {
       return false;
     }
     for (String list : Stream.concat(backups().stream(), list(LOOSE).stream()).toList()) {
-      if (isPlain(list) && intact(list).map(Backup::begin).equals(Optional.of(begin))) {
+      if (isPlain(list) && readIfIntact(list).map(Backup::begin).equals(Optional.of(begin))) {
         return true;
       }
     }
@@ -225,17 +225,17 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /** Records an object that is in no backup yet, so that an interrupted backup can reuse it. */
-  void note(Instant begin, Part piece) throws IOException {
+  void checkpoint(Instant begin, Part piece) throws IOException {
     add(LOOSE, "", false, new Backup(begin, ErasedIds.NONE, List.of(), List.of(piece))::writeTo);
   }
 
   /** Returns the recorded objects of interrupted backups. */
-  List<Backup> noted() throws IOException {
-    List<Backup> noted = new ArrayList<>();
-    for (String note : list(LOOSE)) {
-      intact(note).ifPresent(noted::add);
+  List<Backup> checkpoints() throws IOException {
+    List<Backup> checkpoints = new ArrayList<>();
+    for (String checkpoint : list(LOOSE)) {
+      readIfIntact(checkpoint).ifPresent(checkpoints::add);
     }
-    return noted;
+    return checkpoints;
   }
 
   /** Returns the backups, grouped by the entries that they share. */
@@ -243,9 +243,9 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     List<KnownBackups> known = new ArrayList<>();
     for (String backup : backups()) {
       int last = known.size() - 1;
-      // The entries of a damaged list are still there: it counts with the lists before it.
+      // The entries of a damaged manifest still exist: group it with the preceding manifests.
       Instant otherwise = last < 0 ? Instant.EPOCH : known.get(last).begin();
-      Instant begin = intact(backup).map(Backup::begin).orElse(otherwise);
+      Instant begin = readIfIntact(backup).map(Backup::begin).orElse(otherwise);
       if (last >= 0 && known.get(last).begin().equals(begin)) {
         known.set(last, known.get(last).with(timeOf(backup)));
       } else {
@@ -256,18 +256,18 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /**
-   * Deletes all but the newest backups, and but the last one that has a domain whole of which a
-   * later full backup lacks lost values. {@link #removeLoose} deletes the rest of their files.
+   * Deletes all but the newest backups. Also keeps the last complete backup of any domain whose
+   * later full backup is missing lost values. {@link #removeLoose} deletes the remaining files.
    */
-  void keep(int newest) throws IOException {
+  void prune(int newest) throws IOException {
     List<String> all = backups();
     Backup last = read(all.get(all.size() - 1));
-    Set<String> lacking = new HashSet<>(last.incomplete());
+    Set<String> incomplete = new HashSet<>(last.incomplete());
     for (int i = all.size() - 1; i >= 0; i--) {
-      Optional<Backup> list = intact(all.get(i));
-      boolean isWhole = list.isPresent() && lacking.removeAll(list.get().whole());
+      Optional<Backup> list = readIfIntact(all.get(i));
+      boolean isComplete = list.isPresent() && incomplete.removeAll(list.get().completePaths());
       // The last backup has all entries of those since the last full one.
-      boolean isNeeded = isWhole && !list.get().begin().equals(last.begin());
+      boolean isNeeded = isComplete && !list.get().begin().equals(last.begin());
       if (i < all.size() - newest && !isNeeded) {
         if (list.isPresent()) {
           add(LOOSE, "", false, list.get()::writeTo);
@@ -278,32 +278,32 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /**
-   * Deletes the objects that are in no backup. While the list of a backup is damaged, deletes only
-   * those that are recorded.
+   * Deletes the objects that are in no backup. While the manifest of a backup is damaged, deletes
+   * only those that are recorded.
    */
   void removeLoose() throws IOException {
-    List<String> notes = list(LOOSE);
+    List<String> checkpoints = list(LOOSE);
     Set<String> used = new HashSet<>();
     boolean areIntact = true;
     for (String backup : backups()) {
       areIntact &= addObjects(backup, used);
     }
     Set<String> loose = new HashSet<>(areIntact ? list(OBJECTS) : List.of());
-    for (String note : notes) {
-      addObjects(note, loose);
+    for (String checkpoint : checkpoints) {
+      addObjects(checkpoint, loose);
     }
     loose.removeAll(used);
     for (String object : loose) {
       store.delete(object);
     }
-    for (String note : notes) {
-      store.delete(note);
+    for (String checkpoint : checkpoints) {
+      store.delete(checkpoint);
     }
   }
 
-  /** Adds the names of a list's objects to a set. Returns false if the list is damaged. */
+  /** Adds the names of a manifest's objects to a set. Returns false if the manifest is damaged. */
   private boolean addObjects(String list, Set<String> names) throws IOException {
-    Optional<Backup> read = intact(list);
+    Optional<Backup> read = readIfIntact(list);
     read.stream().flatMap(Backup::pieces).map(Archive::nameOf).forEach(names::add);
     return read.isPresent();
   }

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** The transfer of domains and tables to an archive, which reuses the archive's objects. */
+/** Transfers domains and tables to an archive, reusing the objects that it already has. */
 final class Archiver {
 
   /** The table of tokens. A gateway returns it only for a backup. */
@@ -42,10 +42,10 @@ final class Archiver {
   private static final int READERS = 3;
 
   /** Number of unavailable domains and tables after which the others are not waited for. */
-  private static final int MOST_AWAITED = 10;
+  private static final int MAX_AWAITED = 10;
 
-  /** Fields of a domain's rules that report their effects, and are not rules. */
-  private static final Set<String> NO_RULES = Set.of("expired", "deletion");
+  /** Fields of a retention policy reply that report status and are not settings. */
+  private static final Set<String> STATUS_FIELDS = Set.of("expired", "deletion");
 
   /** Fields of a recorded object with the position of its first entry. */
   private static final String FROM = "from";
@@ -67,7 +67,7 @@ final class Archiver {
   private final GatewayClient gateway;
   private final Archive archive;
   private final boolean compresses;
-  private final ReadRateLimit pace;
+  private final ReadRateLimit rateLimit;
   private final ReusablePieces before;
   private final Duration retryLimit;
   private final Progress progress = new Progress(Progress.Unit.BYTES);
@@ -84,13 +84,13 @@ final class Archiver {
       GatewayClient gateway,
       Archive archive,
       boolean compresses,
-      ReadRateLimit pace,
+      ReadRateLimit rateLimit,
       ReusablePieces before,
       Duration retryLimit) {
     this.gateway = gateway;
     this.archive = archive;
     this.compresses = compresses;
-    this.pace = pace;
+    this.rateLimit = rateLimit;
     this.before = before;
     this.retryLimit = retryLimit;
   }
@@ -100,19 +100,19 @@ final class Archiver {
     return entries.get();
   }
 
-  /** Whether a domain or table could not be read for a passing reason. */
+  /** Whether a domain or table could not be read for a transient reason. */
   boolean foundUnavailable() {
     return unavailable > 0;
   }
 
   /** Returns a domain or table as in the last backup, given its fields in the gateway's list. */
   Part known(Map<?, ?> listed) {
-    return new Part(withRules(listed), new ArrayList<>(before.piecesOf(listed)));
+    return new Part(withRetention(listed), new ArrayList<>(before.piecesOf(listed)));
   }
 
   /**
-   * Collects the entries that a domain or table lacks. If this fails, a domain has its entries
-   * before the failure, and a table those of the last backup.
+   * Fetches the missing entries of a domain or table. On failure, a domain keeps the entries read
+   * so far, and a table those of the last backup.
    */
   void complete(Part part) throws IOException {
     Part known = new Part(part.options(), List.copyOf(part.pieces()));
@@ -126,7 +126,7 @@ final class Archiver {
       }
     } catch (CommandFailure e) {
       if (part.entries() < known.entries()) {
-        // Pieces were to be read again. No backup may have less than the one that it goes on from.
+        // Some pieces were dropped to be read again. A backup must never hold less than its base.
         part.pieces().clear();
         part.pieces().addAll(known.pieces());
       }
@@ -146,20 +146,20 @@ final class Archiver {
     while (!pieces.isEmpty() && pieces.get(pieces.size() - 1).next().after() > 0) {
       pieces.remove(pieces.size() - 1);
     }
-    DomainPosition place =
+    DomainPosition position =
         pieces.isEmpty() ? DomainPosition.FIRST : pieces.get(pieces.size() - 1).next();
     try (Connections<Read> connections =
         new Connections<>(READERS, read -> read.appendTo(pieces))) {
       while (true) {
-        DomainPosition from = place;
-        Optional<Piece> noted = noted(part, from);
-        if (noted.isPresent()) {
-          connections.send(() -> new Read(List.of(noted.get()), Optional.empty()));
-          place = noted.get().next();
+        DomainPosition from = position;
+        Optional<Piece> checkpointed = checkpointed(part, from);
+        if (checkpointed.isPresent()) {
+          connections.send(() -> new Read(List.of(checkpointed.get()), Optional.empty()));
+          position = checkpointed.get().next();
         } else if (from.chunk() < newest) {
           long next = from.chunk() + 1;
           connections.send(() -> ofDomain(part, from, "&to=" + next));
-          place = DomainPosition.at(next + ":1");
+          position = DomainPosition.at(next + ":1");
         } else {
           connections.send(() -> ofDomain(part, from, ""));
           connections.awaitAll();
@@ -169,14 +169,14 @@ final class Archiver {
     }
   }
 
-  private Map<?, ?> withRules(Map<?, ?> listed) {
+  private Map<?, ?> withRetention(Map<?, ?> listed) {
     if (listed.containsKey("table")) {
       return listed;
     }
     String path = Paths.RULES + listed.get("path");
     Map<Object, Object> rules =
-        new LinkedHashMap<>(new Retries().repeat(() -> gateway.get(path).map()));
-    rules.keySet().removeAll(NO_RULES);
+        new LinkedHashMap<>(new Retries().retry(() -> gateway.get(path).map()));
+    rules.keySet().removeAll(STATUS_FIELDS);
     Map<Object, Object> options = new LinkedHashMap<>(listed);
     options.put(Backup.RULES, rules);
     return options;
@@ -197,14 +197,14 @@ final class Archiver {
   }
 
   /** Returns the object of an interrupted backup that begins at a position, if there is one. */
-  private Optional<Piece> noted(Part part, DomainPosition from) {
-    return before.noted().stream()
+  private Optional<Piece> checkpointed(Part part, DomainPosition from) {
+    return before.checkpointed().stream()
         .filter(
-            note ->
-                note.isOf(part.options())
-                    && from.cursor().equals(note.options().get(FROM))
-                    && from.after() == Reply.number(note.options(), AFTER))
-        .map(note -> note.pieces().get(0))
+            checkpoint ->
+                checkpoint.isOf(part.options())
+                    && from.cursor().equals(checkpoint.options().get(FROM))
+                    && from.after() == Reply.number(checkpoint.options(), AFTER))
+        .map(checkpoint -> checkpoint.pieces().get(0))
         .filter(piece -> piece.next().after() == 0)
         .findFirst();
   }
@@ -218,7 +218,7 @@ final class Archiver {
 
   private Read ofDomain(Part part, DomainPosition begin, String query) throws IOException {
     String path = Paths.DOMAINS + "/" + part.path();
-    String limited = unavailable < MOST_AWAITED ? query : query + "&timeout=5000";
+    String limited = unavailable < MAX_AWAITED ? query : query + "&timeout=5000";
     List<Piece> pieces = new ArrayList<>();
     try {
       collect(
@@ -233,7 +233,7 @@ final class Archiver {
   }
 
   private Retries retries() {
-    Duration limit = unavailable < MOST_AWAITED ? retryLimit : Duration.ZERO;
+    Duration limit = unavailable < MAX_AWAITED ? retryLimit : Duration.ZERO;
     return new Retries(limit, limit);
   }
 
@@ -246,37 +246,37 @@ final class Archiver {
       throws IOException {
     Retries left = retries();
     while (true) {
-      DomainPosition place = begin;
-      try (EntrySource from = opening.apply(place)) {
+      DomainPosition position = begin;
+      try (EntrySource from = opening.apply(position)) {
         PieceWriter writer = new PieceWriter(from, part.isTable());
         while (writer.hasMore()) {
           Piece piece = writer.next();
-          note(part, place, piece);
+          checkpoint(part, position, piece);
           pieces.add(piece);
-          place = piece.next();
+          position = piece.next();
         }
         return;
       } catch (CommandFailure e) {
         if (!part.isTable()) {
-          // The source has repeated its request for long enough.
+          // The source has already exhausted its retries.
           throw e;
         }
         pieces.clear();
-        left.pauseAfter(e);
+        left.backOff(e);
       }
     }
   }
 
-  private void note(Part part, DomainPosition from, Piece piece) throws IOException {
+  private void checkpoint(Part part, DomainPosition from, Piece piece) throws IOException {
     Map<String, Object> options = Json.object(FROM, from.cursor(), AFTER, from.after());
     part.options().forEach((name, value) -> options.put(name.toString(), value));
-    archive.note(before.begin(), new Part(options, List.of(piece)));
+    archive.checkpoint(before.begin(), new Part(options, List.of(piece)));
   }
 
   private void reportBytes(long added) {
     synchronized (progress) {
       bytes += added;
-      progress.at(bytes);
+      progress.update(bytes);
     }
   }
 
@@ -311,7 +311,7 @@ final class Archiver {
       try {
         entry = from.next();
       } catch (CommandFailure e) {
-        if (isOfTable || from.place().after() > 0) {
+        if (isOfTable || from.position().after() > 0) {
           throw e;
         }
         entry = Optional.empty();
@@ -326,19 +326,19 @@ final class Archiver {
       Archive.Added object = archive.addObject(compresses, this::writeTo);
       entries.addAndGet(count);
       DomainPosition next =
-          entry.isPresent() ? DomainPosition.at(from.place().cursor()) : from.place();
+          entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
       return new Piece(object.name(), object.size(), count, next);
     }
 
     private void writeTo(OutputStream out) throws IOException {
       while (entry.isPresent()) {
         Entry current = entry.get();
-        pace.copy(current, out);
+        rateLimit.copy(current, out);
         long added = (long) current.head().length + current.length();
         count++;
         length += added;
         reportBytes(added);
-        DomainPosition before = from.place();
+        DomainPosition before = from.position();
         advance();
         if (length >= OBJECT_BYTES && isAtCursor(before)) {
           break;
@@ -348,11 +348,11 @@ final class Archiver {
     }
 
     /**
-     * Whether there is a cursor before the next entry. A number of entries after a cursor would be
-     * another place once some of them are erased or have expired.
+     * Whether there is a cursor before the next entry. A number of entries after a cursor would
+     * denote a different position once some of them are erased or have expired.
      */
     private boolean isAtCursor(DomainPosition before) {
-      DomainPosition now = from.place();
+      DomainPosition now = from.position();
       return now.after() == 0 || (now.after() == 1 && !now.cursor().equals(before.cursor()));
     }
   }

@@ -1,9 +1,9 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
-import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Part> parts) {
 
-  /** The field with the rules of a domain. */
+  /** The field with the retention policy of a domain. */
   static final String RULES = "rules";
 
   /** Fields of a domain's line that are not options of its creation. */
@@ -81,7 +81,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     }
 
     /** Returns the query that creates the domain or table with its options. */
-    String creating() {
+    String createQuery() {
       StringBuilder query = new StringBuilder("?create");
       options.forEach(
           (name, value) -> {
@@ -94,11 +94,11 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     }
 
     /**
-     * Returns the queries that set the rules of the domain, one for each request.
+     * Returns the queries that set the retention policy of the domain, one for each request.
      *
      * @param existing the names of the rules that the domain has, and keeps. Holds are added
      */
-    List<String> ruling(Set<?> existing) {
+    List<String> retentionQueries(Set<?> existing) {
       List<String> queries = new ArrayList<>();
       if (options.get(RULES) instanceof Map<?, ?> rules) {
         rules.forEach(
@@ -130,7 +130,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
   }
 
   /** Returns the paths of the parts that have their last entries. */
-  Set<String> whole() {
+  Set<String> completePaths() {
     return parts.stream()
         .map(Part::path)
         .filter(path -> !incomplete.contains(path))

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Backs up all domains, tables and tokens.",
       "Domains are backed up incrementally, tables in full. Run the same command again"
-            + " to resume after an interruption."
+          + " to resume after an interruption."
     },
     footer = {
       "  ringo backup /backup/ringo",
@@ -61,7 +61,7 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--full",
       description =
           "Makes a full backup, for example after an erasure. To resume it after an"
-            + " interruption, run the same command without --full.")
+              + " interruption, run the same command without --full.")
   private boolean isFull;
 
   @Mixin private GatewayClient gateway;
@@ -73,23 +73,24 @@ public final class BackupCommand implements Callable<Integer> {
     if (keep.filter(backups -> backups < 1).isPresent()) {
       throw CommandFailure.usage("--keep " + keep.get() + ": must be at least 1");
     }
-    ReadRateLimit pace = rate.map(ReadRateLimit::of).orElse(ReadRateLimit.UNLIMITED);
+    ReadRateLimit rateLimit = rate.map(ReadRateLimit::of).orElse(ReadRateLimit.UNLIMITED);
     try (Archive archive = target.open()) {
       archive.lock();
       Instant now = now();
-      ReusablePieces before = isFull ? ReusablePieces.nothing(now) : reusable(archive, now);
+      ReusablePieces before = isFull ? ReusablePieces.none(now) : reusable(archive, now);
       String id = archive.id();
       // Recorded first, as an interrupted backup may hold erased keys, too.
-      List<KnownBackups> known = archive.known(target.place());
+      List<KnownBackups> known = archive.known(target.location());
       String time = archive.timeAfterLast(now);
-      known.add(new KnownBackups(target.place(), before.begin(), time, time, 1));
+      known.add(new KnownBackups(target.location(), before.begin(), time, time, 1));
       KnownBackups.set(id, known, gateway);
-      Archiver archiver = new Archiver(gateway, archive, compresses, pace, before, Retries.LIMIT);
+      Archiver archiver =
+          new Archiver(gateway, archive, compresses, rateLimit, before, Retries.LIMIT);
       Map<String, String> incomplete = new TreeMap<>();
-      // Asked before the list, as a node may come back while the backup runs.
-      boolean isListWhole = hasAllNodes();
+      // Checked before listing, as a node may come back while the backup runs.
+      boolean isListComplete = hasAllNodes();
       List<Part> parts = parts(archiver, incomplete);
-      List<Part> unlisted = isListWhole ? List.of() : unlisted(archive, parts);
+      List<Part> unlisted = isListComplete ? List.of() : unlisted(archive, parts);
       for (Part part : unlisted) {
         parts.add(new Part(part.options(), before.piecesOf(part.options())));
         incomplete.put(part.path(), part.path() + ": it is not listed, and nodes may be missing");
@@ -97,13 +98,13 @@ public final class BackupCommand implements Callable<Integer> {
       ErasedIds erased = ErasedIds.in(archive, gateway);
       Backup backup = new Backup(before.begin(), erased, List.copyOf(incomplete.keySet()), parts);
       archive.add(time, backup);
-      // A domain that is only away may be whole in an old backup alone.
+      // An old backup may be the only complete one of a temporarily unavailable domain.
       if (keep.isPresent() && !archiver.foundUnavailable() && unlisted.isEmpty()) {
-        archive.keep(keep.get());
+        archive.prune(keep.get());
       }
       archive.removeLoose();
-      KnownBackups.set(id, archive.known(target.place()), gateway);
-      say(time, backup, archiver.entries());
+      KnownBackups.set(id, archive.known(target.location()), gateway);
+      report(time, backup, archiver.entries());
       if (!incomplete.isEmpty()) {
         throw CommandFailure.failed(
             "the backup is missing new entries of " + String.join("; ", incomplete.values()));
@@ -112,28 +113,29 @@ public final class BackupCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** Returns the pieces to go on from; none if they are plain and this backup is encrypted. */
+  /** Returns the pieces to reuse; none if they are unencrypted and this backup is encrypted. */
   private ReusablePieces reusable(Archive archive, Instant now) throws IOException {
     ReusablePieces found = ReusablePieces.in(archive, now);
     if (!archive.hasUnencrypted(found.begin())) {
       return found;
     }
-    String notice = "the earlier backups are not encrypted: making a full backup; --keep removes them";
+    String notice =
+        "the earlier backups are not encrypted: making a full backup; --keep removes them";
     spec.commandLine().getErr().printf("ringo backup: %s%n", notice);
-    return ReusablePieces.nothing(now);
+    return ReusablePieces.none(now);
   }
 
   /** Returns the timestamp that an erasure would get now, in whole seconds. */
   private Instant now() throws IOException {
     Map<?, ?> end =
-        new Retries().repeat(() -> gateway.get("/mon/erasures").list("erasures", erasure -> {}));
+        new Retries().retry(() -> gateway.get("/mon/erasures").list("erasures", erasure -> {}));
     return Instant.parse(String.valueOf(end.get("time")));
   }
 
-  /** Whether the cluster says that none of its nodes is away or missing. */
+  /** Whether the cluster reports no unreachable or missing nodes. */
   private boolean hasAllNodes() {
     try {
-      Map<?, ?> health = new Retries().repeat(() -> gateway.get(Paths.HEALTH).map());
+      Map<?, ?> health = new Retries().retry(() -> gateway.get(Paths.HEALTH).map());
       return List.of().equals(health.get("away")) && List.of().equals(health.get("missing_nodes"));
     } catch (CommandFailure e) {
       return false;
@@ -149,12 +151,12 @@ public final class BackupCommand implements Callable<Integer> {
         .toList();
   }
 
-  /** Collects all domains and tables. Notes why some of them could not be read to their end. */
+  /** Collects all domains and tables. Records why some of them could not be read to their end. */
   private List<Part> parts(Archiver archiver, Map<String, String> incomplete) throws IOException {
-    // Reading tokens takes all rights, without which the list of domains may have gaps.
+    // Reading tokens requires full permissions, without which the list of domains may have gaps.
     List<Part> parts = new ArrayList<>(archiver.tokens().stream().toList());
     for (Map<?, ?> options :
-        new Retries().repeat(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
+        new Retries().retry(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
       try {
         Part part = archiver.known(options);
         complete(archiver, part).ifPresent(why -> incomplete.put(part.path(), why));
@@ -179,16 +181,16 @@ public final class BackupCommand implements Callable<Integer> {
         throw e;
       }
       // Fails if no gateway answers, and then the others could not be read either.
-      new Retries().repeat(() -> gateway.get("/alive").text());
+      new Retries().retry(() -> gateway.get("/alive").text());
       return Optional.of(e.of(part.path()).getMessage());
     }
   }
 
-  private void say(String time, Backup backup, long added) {
+  private void report(String time, Backup backup, long added) {
     long domains = backup.domains();
     long tables = backup.tables();
     long size = backup.pieces().mapToLong(Piece::size).sum();
-    json.say(
+    json.report(
         "backup %s: %d domains, %d tables, %d entries read".formatted(time, domains, tables, added),
         Json.object(
             "backup", time, "domains", domains, "tables", tables, "read", added, "size", size));

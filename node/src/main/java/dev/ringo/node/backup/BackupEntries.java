@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The entries of a domain or table in a backup, in the order in which they were read. Omits those
- * behind the damage in a damaged object.
+ * after the damage in a damaged object.
  */
 final class BackupEntries implements AutoCloseable {
 
@@ -24,7 +24,7 @@ final class BackupEntries implements AutoCloseable {
   private boolean isIntact;
 
   /** The number of entries up to the last one that was returned. */
-  private long place;
+  private long position;
 
   /** The number of entries up to the end of the object. */
   private long end;
@@ -36,22 +36,22 @@ final class BackupEntries implements AutoCloseable {
     while (first < pieces.size() && end + pieces.get(first).entries() <= skipped) {
       end += pieces.get(first++).entries();
     }
-    this.place = end;
+    this.position = end;
     this.pieces = pieces.subList(first, pieces.size()).iterator();
-    while (place < skipped) {
+    while (position < skipped) {
       next();
     }
   }
 
   /** Returns the number of entries in the backup up to the last one that was returned. */
-  long place() {
-    return place;
+  long position() {
+    return position;
   }
 
   /** Returns the next entry, or empty at the end. */
   Optional<Entry> next() throws IOException {
-    while (place < end || pieces.hasNext()) {
-      if (place == end) {
+    while (position < end || pieces.hasNext()) {
+      if (position == end) {
         close();
         Piece piece = pieces.next();
         object = Archive.nameOf(piece);
@@ -59,7 +59,7 @@ final class BackupEntries implements AutoCloseable {
       }
       try {
         Entry entry = read();
-        place++;
+        position++;
         return Optional.of(entry);
       } catch (NoSuchFileException e) {
         throw CommandFailure.failed(
@@ -69,7 +69,7 @@ final class BackupEntries implements AutoCloseable {
           throw CommandFailure.failed(object + ": " + e.getMessage());
         }
         archive.damaged().add(object);
-        place = end;
+        position = end;
       }
     }
     return Optional.empty();
@@ -85,10 +85,10 @@ final class BackupEntries implements AutoCloseable {
     }
     Entry entry =
         open.get().next().orElseThrow(() -> CommandFailure.failed("it has too few entries"));
-    if (entry.length() <= EntryStream.MOST_IN_MEMORY || isIntact) {
+    if (entry.length() <= EntryStream.MAX_IN_MEMORY || isIntact) {
       return entry;
     }
-    // Damage has to show before a part of the value is sent.
+    // Damage must be detected before any of the value is sent.
     byte[] value = entry.value().readAllBytes();
     return new Entry(
         entry.head(), entry.id(), entry.key(), value.length, new ByteArrayInputStream(value));

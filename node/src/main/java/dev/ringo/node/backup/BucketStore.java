@@ -29,7 +29,7 @@ final class BucketStore implements Store {
   static final String SCHEME = "s3://";
 
   private static final Duration RENEWAL = Duration.ofSeconds(10);
-  private static final String COPY = "copy";
+  private static final String REPLICA = "copy";
 
   private final S3Client s3;
   private final String bucket;
@@ -110,13 +110,13 @@ final class BucketStore implements Store {
   /** Copies the file first, as a service ends connections on which nothing is read for long. */
   @Override
   public InputStream open(String name) throws IOException {
-    Path copy = incoming().resolve(COPY);
+    Path replica = incoming().resolve(REPLICA);
     if (!copied.equals(name)) {
       copied = "";
-      download(name, copy);
+      download(name, replica);
       copied = name;
     }
-    return Files.newInputStream(copy);
+    return Files.newInputStream(replica);
   }
 
   private void download(String name, Path file) throws NoSuchFileException {
@@ -165,7 +165,7 @@ final class BucketStore implements Store {
       }
     } finally {
       if (incoming.isPresent()) {
-        Files.deleteIfExists(incoming.get().resolve(COPY));
+        Files.deleteIfExists(incoming.get().resolve(REPLICA));
         Files.deleteIfExists(incoming.get());
       }
     }

@@ -29,7 +29,7 @@ final class DirectoryStore implements Store {
   @Override
   public void lock() throws IOException {
     Files.createDirectories(incoming());
-    lock = JournalLock.take(directory);
+    lock = JournalLock.tryAcquire(directory);
     if (lock.isEmpty()) {
       throw CommandFailure.failed("another backup to " + directory + " is in progress");
     }
@@ -48,13 +48,13 @@ final class DirectoryStore implements Store {
 
   @Override
   public void add(Path file, String name) throws IOException {
-    Path place = directory.resolve(name);
+    Path target = directory.resolve(name);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
-    Files.createDirectories(place.getParent());
-    Files.move(file, place, StandardCopyOption.ATOMIC_MOVE);
-    Disk.forceDirectory(place.getParent());
+    Files.createDirectories(target.getParent());
+    Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+    Disk.forceDirectory(target.getParent());
   }
 
   @Override

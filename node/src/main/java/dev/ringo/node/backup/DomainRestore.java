@@ -23,16 +23,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The restore of a domain from a backup. Entries are put in order and with their ids, so that the
- * domain always holds the beginning of the backup, and its last entry shows where to continue.
+ * Restores a domain from a backup. Entries are put in order and with their ids, so that the domain
+ * always holds a prefix of the backup, and its last entry shows where to continue.
  */
 final class DomainRestore {
 
   /** Size in bytes at which a request is full. */
   private static final long REQUEST_BYTES = 32 << 20;
 
-  /** A number of entries by which the statistics of a domain are never wrong. */
-  private static final long INEXACT = 100_000;
+  /** Upper bound on the error of a domain's entry count. */
+  private static final long MAX_COUNT_ERROR = 100_000;
 
   private final GatewayClient gateway;
   private final Archive archive;
@@ -64,17 +64,18 @@ final class DomainRestore {
     this.path = Paths.DOMAINS + "/" + path;
   }
 
-  /** Restores the domain, and returns the number of entries that it lacked. */
+  /** Restores the domain, and returns the number of entries that were missing. */
   long run() throws IOException {
-    boolean isNew = retries.repeat(this::create);
+    boolean isNew = retries.retry(this::create);
     long begin = isNew ? 0 : stored();
-    if (begin > 0 && entriesIn(copies()) < begin) {
+    if (begin > 0 && entriesIn(replicas()) < begin) {
       requireNoGap(begin);
     }
-    // A domain under another name gets no rules: it can be deleted, and keeps expired entries.
+    // A domain under another name gets no retention policy: it can be deleted, and keeps expired
+    // entries.
     if (begin == 0 && name.equals(part.path())) {
-      for (String query : part.ruling(isNew ? Set.of() : rules().keySet())) {
-        retries.repeat(() -> gateway.post(Paths.RULES + part.path() + query).text());
+      for (String query : part.retentionQueries(isNew ? Set.of() : retentionPolicy().keySet())) {
+        retries.retry(() -> gateway.post(Paths.RULES + part.path() + query).text());
       }
     }
     done = begin;
@@ -86,7 +87,7 @@ final class DomainRestore {
           send();
           return restored;
         } catch (CommandFailure e) {
-          retries.pauseAfter(e);
+          retries.backOff(e);
           done = stored();
         }
       }
@@ -97,7 +98,7 @@ final class DomainRestore {
 
   /** Creates the domain with its options. Returns false if it exists. */
   private boolean create() {
-    String reply = gateway.post(path + part.creating()).text();
+    String reply = gateway.post(path + part.createQuery()).text();
     if (reply.contains("domain already exists")) {
       return false;
     }
@@ -109,20 +110,20 @@ final class DomainRestore {
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), done)) {
       next = entries.next();
       while (next.isPresent()) {
-        if (next.get().length() > EntryStream.MOST_IN_MEMORY) {
-          one(entries);
+        if (next.get().length() > EntryStream.MAX_IN_MEMORY) {
+          sendBlob(entries);
         } else {
-          some(entries);
+          sendBatch(entries);
         }
-        done = next.isPresent() ? entries.place() - 1 : entries.place();
-        retries.worked();
-        progress.at(done);
+        done = next.isPresent() ? entries.position() - 1 : entries.position();
+        retries.reset();
+        progress.update(done);
       }
     }
   }
 
-  /** Puts a long value in a request of its own. */
-  private void one(BackupEntries entries) throws IOException {
+  /** Puts a blob in a request of its own. */
+  private void sendBlob(BackupEntries entries) throws IOException {
     Entry entry = next.get();
     if (!erased.test(entry)) {
       count(entries);
@@ -139,14 +140,14 @@ final class DomainRestore {
 
   /** Counts the next entry, unless an earlier attempt has counted it. */
   private void count(BackupEntries entries) {
-    if (entries.place() > counted) {
-      counted = entries.place();
+    if (entries.position() > counted) {
+      counted = entries.position();
       restored++;
     }
   }
 
-  /** Puts the entries up to the next long value in one request. */
-  private void some(BackupEntries entries) {
+  /** Puts the entries up to the next blob in one request. */
+  private void sendBatch(BackupEntries entries) {
     gateway
         .post(path + "?restore")
         .with("Content-Type", "application/octet-stream")
@@ -157,7 +158,7 @@ final class DomainRestore {
   private void write(BackupEntries entries, OutputStream out) throws IOException {
     long bytes = 0;
     while (next.isPresent()
-        && next.get().length() <= EntryStream.MOST_IN_MEMORY
+        && next.get().length() <= EntryStream.MAX_IN_MEMORY
         && bytes < REQUEST_BYTES) {
       if (!erased.test(next.get())) {
         count(entries);
@@ -170,23 +171,23 @@ final class DomainRestore {
 
   /** Returns the number of the backup's entries that the domain holds. */
   private long stored() throws IOException {
-    List<Map<?, ?>> copies = copies();
-    Map<Long, Long> last = Reply.mostOfChunks(copies, "last").descendingMap();
+    List<Map<?, ?>> replicas = replicas();
+    Map<Long, Long> last = Reply.maxPerChunk(replicas, "last").descendingMap();
     for (Map.Entry<Long, Long> chunk : last.entrySet()) {
       Optional<EntryId> end = lastEntry(chunk.getKey(), chunk.getValue());
       if (end.isPresent()) {
-        return placeOf(end.get(), entriesIn(copies));
+        return positionOf(end.get(), entriesIn(replicas));
       }
     }
     return 0;
   }
 
-  private List<Map<?, ?>> copies() {
-    return retries.repeat(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
+  private List<Map<?, ?>> replicas() {
+    return retries.retry(() -> gateway.get("/mon/domains/domain?detail&name=" + name).rows());
   }
 
-  private static long entriesIn(List<Map<?, ?>> copies) {
-    return Reply.mostOfChunks(copies, "num_entries").values().stream().mapToLong(n -> n).sum();
+  private static long entriesIn(List<Map<?, ?>> replicas) {
+    return Reply.maxPerChunk(replicas, "num_entries").values().stream().mapToLong(n -> n).sum();
   }
 
   /**
@@ -196,38 +197,38 @@ final class DomainRestore {
   private void requireNoGap(long end) throws IOException {
     long expired = expiredChunks();
     Optional<EntryId> first = Optional.empty();
-    long lacking = 0;
+    long missing = 0;
     try (DomainEntries entries =
         new DomainEntries(gateway, path, DomainPosition.at(expired + ":1"), false, "")) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         first = first.isPresent() ? first : next.map(Entry::id);
-        lacking -= erased.test(next.get()) ? 0 : 1;
+        missing -= erased.test(next.get()) ? 0 : 1;
       }
     }
     boolean isKept = expired == 0;
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
       for (Optional<Entry> next = entries.next();
-          next.isPresent() && entries.place() <= end;
+          next.isPresent() && entries.position() <= end;
           next = entries.next()) {
         isKept |= next.map(Entry::id).equals(first);
-        lacking += isKept && !erased.test(next.get()) ? 1 : 0;
+        missing += isKept && !erased.test(next.get()) ? 1 : 0;
       }
     }
     // Chunks that expired meanwhile look like a gap.
-    if (lacking > 0 && expiredChunks() == expired) {
+    if (missing > 0 && expiredChunks() == expired) {
       throw CommandFailure.failed(
           ("%d entries are missing before its last one, as after a restore from a damaged"
-            + " backup; use --as to restore everything under another name")
-              .formatted(lacking));
+                  + " backup; use --as to restore everything under another name")
+              .formatted(missing));
     }
   }
 
   private long expiredChunks() {
-    return rules().get("expired") instanceof Number chunks ? chunks.longValue() : 0;
+    return retentionPolicy().get("expired") instanceof Number chunks ? chunks.longValue() : 0;
   }
 
-  private Map<?, ?> rules() {
-    return retries.repeat(() -> gateway.get(Paths.RULES + name).map());
+  private Map<?, ?> retentionPolicy() {
+    return retries.retry(() -> gateway.get(Paths.RULES + name).map());
   }
 
   /** Returns the last entry from a chunk on. Reads only the end of the chunk if possible. */
@@ -249,18 +250,18 @@ final class DomainRestore {
   }
 
   /** Returns the position of an entry in the backup, which is near a given one. */
-  private long placeOf(EntryId entry, long near) throws IOException {
-    long place = 0;
+  private long positionOf(EntryId entry, long near) throws IOException {
+    long position = 0;
     for (Piece piece : part.pieces()) {
-      if (place + piece.entries() > near - INEXACT) {
+      if (position + piece.entries() > near - MAX_COUNT_ERROR) {
         break;
       }
-      place += piece.entries();
+      position += piece.entries();
     }
-    try (BackupEntries entries = new BackupEntries(archive, part.pieces(), place)) {
+    try (BackupEntries entries = new BackupEntries(archive, part.pieces(), position)) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         if (next.get().id().equals(entry)) {
-          return entries.place();
+          return entries.position();
         }
       }
     }

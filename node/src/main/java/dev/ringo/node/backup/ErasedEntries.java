@@ -27,10 +27,10 @@ record ErasedEntries(ErasedIds ids, Map<Object, Set<Object>> backedUp, Map<Objec
         new ErasedEntries(ErasedIds.in(archive, gateway), new HashMap<>(), new HashMap<>());
     if (!erased.ids.seconds().isEmpty()) {
       for (String list : archive.backups()) {
-        archive.intact(list).ifPresent(backup -> backup.parts().forEach(erased::add));
+        archive.readIfIntact(list).ifPresent(backup -> backup.parts().forEach(erased::add));
       }
       new Retries()
-          .repeat(() -> gateway.get(Paths.DOMAINS).list("domains"))
+          .retry(() -> gateway.get(Paths.DOMAINS).list("domains"))
           .forEach(domain -> erased.listed.put(domain.get("path"), domain.get("creation")));
     }
     return erased;

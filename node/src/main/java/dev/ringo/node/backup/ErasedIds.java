@@ -23,7 +23,7 @@ record ErasedIds(Map<String, Long> seconds) {
     Map<String, Long> all =
         new TreeMap<>(archive.last().map(last -> last.erased().seconds()).orElse(Map.of()));
     for (Map<?, ?> erasure :
-        new Retries().repeat(() -> gateway.get("/mon/erasures").list("erasures"))) {
+        new Retries().retry(() -> gateway.get("/mon/erasures").list("erasures"))) {
       long time = Instant.parse(String.valueOf(erasure.get("up_to"))).getEpochSecond();
       all.merge(String.valueOf(erasure.get("id")), time, Math::max);
     }

@@ -18,12 +18,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The right to write to a store without locks. Its holder keeps a file there, and replaces it by a
- * new one at an interval. If a file stays, its program was killed, and others remove it.
+ * An exclusive write lease on a store that has no locks. Its holder keeps a file there, and
+ * replaces it periodically. If a file is not replaced, its process was killed, and others remove
+ * it.
  *
  * <pre>
- *   others' files? --none--> add the own one --still none--> held
- *                  --they change--> refused       --others--> remove the own one, pause, again
+ *   others' files? --none--> add our own file --still none--> held
+ *                  --they change--> refused       --others--> remove our own file, pause, again
  *                  --they stay--> remove them               --for long--> refused
  * </pre>
  */
@@ -32,10 +33,10 @@ final class Lease implements AutoCloseable {
   private static final String FOLDER = "lease";
 
   /** Number of missed replacements after which others remove the file. */
-  private static final int MISSED = 6;
+  private static final int MAX_MISSED_RENEWALS = 6;
 
   /** Number of intervals after which a program gives up if others always begin at the same time. */
-  private static final int MOST_INTERVALS = 30;
+  private static final int MAX_INTERVALS = 30;
 
   private final Store store;
   private final Duration interval;
@@ -51,23 +52,23 @@ final class Lease implements AutoCloseable {
   private String own = "";
   private volatile long renewedNanos;
 
-  /** Waits until the right is free. Fails if another program holds it. */
+  /** Acquires the lease, waiting for a stale one to expire. Fails if another process holds it. */
   Lease(Store store, Duration interval) throws IOException {
     this.store = store;
     this.interval = interval;
     long begin = System.nanoTime();
-    awaitEnd(store.list(FOLDER));
+    awaitRelease(store.list(FOLDER));
     renew();
     while (store.list(FOLDER).size() > 1) {
       // Another program has begun at the same time.
       store.delete(own);
       own = "";
-      if (System.nanoTime() - begin > MOST_INTERVALS * interval.toNanos()) {
+      if (System.nanoTime() - begin > MAX_INTERVALS * interval.toNanos()) {
         throw CommandFailure.failed(
             "other backups to the same target keep starting; run them one at a time");
       }
       Retries.pause(ThreadLocalRandom.current().nextLong(interval.toNanos()));
-      awaitEnd(store.list(FOLDER));
+      awaitRelease(store.list(FOLDER));
       renew();
     }
     renewing =
@@ -75,12 +76,12 @@ final class Lease implements AutoCloseable {
             this::tryToRenew, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void awaitEnd(List<String> others) throws IOException {
+  private void awaitRelease(List<String> others) throws IOException {
     if (others.isEmpty()) {
       return;
     }
     System.err.println("ringo backup: waiting, as another backup is in progress or was killed");
-    for (int i = 0; i < 2 * MISSED; i++) {
+    for (int i = 0; i < 2 * MAX_MISSED_RENEWALS; i++) {
       Retries.pause(interval.toNanos());
       List<String> now = store.list(FOLDER);
       if (now.isEmpty()) {
@@ -120,9 +121,9 @@ final class Lease implements AutoCloseable {
     }
   }
 
-  /** Fails if another program may hold the right by now, as this one has not renewed it in time. */
+  /** Fails if another program may hold the lease by now, as this one has not renewed it in time. */
   void check() {
-    if (System.nanoTime() - renewedNanos > MISSED * interval.toNanos()) {
+    if (System.nanoTime() - renewedNanos > MAX_MISSED_RENEWALS * interval.toNanos()) {
       throw CommandFailure.failed("the backup target was unresponsive for too long");
     }
   }

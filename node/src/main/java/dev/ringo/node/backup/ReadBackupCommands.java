@@ -77,14 +77,14 @@ public final class ReadBackupCommands {
       int read = 0;
       for (Map.Entry<String, String> object : objects.entrySet()) {
         damaged += isIntact(archive, object.getKey(), object.getValue(), json) ? 0 : 1;
-        progress.at(++read);
+        progress.update(++read);
       }
       progress.clear();
     }
     if (damaged > 0) {
       throw CommandFailure.failed(damaged + " files are damaged or missing");
     }
-    json.say(
+    json.report(
         "intact: %d backups, %d objects".formatted(backups.size(), objects.size()),
         Json.object("backups", backups.size(), "objects", objects.size()));
   }
@@ -108,7 +108,7 @@ public final class ReadBackupCommands {
     } catch (NoSuchFileException e) {
       state = "missing";
     }
-    json.say(
+    json.report(
         "%s: %s, of %s".formatted(state, name, of),
         Json.object("file", name, "state", state, "of", of));
     return false;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A limit for the bytes a second that all threads read together. */
+/** A read rate limit in bytes per second, shared by all threads. */
 final class ReadRateLimit {
 
   static final ReadRateLimit UNLIMITED = new ReadRateLimit(Long.MAX_VALUE);
@@ -24,11 +24,11 @@ final class ReadRateLimit {
   private static final Map<String, Long> UNITS =
       Map.of("k", 1_000L, "M", 1_000_000L, "G", 1_000_000_000L);
 
-  private final long bytesInASecond;
+  private final long bytesPerSecond;
   private long freeNanos = System.nanoTime();
 
-  private ReadRateLimit(long bytesInASecond) {
-    this.bytesInASecond = bytesInASecond;
+  private ReadRateLimit(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
   }
 
   static ReadRateLimit of(String rate) {
@@ -40,8 +40,8 @@ final class ReadRateLimit {
   }
 
   /**
-   * Copies an entry at this rate. Waits also between the parts of a long value, because the gateway
-   * closes a connection that stands still.
+   * Copies an entry at this rate. Waits also between the parts of a blob, because the gateway
+   * closes idle connections.
    */
   void copy(Entry entry, OutputStream target) throws IOException {
     var counted =
@@ -67,7 +67,7 @@ final class ReadRateLimit {
     long now = System.nanoTime();
     long end;
     synchronized (this) {
-      freeNanos = Math.max(freeNanos, now - CREDIT_NANOS) + (long) (1e9 * bytes / bytesInASecond);
+      freeNanos = Math.max(freeNanos, now - CREDIT_NANOS) + (long) (1e9 * bytes / bytesPerSecond);
       end = freeNanos;
     }
     Retries.pause(end - now);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Restores a backup into a cluster: all of it, or one domain or table.",
       "Run the same command again to resume after an interruption. A domain or table"
-            + " that contains other data is refused."
+          + " that contains other data is refused."
     },
     footer = {
       "  ringo restore /backup/ringo",
@@ -54,7 +54,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      description = "Restores the last backup up to this time, which may be a prefix such as a date.")
+      description =
+          "Restores the last backup up to this time, which may be a prefix such as a date.")
   private Optional<String> time = Optional.empty();
 
   @Mixin private GatewayClient gateway;
@@ -71,7 +72,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throw CommandFailure.usage("--as " + newName.get() + ": requires the NAME of a domain");
     }
     try (Archive archive = target.open()) {
-      Backup backup = archive.readTrusted(chosen(archive.backups()));
+      Backup backup = archive.readTrusted(choose(archive.backups()));
       List<Part> parts =
           backup.parts().stream()
               .filter(part -> name.map(wanted -> isOf(part, wanted)).orElse(true))
@@ -97,7 +98,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (!archive.damaged().isEmpty()) {
         missing.add(
             ("the entries after the damage in %s. If the file was replaced by another object,"
-            + " the entries of that object were restored")
+                    + " the entries of that object were restored")
                 .formatted(String.join(", ", archive.damaged())));
       }
       if (!missing.isEmpty()) {
@@ -108,7 +109,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /**
-   * Compares a name with a path, which earlier releases encoded in another way if it is of dots.
+   * Compares a name with a path, which earlier releases encoded differently if it consists of dots.
    */
   private static boolean isOf(Part part, String name) {
     return Arrays.equals(
@@ -118,19 +119,20 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restore(Archive archive, ErasedEntries erased, Part part, String path)
       throws IOException {
     try {
-      if (path.equals(Archiver.TOKENS) && !admits(TokenRestore.lacking(gateway, archive, part))) {
+      if (path.equals(Archiver.TOKENS)
+          && !shouldRestoreTokens(TokenRestore.missing(gateway, archive, part))) {
         return;
       }
       long entries =
           part.isTable()
               ? new TableRestore(gateway, archive, part, Paths.TABLES + path).run()
               : new DomainRestore(gateway, archive, erased, part, path).run();
-      json.say(
+      json.report(
           "restored: %s, %d entries".formatted(path, entries),
           Json.object("restored", path, "entries", entries));
     } catch (CommandFailure e) {
       if (part.path().equals(Archiver.TOKENS) && e.exitCode() == ExitCode.NOT_FOUND) {
-        tell("skipping the tokens, as this cluster uses none");
+        printNotice("skipping the tokens, as this cluster uses none");
         return;
       }
       throw e.of(path);
@@ -138,16 +140,16 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /**
-   * Whether the tokens are to be restored. Names those that come back, or are omitted. Only the
+   * Whether the tokens are to be restored. Prints those that are restored or skipped. Only the
    * operator can tell a new cluster from one whose tokens were all revoked.
    */
-  private boolean admits(Set<String> lacking) {
-    if (lacking.isEmpty()) {
+  private boolean shouldRestoreTokens(Set<String> missing) {
+    if (missing.isEmpty()) {
       return true;
     }
-    String names = String.join(", ", lacking);
+    String names = String.join(", ", missing);
     boolean isWanted = name.isPresent();
-    tell(
+    printNotice(
         isWanted
             ? "restoring these tokens: " + names
             : "skipping tokens that may have been revoked: %s. Pass the NAME %s to restore them"
@@ -155,11 +157,11 @@ public final class RestoreCommand implements Callable<Integer> {
     return isWanted;
   }
 
-  private void tell(String notice) {
+  private void printNotice(String notice) {
     spec.commandLine().getErr().printf("ringo restore: %s%n", notice);
   }
 
-  private String chosen(List<String> backups) {
+  private String choose(List<String> backups) {
     return backups.stream()
         .filter(
             backup -> {

@@ -14,23 +14,23 @@ import java.util.stream.Stream;
  *
  * @param begin the time of the last full backup
  * @param last the domains in the last backup
- * @param noted pieces that are in no backup
+ * @param checkpointed pieces that are in no backup
  */
-record ReusablePieces(Instant begin, List<Part> last, List<Part> noted) {
+record ReusablePieces(Instant begin, List<Part> last, List<Part> checkpointed) {
 
-  static ReusablePieces nothing(Instant now) {
+  static ReusablePieces none(Instant now) {
     return new ReusablePieces(now, List.of(), List.of());
   }
 
   static ReusablePieces in(Archive archive, Instant now) throws IOException {
     List<Backup> last = archive.last().stream().toList();
-    List<Backup> noted = archive.noted();
+    List<Backup> checkpointed = archive.checkpoints();
     Instant begin =
-        Stream.concat(last.stream(), noted.stream())
+        Stream.concat(last.stream(), checkpointed.stream())
             .map(Backup::begin)
             .max(Instant::compareTo)
             .orElse(now);
-    return new ReusablePieces(begin, since(begin, last), since(begin, noted));
+    return new ReusablePieces(begin, since(begin, last), since(begin, checkpointed));
   }
 
   /** Returns the pieces of a domain or table in the last backup, given its fields. */
@@ -41,10 +41,10 @@ record ReusablePieces(Instant begin, List<Part> last, List<Part> noted) {
         .toList();
   }
 
-  private static List<Part> since(Instant begin, List<Backup> lists) {
-    return lists.stream()
-        .filter(list -> list.begin().equals(begin))
-        .flatMap(list -> list.parts().stream())
+  private static List<Part> since(Instant begin, List<Backup> manifests) {
+    return manifests.stream()
+        .filter(manifest -> manifest.begin().equals(begin))
+        .flatMap(manifest -> manifest.parts().stream())
         .toList();
   }
 }

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The storage of backups: files in folders, which are added whole and never changed. */
+/** The storage of backups: files in folders, which are added atomically and never changed. */
 interface Store extends AutoCloseable {
 
   /** The beginning of the names of files in {@link #incoming}, before a number and ".tmp". */

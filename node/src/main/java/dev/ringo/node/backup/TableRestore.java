@@ -17,28 +17,28 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.agrona.collections.LongHashSet;
 
-/** The restore of a table from a backup. All entries that the table has must be in the backup. */
+/** Restores a table from a backup. All entries that the table has must be in the backup. */
 record TableRestore(GatewayClient gateway, Archive archive, Part part, String path) {
 
   /** Whether this is the table of tokens, which may have other tokens already. */
-  private boolean isOfTokens() {
+  private boolean isTokenTable() {
     return path.equals(Paths.TABLES + Archiver.TOKENS);
   }
 
-  /** Restores the table, and returns the number of entries that it lacked. */
+  /** Restores the table, and returns the number of entries that were missing. */
   long run() throws IOException {
     Retries retries = new Retries();
-    boolean isNew = isOfTokens() || retries.repeat(this::create);
-    LongHashSet there = isNew ? new LongHashSet() : present();
+    boolean isNew = isTokenTable() || retries.retry(this::create);
+    LongHashSet existing = isNew ? new LongHashSet() : present();
     long[] missing = new long[1];
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0);
         Connections<Boolean> connections =
             new Connections<>(isNewKey -> missing[0] += isNewKey ? 1 : 0)) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         byte[] value = next.get().value().readAllBytes();
-        if (!there.contains(hash(next.get().key(), value))) {
+        if (!existing.contains(hash(next.get().key(), value))) {
           String key = PercentEncoding.encode(next.get().key());
-          connections.send(() -> retries.inParallel().repeat(() -> put(key, value)));
+          connections.send(() -> retries.inParallel().retry(() -> put(key, value)));
         }
       }
       connections.awaitAll();
@@ -49,7 +49,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
   /** Creates the table with its options. Returns false if it exists. */
   private boolean create() {
     try {
-      gateway.post(path + part.creating()).text();
+      gateway.post(path + part.createQuery()).text();
       return true;
     } catch (CommandFailure e) {
       if (e.isTemporary()) {
@@ -63,25 +63,25 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
 
   /** Returns the hashes of the table's entries. Fails if one of them is not in the backup. */
   private LongHashSet present() throws IOException {
-    LongHashSet there = new LongHashSet();
+    LongHashSet existing = new LongHashSet();
     try (TableEntries entries = new TableEntries(gateway, path)) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-        there.add(hash(next.get().key(), next.get().value().readAllBytes()));
+        existing.add(hash(next.get().key(), next.get().value().readAllBytes()));
       }
     }
     long found = 0;
-    if (!there.isEmpty()) {
+    if (!existing.isEmpty()) {
       try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
         for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
           found +=
-              there.contains(hash(next.get().key(), next.get().value().readAllBytes())) ? 1 : 0;
+              existing.contains(hash(next.get().key(), next.get().value().readAllBytes())) ? 1 : 0;
         }
       }
     }
-    if (found < there.size()) {
+    if (found < existing.size()) {
       throw CommandFailure.failed("it contains other data; use --as to restore under another name");
     }
-    return there;
+    return existing;
   }
 
   private static long hash(byte[] key, byte[] value) {
@@ -95,7 +95,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
   private boolean put(String key, byte[] value) {
     Request request =
         gateway
-            .request("PUT", path + "/" + key + (isOfTokens() ? "?backup" : ""))
+            .request("PUT", path + "/" + key + (isTokenTable() ? "?backup" : ""))
             .with("If-None-Match", "*");
     try {
       request.set(() -> request.send(value));

@@ -9,7 +9,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options for the place of the backups and for their key. */
+/** The options for the backup location and encryption key. */
 final class TargetOptions {
 
   @Parameters(
@@ -50,7 +50,7 @@ final class TargetOptions {
   }
 
   /** Returns the full path or URL of the backups, which is also clear to readers elsewhere. */
-  String place() {
+  String location() {
     return target.startsWith(BucketStore.SCHEME)
         ? target
         : Path.of(target).toAbsolutePath().normalize().toString();

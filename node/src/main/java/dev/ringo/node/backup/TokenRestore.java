@@ -17,9 +17,11 @@ final class TokenRestore {
 
   private TokenRestore() {}
 
-  /** Returns the names of the backup's tokens that the cluster lacks, and may have revoked. */
-  static Set<String> lacking(GatewayClient gateway, Archive archive, Part part) throws IOException {
-    Set<String> present = new Retries().repeat(() -> tokensOf(gateway));
+  /**
+   * Returns the names of the backup's tokens that the cluster does not have, and may have revoked.
+   */
+  static Set<String> missing(GatewayClient gateway, Archive archive, Part part) throws IOException {
+    Set<String> present = new Retries().retry(() -> tokensOf(gateway));
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
       Set<String> saved = names(entries::next);
       saved.removeAll(present);

@@ -17,23 +17,23 @@ record CommandLock(JournalLock lock) implements AutoCloseable {
    *
    * @param what the command, for the message if another one has the lock
    */
-  static CommandLock take(Path file, String what) throws IOException {
-    Path place = file.resolveSibling(file.getFileName() + ".lock");
+  static CommandLock acquire(Path file, String what) throws IOException {
+    Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
     while (true) {
       JournalLock lock =
-          JournalLock.takeFile(place)
+          JournalLock.tryAcquireFile(lockFile)
               .orElseThrow(() -> CommandFailure.failed("another " + what + " is in progress"));
-      if (isAt(place, lock.channel())) {
+      if (isAt(lockFile, lock.channel())) {
         return new CommandLock(lock);
       }
       lock.close();
     }
   }
 
-  /** Whether a file is still at its place, and was not deleted after it was opened. */
-  static boolean isAt(Path place, FileChannel file) throws IOException {
+  /** Whether a file is still at its path, and was not deleted after it was opened. */
+  static boolean isAt(Path lockFile, FileChannel file) throws IOException {
     try {
-      return Files.size(place) == file.size();
+      return Files.size(lockFile) == file.size();
     } catch (NoSuchFileException e) {
       return false;
     }

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 final class CsvSource extends TextSource {
 
   /** The column names that an export writes. */
-  static final List<String> OF_EXPORT = List.of("key", "value");
+  static final List<String> EXPORT_COLUMNS = List.of("key", "value");
 
   private static final int MAX_ROW_CHARS = 100 << 20;
 
@@ -65,7 +65,7 @@ final class CsvSource extends TextSource {
     records = parser(input, this.delimiter).iterator();
     columns = row();
     keyColumn = key.map(name -> column("--key-column", name)).orElse(0);
-    boolean isOfExport = columns.equals(OF_EXPORT) && key.isEmpty() && value.isEmpty();
+    boolean isOfExport = columns.equals(EXPORT_COLUMNS) && key.isEmpty() && value.isEmpty();
     valueColumn = isOfExport ? Optional.of(1) : value.map(name -> column("--value-column", name));
     requireNames();
   }
@@ -117,16 +117,16 @@ final class CsvSource extends TextSource {
             .orElse(columns);
     for (String name : used) {
       if (name.isBlank()) {
-        throw wrong("column " + (columns.indexOf(name) + 1) + " has no name");
+        throw invalid("column " + (columns.indexOf(name) + 1) + " has no name");
       }
       if (Collections.frequency(columns, name) > 1) {
-        throw wrong("two columns are called '" + name + "': rename one of them");
+        throw invalid("two columns are called '" + name + "': rename one of them");
       }
     }
   }
 
   @Override
-  String form() {
+  String format() {
     return "csv, parted by '%s', key: %s, value: %s"
         .formatted(
             delimiter, columns.get(keyColumn), valueColumn.map(columns::get).orElse("the row"));
@@ -143,11 +143,11 @@ final class CsvSource extends TextSource {
       return Optional.empty();
     }
     if (fields.size() != columns.size()) {
-      throw wrong(
+      throw invalid(
           "it has " + fields.size() + " fields, and there are " + columns.size() + " columns");
     }
     if (fields.get(keyColumn).isEmpty()) {
-      throw wrong("its key, in the column " + columns.get(keyColumn) + ", is empty");
+      throw invalid("its key, in the column " + columns.get(keyColumn) + ", is empty");
     }
     String value = valueColumn.isPresent() ? fields.get(valueColumn.get()) : object(fields);
     return Optional.of(
@@ -176,10 +176,10 @@ final class CsvSource extends TextSource {
       if (e.getCause() instanceof CommandFailure undecodable) {
         throw undecodable;
       }
-      throw wrong(input.isAtEnd ? "it has a quote that is not closed" : e.getMessage());
+      throw invalid(input.isAtEnd ? "it has a quote that is not closed" : e.getMessage());
     }
     if (input.isAfterLoneCr) {
-      throw wrong(
+      throw invalid(
           "it has a CR without LF (classic Mac line endings); save the file with LF or CRLF");
     }
     return fields;

@@ -74,7 +74,7 @@ final class DirectorySource extends ImportSource {
   }
 
   @Override
-  String form() {
+  String format() {
     return namesAreEncoded ? "files with encoded names" : "files";
   }
 

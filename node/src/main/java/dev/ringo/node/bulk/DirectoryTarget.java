@@ -29,18 +29,18 @@ final class DirectoryTarget implements ExportTarget {
   /** Number of files that are synced at the same time, which takes a tenth of the time. */
   private static final int SYNCS = 8;
 
-  private static final int MOST_ADDED = 10_000;
+  private static final int MAX_ADDED = 10_000;
 
   private final Path directory;
-  private final boolean isOfTable;
+  private final boolean isTable;
   private final Path part;
 
   /** The files since the last sync. */
   private final List<Path> added = new ArrayList<>();
 
-  DirectoryTarget(Path directory, boolean isOfTable) {
+  DirectoryTarget(Path directory, boolean isTable) {
     this.directory = directory;
-    this.isOfTable = isOfTable;
+    this.isTable = isTable;
     // No key has this name, as two hex digits follow a percent sign.
     this.part = directory.resolve("%part");
   }
@@ -55,10 +55,10 @@ final class DirectoryTarget implements ExportTarget {
   }
 
   @Override
-  public void resume(Map<?, ?> state, List<? extends Map<?, ?>> notes) throws IOException {
+  public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
     Files.createDirectories(directory);
-    for (Map<?, ?> note : notes) {
-      Files.deleteIfExists(directory.resolve(String.valueOf(note.get(FILE))));
+    for (Map<?, ?> record : records) {
+      Files.deleteIfExists(directory.resolve(String.valueOf(record.get(FILE))));
     }
   }
 
@@ -69,9 +69,9 @@ final class DirectoryTarget implements ExportTarget {
     }
     try {
       String name = free(entry.key());
-      state.note(Map.of(FILE, name));
+      state.record(Map.of(FILE, name));
       Path file = directory.resolve(name);
-      if (!isOfTable) {
+      if (!isTable) {
         // The id of a table's entry is its version, and has no time.
         Files.setLastModifiedTime(part, FileTime.from(entry.id().seconds(), TimeUnit.SECONDS));
       }
@@ -85,7 +85,7 @@ final class DirectoryTarget implements ExportTarget {
           "the value of %s cannot be a file here (%s): export to JSON lines instead"
               .formatted(PercentEncoding.encode(entry.key()), e.getMessage()));
     }
-    if (added.size() == MOST_ADDED) {
+    if (added.size() == MAX_ADDED) {
       sync();
     }
   }
@@ -159,7 +159,7 @@ final class DirectoryTarget implements ExportTarget {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (NoSuchFileException e) {
-      // Another program has taken the file away.
+      // Another program has removed the file.
     }
     return file;
   }

@@ -18,11 +18,11 @@ import java.util.zip.CheckedInputStream;
 /** The entries of a domain, read through a gateway. Resumes a broken stream. */
 public final class DomainEntries implements EntrySource {
 
-  /** Longest silence of a stream, above the 4 s between a gateway's signs of life. */
-  private static final Duration SILENCE = Duration.ofSeconds(20);
+  /** Idle timeout of a stream; longer than the gateway's heartbeat interval of 4 s. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Breaks without progress after which a value counts as unreadable. */
-  private static final int MOST_BREAKS_AT_ONE_BYTE = 3;
+  /** Disconnects without progress after which a value counts as unreadable. */
+  private static final int MAX_STALLED_RETRIES = 3;
 
   private final GatewayClient gateway;
   private final String path;
@@ -50,7 +50,7 @@ public final class DomainEntries implements EntrySource {
     this(gateway, path, from, follow, query, new Retries());
   }
 
-  /** Prepares to read a domain with retries of its own, in place of those for a minute. */
+  /** Prepares to read a domain with a custom retry policy instead of the default of one minute. */
   public DomainEntries(
       GatewayClient gateway,
       String path,
@@ -61,7 +61,7 @@ public final class DomainEntries implements EntrySource {
     if (from.after() > 0) {
       throw CommandFailure.failed(
           ("an earlier version stopped %d entries after %s, which is not an exact position"
-            + " once entries are erased or expire: export to another TARGET")
+                  + " once entries are erased or expire: export to another TARGET")
               .formatted(from.after(), from.cursor()));
     }
     this.retries = retries;
@@ -77,14 +77,14 @@ public final class DomainEntries implements EntrySource {
     return nextOfStream()
         .map(
             entry ->
-                entry.length() <= EntryStream.MOST_IN_MEMORY
+                entry.length() <= EntryStream.MAX_IN_MEMORY
                     ? entry
                     : new Entry(
                         entry.head(),
                         entry.id(),
                         entry.key(),
                         entry.length(),
-                        new LongValue(entry)));
+                        new BlobStream(entry)));
   }
 
   private Optional<Entry> nextOfStream() throws IOException {
@@ -98,28 +98,28 @@ public final class DomainEntries implements EntrySource {
         found.map(Entry::id).ifPresent(sinceCursor::add);
         if (found.isEmpty() || !toSkip.remove(found.get().id())) {
           toSkip.clear();
-          retries.worked();
+          retries.reset();
           return found;
         }
       } catch (CommandFailure e) {
         if (stream.isPresent() && stream.get().hasPosition()) {
           takeCursorOf(stream.get());
-          retries.worked();
+          retries.reset();
         }
-        goBackToCursor(e);
+        rewindToCursor(e);
       }
     }
   }
 
-  private void goBackToCursor(CommandFailure failure) throws IOException {
+  private void rewindToCursor(CommandFailure failure) throws IOException {
     toSkip.addAll(sinceCursor);
     sinceCursor.clear();
     close();
-    retries.pauseAfter(failure);
+    retries.backOff(failure);
   }
 
-  /** A value that is read from the stream, and after a break from the next stream. */
-  private final class LongValue extends InputStream {
+  /** A blob that is read from the stream and resumed after a disconnect. */
+  private final class BlobStream extends InputStream {
 
     private final EntryId id;
 
@@ -129,7 +129,7 @@ public final class DomainEntries implements EntrySource {
     private long returned;
     private InputStream rest;
 
-    LongValue(Entry entry) {
+    BlobStream(Entry entry) {
       this.id = entry.id();
       this.rest = entry.value();
     }
@@ -155,10 +155,10 @@ public final class DomainEntries implements EntrySource {
           returned += Math.max(0, read);
           return read;
         } catch (CommandFailure e) {
-          if (breaks == MOST_BREAKS_AT_ONE_BYTE) {
+          if (breaks == MAX_STALLED_RETRIES) {
             throw e;
           }
-          goBackToCursor(e);
+          rewindToCursor(e);
         }
       }
       throw CommandFailure.temporary("the value of entry " + id + " was corrupted in transit");
@@ -190,7 +190,7 @@ public final class DomainEntries implements EntrySource {
             .get(path + "?from=" + cursor + (follow ? "&follow" : "") + query)
             .with("Accept", "application/octet-stream");
     if (follow) {
-      request.within(SILENCE);
+      request.within(IDLE_TIMEOUT);
     }
     return new EntryStream(new BufferedInputStream(request.body(), 1 << 16));
   }
@@ -208,7 +208,7 @@ public final class DomainEntries implements EntrySource {
   }
 
   @Override
-  public DomainPosition place() {
+  public DomainPosition position() {
     return new DomainPosition(cursor, (long) sinceCursor.size() + toSkip.size());
   }
 

@@ -21,7 +21,7 @@ import java.util.Set;
 final class DomainPuts implements Puts {
 
   /** Exceeds the ten minutes after which an owner forgets idempotency keys. */
-  private static final Duration FOR_BUSY = Duration.ofMinutes(11);
+  private static final Duration BUSY_RETRY_LIMIT = Duration.ofMinutes(11);
 
   private static final Set<String> TEMPORARY =
       Set.of(
@@ -38,7 +38,7 @@ final class DomainPuts implements Puts {
   private final String domain;
   private final String importId;
   private final Stored stored;
-  private final Retries retries = new Retries(Retries.LIMIT, FOR_BUSY);
+  private final Retries retries = new Retries(Retries.LIMIT, BUSY_RETRY_LIMIT);
 
   DomainPuts(GatewayClient gateway, String domain, String importId, Stored stored) {
     this.gateway = gateway;
@@ -54,10 +54,10 @@ final class DomainPuts implements Puts {
       int before = left.size();
       CommandFailure failure = send(left);
       if (left.size() < before) {
-        retries.worked();
+        retries.reset();
       }
       if (!left.isEmpty()) {
-        retries.pauseAfter(failure);
+        retries.backOff(failure);
       }
     }
   }
@@ -73,11 +73,11 @@ final class DomainPuts implements Puts {
               .with("Idempotency-Key", item.digest(domain, importId));
       try {
         Reply.ok(item.file().map(request::send).orElseGet(() -> request.send(item.value())).text());
-        retries.worked();
+        retries.reset();
         stored.item(item);
         return;
       } catch (CommandFailure e) {
-        retries.pauseAfter(e.of(item.name()));
+        retries.backOff(e.of(item.name()));
       }
     }
   }

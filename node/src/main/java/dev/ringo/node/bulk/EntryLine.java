@@ -40,7 +40,7 @@ public final class EntryLine {
     }
   }
 
-  /** Writes an entry of a domain for people. Does not hold long values in memory. */
+  /** Writes an entry of a domain for people. Does not hold blobs in memory. */
   static void write(EntryId id, byte[] key, InputStream value, int length, OutputStream out)
       throws IOException {
     write(
@@ -49,7 +49,7 @@ public final class EntryLine {
           json.writeStringField("entry", id.toString());
           json.writeNumberField("time", id.seconds());
           write("key", key, json);
-          if (length <= EntryStream.MOST_IN_MEMORY) {
+          if (length <= EntryStream.MAX_IN_MEMORY) {
             write("value", value.readAllBytes(), json);
           } else {
             json.writeFieldName("value64");
@@ -59,13 +59,13 @@ public final class EntryLine {
   }
 
   /** Writes an entry for an import, with its id and time, or with its version in a table. */
-  static void writeExport(Entry entry, boolean isOfTable, OutputStream out) throws IOException {
+  static void writeExport(Entry entry, boolean isTable, OutputStream out) throws IOException {
     write(
         out,
         json -> {
           json.writeStringField("key", new String(entry.key(), StandardCharsets.UTF_8));
           json.writeStringField("path", PercentEncoding.encode(entry.key()));
-          if (isOfTable) {
+          if (isTable) {
             json.writeNumberField("version", entry.id().value());
           } else {
             json.writeStringField("id", entry.id().toString());

@@ -10,7 +10,7 @@ public interface EntrySource extends AutoCloseable {
   Optional<Entry> next() throws IOException;
 
   /** Returns the position after the last entry that was returned. */
-  DomainPosition place();
+  DomainPosition position();
 
   @Override
   void close() throws IOException;

@@ -1,9 +1,9 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.FrameDecoder.Streamed;
-import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.codec.FrameDecoder;
+import dev.ringo.format.codec.FrameDecoder.Streamed;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.ByteArrayInputStream;
@@ -24,11 +24,11 @@ import java.util.Optional;
 public final class EntryStream implements Closeable {
 
   /** Length in bytes up to which a value is in memory when its entry is returned. */
-  public static final int MOST_IN_MEMORY = 1 << 18;
+  public static final int MAX_IN_MEMORY = 1 << 18;
 
   private static final byte[] POSITION = "ringo-position".getBytes(StandardCharsets.US_ASCII);
 
-  private static final int MOST_POSITION_BYTES = 1 << 16;
+  private static final int MAX_POSITION_BYTES = 1 << 16;
 
   private final InputStream stream;
   private Optional<String> cursor = Optional.empty();
@@ -53,9 +53,9 @@ public final class EntryStream implements Closeable {
       int length = frame.valueLength();
       if (frame.isUserData()) {
         lastValue =
-            length <= MOST_IN_MEMORY ? new ByteArrayInputStream(readValue(frame)) : frame.value();
+            length <= MAX_IN_MEMORY ? new ByteArrayInputStream(readValue(frame)) : frame.value();
         return Optional.of(new Entry(frame.prefix(), frame.id(), frame.key(), length, lastValue));
-      } else if (length > MOST_POSITION_BYTES) {
+      } else if (length > MAX_POSITION_BYTES) {
         throw invalid("position");
       }
       String position = new String(readValue(frame), StandardCharsets.UTF_8);

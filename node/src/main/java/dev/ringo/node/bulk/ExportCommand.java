@@ -1,13 +1,13 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.node.bulk.parquet.Column;
+import dev.ringo.node.bulk.parquet.ParquetFile;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.StandardOutput;
-import dev.ringo.node.bulk.parquet.Column;
-import dev.ringo.node.bulk.parquet.ParquetFile;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
           + " Parquet. A directory gets a file for each value, JSON has values in base64, and CSV"
           + " holds text only. 'ringo import' reads all of them but Parquet.",
       "Running the same command again resumes the export of a domain, or exports a"
-            + " table from scratch. A Parquet file must not exist yet. Progress is saved in"
-            + " TARGET.ringo-export."
+          + " table from scratch. A Parquet file must not exist yet. Progress is saved in"
+          + " TARGET.ringo-export."
     },
     footer = {
       "  ringo export archive archive.jsonl",
@@ -83,7 +83,7 @@ public final class ExportCommand implements Callable<Integer> {
       paramLabel = "NAME[:TYPE],...",
       description =
           "For Parquet: fields of the values, which are JSON, as columns. The type is text,"
-            + " long, double or boolean; user.name is a nested field.")
+              + " long, double or boolean; user.name is a nested field.")
   private String columns;
 
   @Option(
@@ -131,7 +131,7 @@ public final class ExportCommand implements Callable<Integer> {
             throw e;
           }
           // A table is read from the beginning again.
-          retries.pauseAfter(e);
+          retries.backOff(e);
         }
       }
     } catch (IOException e) {
@@ -150,7 +150,8 @@ public final class ExportCommand implements Callable<Integer> {
 
   private void exportToOutput(DomainPosition begin) throws IOException {
     if (stateFile != null) {
-      throw CommandFailure.usage("--state requires an export to a file; otherwise resume with --from");
+      throw CommandFailure.usage(
+          "--state requires an export to a file; otherwise resume with --from");
     }
     try (EntrySource entries = open(begin);
         OutputStream out = StandardOutput.open()) {
@@ -159,7 +160,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
       out.flush();
       if (inTable.isEmpty()) {
-        System.err.println("to resume from here later: --from " + entries.place().cursor());
+        System.err.println("to resume from here later: --from " + entries.position().cursor());
       }
     }
   }
@@ -181,11 +182,11 @@ public final class ExportCommand implements Callable<Integer> {
   private void exportToParquet(DomainPosition begin, Path path, List<Column> chosen)
       throws IOException {
     if (Files.exists(path)) {
-      throw CommandFailure.failed(isThere());
+      throw CommandFailure.failed(alreadyExistsMessage());
     }
     Path unfinished = path.resolveSibling(path.getFileName() + ".new");
     Progress progress = new Progress(Progress.Unit.ENTRIES);
-    progress.begin(0, progress.isShown() ? entriesInAll() : 0);
+    progress.begin(0, progress.isShown() ? totalEntries() : 0);
     try (EntrySource entries = open(begin)) {
       Optional<Entry> entry = entries.next();
       Files.deleteIfExists(unfinished);
@@ -194,21 +195,20 @@ public final class ExportCommand implements Callable<Integer> {
       try (file) {
         for (; entry.isPresent(); entry = entries.next()) {
           file.write(entry.get().id(), entry.get().key(), entry.get().value().readAllBytes());
-          progress.at(++done);
+          progress.update(++done);
         }
       }
       Files.move(unfinished, path);
       progress.clear();
-      if (file.otherTypes() > 0) {
+      if (file.typeMismatches() > 0) {
         System.err.printf(
             "ringo export: columns are null in %d places, where a value is not a JSON object"
-            + " or a field has another type%n",
-            file.otherTypes());
+                + " or a field has another type%n",
+            file.typeMismatches());
       }
-      json.say("exported: " + done + " entries", Json.object("exported", done));
+      json.report("exported: " + done + " entries", Json.object("exported", done));
       if (inTable.isEmpty()) {
-        System.err.println(
-            "to export later entries: --from " + entries.place().cursor());
+        System.err.println("to export later entries: --from " + entries.position().cursor());
       }
     } finally {
       progress.clear();
@@ -217,7 +217,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private CommandLock lock(Path file) throws IOException {
-    return CommandLock.take(file, "export to " + target);
+    return CommandLock.acquire(file, "export to " + target);
   }
 
   private void requireDirectoryOf(Path file) {
@@ -226,7 +226,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private String isThere() {
+  private String alreadyExistsMessage() {
     return target + " already exists: choose another name, or remove it";
   }
 
@@ -254,7 +254,7 @@ public final class ExportCommand implements Callable<Integer> {
     List<Map<?, ?>> before = state.read();
     if (before.isEmpty()) {
       if (to.exists()) {
-        throw CommandFailure.failed(isThere());
+        throw CommandFailure.failed(alreadyExistsMessage());
       }
       copy(begin, 0, to, state, List.of(Map.of()));
       return;
@@ -263,16 +263,16 @@ public final class ExportCommand implements Callable<Integer> {
     if (!domain.equals(last.get("domain"))) {
       throw CommandFailure.failed(
           "the state belongs to the export of another domain or table: choose another"
-            + " TARGET or --state");
+              + " TARGET or --state");
     }
     // The name of a state beside its target says enough, and an older state names no target.
-    if (!state.written().equals(Optional.of(stateBeside(path)))
+    if (!state.existingPath().equals(Optional.of(stateBeside(path)))
         && last.get("target") instanceof String recorded
         && !recorded.equals(relativeTarget)
         && (Files.exists(path) || Files.exists(stateFile.resolveSibling(recorded)))) {
       throw CommandFailure.failed(
           ("the state belongs to the export to %s: if that is now %s, move the state to %s"
-            + " and omit --state, and otherwise choose another --state")
+                  + " and omit --state, and otherwise choose another --state")
               .formatted(stateFile.resolveSibling(recorded), target, stateBeside(path)));
     }
     if (!Files.exists(path)) {
@@ -288,9 +288,9 @@ public final class ExportCommand implements Callable<Integer> {
           target
               + " is the export of an earlier domain of this name: remove it, or choose another");
     }
-    DomainPosition place =
+    DomainPosition position =
         new DomainPosition(String.valueOf(last.get("from")), Reply.number(last, "after"));
-    copy(place, Reply.number(last, "entries"), to, state, before);
+    copy(position, Reply.number(last, "entries"), to, state, before);
   }
 
   private ExportTarget to(Path path) {
@@ -322,7 +322,7 @@ public final class ExportCommand implements Callable<Integer> {
       DomainPosition begin, long before, ExportTarget to, StateFile state, List<Map<?, ?>> saved)
       throws IOException {
     Progress progress = new Progress(Progress.Unit.ENTRIES);
-    progress.begin(before, progress.isShown() ? entriesInAll() : 0);
+    progress.begin(before, progress.isShown() ? totalEntries() : 0);
     long done = before;
     try (EntrySource entries = open(begin)) {
       // If the domain does not exist, this fails before anything is written.
@@ -331,32 +331,32 @@ public final class ExportCommand implements Callable<Integer> {
       save(begin, done, to, state);
       long savedNanos = System.nanoTime();
       for (; entry.isPresent(); entry = entries.next()) {
-        // Only the first entry after a cursor has an exact place to go on from.
-        if (entries.place().after() == 1 && System.nanoTime() - savedNanos > SAVE_NANOS) {
-          save(entries.place(), done, to, state);
+        // Only the first entry after a cursor has an exact position to resume from.
+        if (entries.position().after() == 1 && System.nanoTime() - savedNanos > SAVE_NANOS) {
+          save(entries.position(), done, to, state);
           savedNanos = System.nanoTime();
         }
         to.add(entry.get(), state);
-        progress.at(++done);
+        progress.update(++done);
       }
       if (inTable.isEmpty()) {
-        save(entries.place(), done, to, state);
+        save(entries.position(), done, to, state);
       } else {
-        // The state of a table's export keeps the beginning, with a note for each file.
+        // The state of a table's export keeps the beginning, with a record for each file.
         to.sync();
       }
     } finally {
       progress.clear();
     }
-    json.say(
+    json.report(
         "exported: %d entries, %d in total".formatted(done - before, done),
         Json.object("exported", done - before, "in_all", done));
   }
 
-  private void save(DomainPosition place, long entries, ExportTarget to, StateFile state)
+  private void save(DomainPosition position, long entries, ExportTarget to, StateFile state)
       throws IOException {
     Map<String, Object> fields =
-        Json.object("domain", domain, "creation", creation, "from", place.cursor());
+        Json.object("domain", domain, "creation", creation, "from", position.cursor());
     fields.put("target", relativeTarget);
     // Entries to skip after the cursor; nonzero only in older state files.
     fields.put("after", 0);
@@ -365,11 +365,11 @@ public final class ExportCommand implements Callable<Integer> {
     state.write(fields);
   }
 
-  private long entriesInAll() {
+  private long totalEntries() {
     if (inTable.isPresent()) {
       return inTable.getAsLong();
     }
-    List<Map<?, ?>> copies = gateway.get(Paths.copiesOf(domain)).rows();
-    return Reply.mostOfChunks(copies, "num_entries").values().stream().mapToLong(n -> n).sum();
+    List<Map<?, ?>> replicas = gateway.get(Paths.replicasOf(domain)).rows();
+    return Reply.maxPerChunk(replicas, "num_entries").values().stream().mapToLong(n -> n).sum();
   }
 }

@@ -10,8 +10,8 @@ interface ExportTarget extends AutoCloseable {
   /** Whether the target exists. An empty directory does not count. */
   boolean exists();
 
-  /** Removes the entries that were added, and noted, after a state from {@link #sync}. */
-  void resume(Map<?, ?> state, List<? extends Map<?, ?>> notes) throws IOException;
+  /** Removes the entries that were added, and recorded, after a state from {@link #sync}. */
+  void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException;
 
   void add(Entry entry, StateFile state) throws IOException;
 

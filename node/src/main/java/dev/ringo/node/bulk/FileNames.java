@@ -15,8 +15,8 @@ import java.util.List;
  */
 final class FileNames {
 
-  /** Most letters of a name. File systems allow 255 bytes, which leaves room for a number. */
-  private static final int MOST_LETTERS = 200;
+  /** Maximum length of a name. File systems allow 255 bytes, which leaves room for a number. */
+  private static final int MAX_LENGTH = 200;
 
   private static final char CONTINUED = '%';
   private static final char NUMBER = '#';
@@ -54,8 +54,8 @@ final class FileNames {
     String name = PercentEncoding.encode(bytes);
     StringBuilder parts = new StringBuilder();
     int begin = 0;
-    while (name.length() - begin > MOST_LETTERS) {
-      int end = begin + MOST_LETTERS;
+    while (name.length() - begin > MAX_LENGTH) {
+      int end = begin + MAX_LENGTH;
       int escape = name.lastIndexOf('%', end);
       end = escape > end - 3 ? escape : end;
       parts.append(name, begin, end).append(CONTINUED).append('/');

@@ -29,13 +29,13 @@ final class FileTarget implements ExportTarget {
   /** The character between the columns of CSV, or empty for JSON lines. */
   private final Optional<String> delimiter;
 
-  private final boolean isOfTable;
+  private final boolean isTable;
   private FileChannel channel;
   private OutputStream out = OutputStream.nullOutputStream();
 
-  FileTarget(Path file, Optional<String> delimiter, boolean isOfTable) {
+  FileTarget(Path file, Optional<String> delimiter, boolean isTable) {
     this.file = file;
-    this.isOfTable = isOfTable;
+    this.isTable = isTable;
     this.delimiter = delimiter;
   }
 
@@ -45,7 +45,7 @@ final class FileTarget implements ExportTarget {
   }
 
   @Override
-  public void resume(Map<?, ?> state, List<? extends Map<?, ?>> notes) throws IOException {
+  public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
     long bytes = state.isEmpty() ? 0 : Reply.number(state, "bytes");
     channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (channel.size() < bytes) {
@@ -56,14 +56,14 @@ final class FileTarget implements ExportTarget {
     channel.position(bytes);
     out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
     if (bytes == 0 && delimiter.isPresent()) {
-      writeRow(CsvSource.OF_EXPORT, delimiter.get());
+      writeRow(CsvSource.EXPORT_COLUMNS, delimiter.get());
     }
   }
 
   @Override
   public void add(Entry entry, StateFile state) throws IOException {
     if (delimiter.isEmpty()) {
-      EntryLine.writeExport(entry, isOfTable, out);
+      EntryLine.writeExport(entry, isTable, out);
       return;
     }
     try {
@@ -72,7 +72,7 @@ final class FileTarget implements ExportTarget {
     } catch (CodecException e) {
       throw CommandFailure.failed(
           ("the entry %s with the key %s is not valid UTF-8, which CSV requires: export to a"
-            + " .jsonl file")
+                  + " .jsonl file")
               .formatted(entry.id(), PercentEncoding.encode(entry.key())));
     }
   }
@@ -86,11 +86,11 @@ final class FileTarget implements ExportTarget {
     return text;
   }
 
-  private void writeRow(List<String> fields, String parted) throws IOException {
+  private void writeRow(List<String> fields, String separator) throws IOException {
     StringWriter row = new StringWriter();
     try (CsvWriter csv =
         CsvWriter.builder()
-            .fieldSeparator(parted.charAt(0))
+            .fieldSeparator(separator.charAt(0))
             .lineDelimiter(LineDelimiter.LF)
             .bufferSize(0)
             .build(row)) {

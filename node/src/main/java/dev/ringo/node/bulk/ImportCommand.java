@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
           + " key of a file is its path. A line is an object such as"
           + " {\"key\":\"bash\",\"text\":\"hello\"}. A CSV file begins with the names of its columns.",
       "Run the same command again to resume the import. Progress is saved in"
-            + " SOURCE.ringo-import."
+          + " SOURCE.ringo-import."
     },
     footer = {
       "  ringo import archive photos/",
@@ -70,7 +70,7 @@ public final class ImportCommand implements Callable<Integer> {
         Optional.ofNullable(stateFile)
             .or(() -> path.map(p -> p.resolveSibling(p.getFileName() + ".ringo-import")));
     if (state.isPresent()) {
-      CommandLock lock = CommandLock.take(state.get(), "import of " + source);
+      CommandLock lock = CommandLock.acquire(state.get(), "import of " + source);
       try (lock) {
         run(path, new StateFile(state));
       }
@@ -93,7 +93,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   private static String hint(StateFile state) {
     return state
-        .written()
+        .existingPath()
         .map(file -> " (" + file + " records the progress; delete it to start over)")
         .orElse("");
   }
@@ -122,18 +122,18 @@ public final class ImportCommand implements Callable<Integer> {
     boolean isGone =
         Importer.storedItems(saved) > 0 && (isTable || isMaybeOther) && destination.isEmpty();
     if (isGone && isMaybeOther) {
-      say("is no longer in " + domain + ", which is empty: importing everything again");
+      printNotice("is no longer in " + domain + ", which is empty: importing everything again");
       saved = List.of();
     } else if (isGone || isOther) {
       String why =
           isGone ? "is no longer in %s, which is empty" : "was imported before %s was recreated";
-      say(
+      printNotice(
           (why + ": delete %s to import everything again")
-              .formatted(domain, state.written().orElseThrow()));
+              .formatted(domain, state.existingPath().orElseThrow()));
     }
     ImportSource from = options.open(path);
     try {
-      if (!saved.isEmpty() && !goesOn(path, from, saved)) {
+      if (!saved.isEmpty() && !resume(path, from, saved)) {
         saved = List.of();
         from.close();
         from = options.open(path);
@@ -153,39 +153,39 @@ public final class ImportCommand implements Callable<Integer> {
       }
       throw e;
     }
-    json.say(
-        "imported: %d items, %d in total".formatted(importer.imported(), importer.inAll()),
-        Json.object("imported", importer.imported(), "in_all", importer.inAll()));
+    json.report(
+        "imported: %d items, %d in total".formatted(importer.imported(), importer.total()),
+        Json.object("imported", importer.imported(), "in_all", importer.total()));
   }
 
   /** Skips the stored items. Returns false if the source or its options have changed since. */
-  private boolean goesOn(Optional<Path> path, ImportSource from, List<Map<?, ?>> saved)
+  private boolean resume(Optional<Path> path, ImportSource from, List<Map<?, ?>> saved)
       throws IOException {
     Map<?, ?> state = saved.get(0);
-    boolean isSameForm = from.form().equals(state.get("form"));
-    if (isSameForm && from.resume(state)) {
+    boolean isSameFormat = from.format().equals(state.get("form"));
+    if (isSameFormat && from.resume(state)) {
       return true;
     }
     if (path.isEmpty()) {
       throw CommandFailure.failed(
           "the input is not the one that was imported up to " + state.get("last"));
     }
-    if (isSameForm && Files.isDirectory(path.get())) {
+    if (isSameFormat && Files.isDirectory(path.get())) {
       throw CommandFailure.failed(
           ("the files up to %s are not those that were imported: some were changed, added, removed"
                   + " or renamed")
               .formatted(state.get("last")));
     }
     if (Importer.storedItems(saved) > 0) {
-      say(
-          (isSameForm ? "has changed" : "is read with other options")
+      printNotice(
+          (isSameFormat ? "has changed" : "is read with other options")
               + " since its last import: importing everything again; the earlier entries are kept");
     }
     return false;
   }
 
-  private void say(String ofTheSource) {
-    spec.commandLine().getErr().printf("ringo import: %s %s%n", source, ofTheSource);
+  private void printNotice(String notice) {
+    spec.commandLine().getErr().printf("ringo import: %s %s%n", source, notice);
   }
 
   /** Reads the state file. Returns an empty list if the import has stored nothing. */

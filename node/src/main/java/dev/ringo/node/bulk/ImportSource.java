@@ -71,7 +71,7 @@ abstract class ImportSource implements Closeable {
   }
 
   /** Returns the format and the options that determine the items of the source. */
-  abstract String form();
+  abstract String format();
 
   abstract Progress.Unit unit();
 

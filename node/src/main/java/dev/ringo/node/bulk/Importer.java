@@ -71,7 +71,7 @@ final class Importer {
     if (saved.isEmpty()) {
       beginning = source.position();
     } else {
-      readNotes(saved.subList(1, saved.size()));
+      readRecords(saved.subList(1, saved.size()));
     }
   }
 
@@ -80,17 +80,17 @@ final class Importer {
     return saved.isEmpty()
         ? 0
         : Reply.number(saved.get(0), "items")
-            + saved.stream().filter(note -> note.containsKey(OK)).count();
+            + saved.stream().filter(record -> record.containsKey(OK)).count();
   }
 
-  private void readNotes(List<? extends Map<?, ?>> notes) {
+  private void readRecords(List<? extends Map<?, ?>> records) {
     long sent = 0;
-    for (Map<?, ?> note : notes) {
-      if (note.containsKey(OK)) {
-        storedBefore.put(String.valueOf(note.get(OK)), String.valueOf(note.get(CONTENTS)));
-      } else if (note.containsKey(SENT)) {
+    for (Map<?, ?> record : records) {
+      if (record.containsKey(OK)) {
+        storedBefore.put(String.valueOf(record.get(OK)), String.valueOf(record.get(CONTENTS)));
+      } else if (record.containsKey(SENT)) {
         // The items may have been stored by the first of several attempts.
-        long time = Reply.number(note, SENT);
+        long time = Reply.number(record, SENT);
         sent = sent == 0 ? time : Math.min(sent, time);
       }
     }
@@ -99,7 +99,7 @@ final class Importer {
           "ringo import: up to "
               + BATCH_ITEMS
               + " items were in flight when the import was interrupted more than ten minutes ago;"
-            + " any that were stored but not acknowledged will be duplicated");
+              + " any that were stored but not acknowledged will be duplicated");
     }
   }
 
@@ -111,7 +111,7 @@ final class Importer {
     progress.begin(begin, progress.isShown() ? source.total() : 0);
     try {
       for (Optional<Item> item = next(); item.isPresent(); item = next()) {
-        add(item.get().loaded());
+        add(item.get().load());
       }
       sendBatch();
       storedBefore.clear();
@@ -144,11 +144,11 @@ final class Importer {
       return;
     }
     changed += contents == null ? 0 : 1;
-    if (item.isLong()) {
+    if (item.isLarge()) {
       sendBatch();
-      noteSent(now());
+      recordSent(now());
       puts.single(item);
-      noteSent(0);
+      recordSent(0);
     } else {
       batch.add(item);
       batchBytes += item.key().length + item.value().length;
@@ -164,26 +164,26 @@ final class Importer {
 
   private void sendBatch() throws IOException {
     if (!batch.isEmpty()) {
-      noteSent(now());
+      recordSent(now());
       puts.batch(batch);
-      noteSent(0);
+      recordSent(0);
     }
     batch.clear();
     batchBytes = 0;
   }
 
   /** Records when a request was sent that has no answer yet, or 0 when all are answered. */
-  private void noteSent(long time) throws IOException {
+  private void recordSent(long time) throws IOException {
     if (!beginning.isEmpty()) {
       write(beginning);
     }
-    state.note(Map.of(SENT, time));
+    state.record(Map.of(SENT, time));
   }
 
   private void stored(Item item) throws IOException {
-    state.note(Map.of(OK, item.name(), CONTENTS, item.digest(domain, importId)));
+    state.record(Map.of(OK, item.name(), CONTENTS, item.digest(domain, importId)));
     done++;
-    progress.at(source.done());
+    progress.update(source.done());
   }
 
   /** Saves the position, unless items after it are known to be stored. */
@@ -197,7 +197,7 @@ final class Importer {
     beginning = Map.of();
     Map<String, Object> fields =
         Json.object("domain", domain, "creation", creation, "source", sourceName, IMPORT, importId);
-    fields.put("form", source.form());
+    fields.put("form", source.format());
     fields.put("items", done);
     fields.putAll(position);
     state.write(fields);
@@ -213,7 +213,7 @@ final class Importer {
     return done - before;
   }
 
-  long inAll() {
+  long total() {
     return done;
   }
 }

@@ -13,15 +13,15 @@ import java.util.Optional;
 record Item(String name, byte[] key, byte[] value, Optional<Path> file) {
 
   /** Returns the item with its value in memory, unless the value is long. */
-  Item loaded() throws IOException {
-    return file.isPresent() && Files.size(file.get()) <= EntryStream.MOST_IN_MEMORY
+  Item load() throws IOException {
+    return file.isPresent() && Files.size(file.get()) <= EntryStream.MAX_IN_MEMORY
         ? new Item(name, key, Files.readAllBytes(file.get()), Optional.empty())
         : this;
   }
 
   /** Whether the value is too long for a batch. */
-  boolean isLong() {
-    return file.isPresent() || value.length > EntryStream.MOST_IN_MEMORY;
+  boolean isLarge() {
+    return file.isPresent() || value.length > EntryStream.MAX_IN_MEMORY;
   }
 
   /** Returns a digest of the item. With domain and import, it is the idempotency key of the put. */

@@ -9,15 +9,15 @@ import java.util.Optional;
 /** Lines of JSON with {@code path} or {@code key}, and {@code value} or {@code text}. */
 final class LinesSource extends TextSource {
 
-  /** Most characters in a line, more than the longest value takes in base64. */
-  private static final int MOST_CHARACTERS = 160 << 20;
+  /** Maximum line length, more than the longest value takes in base64. */
+  private static final int MAX_CHARACTERS = 160 << 20;
 
   LinesSource(Optional<Path> file, Optional<Charset> encoding) throws IOException {
     super(file, encoding);
   }
 
   @Override
-  String form() {
+  String format() {
     return "lines of JSON";
   }
 
@@ -28,7 +28,7 @@ final class LinesSource extends TextSource {
       beginItem();
       int c = character();
       for (; c >= 0 && c != '\n'; c = character()) {
-        add(c, line, MOST_CHARACTERS);
+        add(c, line, MAX_CHARACTERS);
       }
       String text = line.toString();
       if (!text.isBlank()) {
@@ -43,13 +43,13 @@ final class LinesSource extends TextSource {
 
   private Item item(String line) {
     if (line.startsWith("{\"entry\":")) {
-      throw wrong("this is output of 'ringo cat'; use 'ringo export' to write importable lines");
+      throw invalid("this is output of 'ringo cat'; use 'ringo export' to write importable lines");
     }
     try {
       JsonItem item = JsonItem.parse(line);
       return item(item.key(), item.value());
     } catch (IllegalArgumentException e) {
-      throw wrong(e.getMessage());
+      throw invalid(e.getMessage());
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.ringo.node.bulk;
 import java.io.IOException;
 import java.util.List;
 
-/** The puts of an import. Repeats those that may succeed later. */
+/** The puts of an import. Retries those that may succeed later. */
 interface Puts {
 
   /** A function that is called for each item once the item is stored. */

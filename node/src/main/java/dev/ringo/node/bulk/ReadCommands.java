@@ -1,15 +1,15 @@
 package dev.ringo.node.bulk;
 
 import dev.ringo.format.file.EntryReader;
+import dev.ringo.format.file.StoredBlob;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.TimeOptions;
-import dev.ringo.ring.DomainName;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.format.file.StoredValue;
+import dev.ringo.ring.DomainName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,8 +39,8 @@ public final class ReadCommands {
       },
       description =
           "Prints the entries of a domain as lines of JSON. With NODE_DIR, it reads the"
-            + " files of a node, which may be running. Keys and values that are not UTF-8, and"
-            + " large values, are in base64.",
+              + " files of a node, which may be running. Keys and values that are not UTF-8, and"
+              + " large values, are in base64.",
       footer = {
         "  ringo cat archive",
         "  ringo cat archive --from 0:1 --limit 10",
@@ -54,8 +54,8 @@ public final class ReadCommands {
               hideParamSyntax = true,
               description =
                   "The domain. To read files directly, precede it with the directory of a node that"
-            + " has a replica.")
-          List<String> place,
+                      + " has a replica.")
+          List<String> source,
       @Option(names = "--raw", description = "Prints the raw entries in Ringo's binary format.")
           boolean raw,
       @Option(
@@ -69,18 +69,18 @@ public final class ReadCommands {
       @Mixin TimeOptions times,
       @Mixin GatewayClient gateway)
       throws IOException {
-    if (place.size() == 1) {
+    if (source.size() == 1) {
       DomainPosition begin =
           from == null ? DomainPosition.FIRST : DomainPosition.at(Paths.cursor(from));
       print(
-          new DomainEntries(gateway, Paths.domain(place.get(0)), begin, false, times.query()),
+          new DomainEntries(gateway, Paths.domain(source.get(0)), begin, false, times.query()),
           raw,
           limit);
     } else if (from != null || limit != null || times.isGiven()) {
       throw CommandFailure.usage(
           "--from, --limit, --since and --until are for a domain read through a gateway");
     } else {
-      printFiles(Path.of(place.get(0)), DomainName.of(place.get(1)), raw);
+      printFiles(Path.of(source.get(0)), DomainName.of(source.get(1)), raw);
     }
   }
 
@@ -126,15 +126,16 @@ public final class ReadCommands {
   }
 
   /**
-   * Returns the cursor of the last entries. Counts uncommitted ones if no copy knows the committed.
+   * Returns the cursor of the last entries. Counts uncommitted ones if no replica knows the commit
+   * index.
    */
   private static String lastEntries(GatewayClient gateway, String domain, long lines) {
-    List<Map<?, ?>> copies = gateway.get(Paths.copiesOf(domain)).rows();
-    if (copies.isEmpty()) {
+    List<Map<?, ?>> replicas = gateway.get(Paths.replicasOf(domain)).rows();
+    if (replicas.isEmpty()) {
       return "0:1";
     }
-    Map.Entry<Long, Long> last = Reply.mostOfChunks(copies, "last").lastEntry();
-    long committed = Reply.mostOfChunks(copies, "committed").get(last.getKey());
+    Map.Entry<Long, Long> last = Reply.maxPerChunk(replicas, "last").lastEntry();
+    long committed = Reply.maxPerChunk(replicas, "committed").get(last.getKey());
     long end = committed > 0 ? committed : last.getValue();
     return last.getKey() + ":" + Math.max(1, end + 1 - lines);
   }
@@ -179,9 +180,9 @@ public final class ReadCommands {
       while (reader.next()) {
         EntryReader.Entry entry = reader.entry();
         if (raw) {
-          out.write(entry.frame().copy());
+          out.write(entry.frame().toByteArray());
         } else if (entry.external().isPresent()) {
-          printLong(entry, entry.external().get(), report, out);
+          printBlob(entry, entry.external().get(), report, out);
         } else {
           byte[] value = entry.value();
           InputStream bytes = new ByteArrayInputStream(value);
@@ -194,8 +195,8 @@ public final class ReadCommands {
     }
   }
 
-  private static void printLong(
-      EntryReader.Entry entry, StoredValue value, Consumer<String> report, OutputStream out)
+  private static void printBlob(
+      EntryReader.Entry entry, StoredBlob value, Consumer<String> report, OutputStream out)
       throws IOException {
     Optional<String> wrong = value.damage();
     if (wrong.isPresent()) {

@@ -22,7 +22,7 @@ final class SourceOptions {
       paramLabel = "jsonl|csv",
       description =
           "The file format; by default inferred from the extension: .csv, .tsv, or .jsonl,"
-            + " .ndjson, .json.")
+              + " .ndjson, .json.")
   private Optional<Format> format = Optional.empty();
 
   @Option(
@@ -57,7 +57,7 @@ final class SourceOptions {
       paramLabel = "CHAR",
       description =
           "The separator of the columns, such as ';' or tab; by default detected from the"
-            + " first line.")
+              + " first line.")
   private Optional<String> delimiter = Optional.empty();
 
   /** Opens a file or directory, or standard input if no path is given. */

@@ -15,25 +15,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The progress of an export or import: a line with the state, and notes on later steps. */
+/** The progress of an export or import: a line with the state, and records of later steps. */
 final class StateFile implements AutoCloseable {
 
   private final Optional<Path> file;
-  private Optional<Writer> notes = Optional.empty();
+  private Optional<Writer> records = Optional.empty();
 
   StateFile(Optional<Path> file) {
     this.file = file;
   }
 
   /** Returns the path of the file if it exists. */
-  Optional<Path> written() {
+  Optional<Path> existingPath() {
     return file.filter(Files::exists);
   }
 
-  /** Reads the state and its notes. Returns an empty list if the file does not exist. */
+  /** Reads the state and its records. Returns an empty list if the file does not exist. */
   List<Map<?, ?>> read() {
     List<Map<?, ?>> lines = new ArrayList<>();
-    if (written().isEmpty()) {
+    if (existingPath().isEmpty()) {
       return lines;
     }
     try (FileChannel channel = FileChannel.open(file.get(), StandardOpenOption.WRITE)) {
@@ -58,7 +58,7 @@ final class StateFile implements AutoCloseable {
     }
   }
 
-  /** Replaces the state durably, and removes the notes. */
+  /** Replaces the state durably, and removes the records. */
   void write(Map<String, ?> state) throws IOException {
     close();
     if (file.isPresent()) {
@@ -73,23 +73,23 @@ final class StateFile implements AutoCloseable {
     }
   }
 
-  /** Appends a note. A crash of the machine may lose it. */
-  void note(Map<String, ?> note) throws IOException {
+  /** Appends a record. A crash of the machine may lose it. */
+  void record(Map<String, ?> record) throws IOException {
     if (file.isEmpty()) {
       return;
     }
-    if (notes.isEmpty()) {
-      notes = Optional.of(Files.newBufferedWriter(file.get(), StandardOpenOption.APPEND));
+    if (records.isEmpty()) {
+      records = Optional.of(Files.newBufferedWriter(file.get(), StandardOpenOption.APPEND));
     }
-    notes.get().write(Json.text(note) + '\n');
-    notes.get().flush();
+    records.get().write(Json.text(record) + '\n');
+    records.get().flush();
   }
 
   @Override
   public void close() throws IOException {
-    if (notes.isPresent()) {
-      notes.get().close();
-      notes = Optional.empty();
+    if (records.isPresent()) {
+      records.get().close();
+      records = Optional.empty();
     }
   }
 }

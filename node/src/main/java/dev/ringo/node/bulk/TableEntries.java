@@ -27,7 +27,7 @@ public final class TableEntries implements EntrySource {
   /** Returns the number of entries of a table, or empty if there is no table of this name. */
   static OptionalLong number(String name, GatewayClient gateway) {
     return new Retries()
-        .repeat(
+        .retry(
             () -> {
               try {
                 Map<?, ?> size = gateway.get(Paths.table(name) + "?size").map();
@@ -66,7 +66,7 @@ public final class TableEntries implements EntrySource {
   }
 
   @Override
-  public DomainPosition place() {
+  public DomainPosition position() {
     return DomainPosition.FIRST;
   }
 

@@ -32,12 +32,12 @@ public final class TablePuts implements Puts {
   }
 
   /**
-   * Whether a table has a name. Tries a deletion whose condition never holds, as a token may have
-   * the right to write but not to read.
+   * Whether the name belongs to a table. Tries a deletion whose condition never holds, as a token
+   * may have permission to write but not to read.
    */
   static boolean isTable(String name, GatewayClient gateway) {
     return new Retries()
-        .repeat(
+        .retry(
             () -> {
               try {
                 gateway
@@ -56,10 +56,10 @@ public final class TablePuts implements Puts {
 
   @Override
   public void batch(List<Item> items) throws IOException {
-    Set<ByteBuffer> underWay = new HashSet<>();
+    Set<ByteBuffer> inFlight = new HashSet<>();
     try (Connections<Item> connections = new Connections<>(stored::item)) {
       for (Item item : items) {
-        if (!underWay.add(ByteBuffer.wrap(item.key()))) {
+        if (!inFlight.add(ByteBuffer.wrap(item.key()))) {
           connections.awaitAll();
         }
         connections.send(() -> put(item));
@@ -77,7 +77,7 @@ public final class TablePuts implements Puts {
     try {
       return retries
           .inParallel()
-          .repeat(
+          .retry(
               () -> {
                 String key = PercentEncoding.encode(item.key());
                 Request request = gateway.request("PUT", path + key);

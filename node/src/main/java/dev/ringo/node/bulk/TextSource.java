@@ -20,11 +20,11 @@ import java.util.Optional;
 /** The items in a file or in standard input. An item's name has the number of its first line. */
 abstract class TextSource extends ImportSource {
 
-  private static final int MOST_PEEKED = 1 << 16;
+  private static final int MAX_PEEKED = 1 << 16;
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   /** Replaces undecodable bytes: half of a surrogate pair, which is never decoded otherwise. */
-  private static final String NO_TEXT = "\uDC00";
+  private static final String UNDECODABLE = "\uDC00";
 
   private final Optional<Path> file;
   private final Optional<Charset> encoding;
@@ -51,8 +51,8 @@ abstract class TextSource extends ImportSource {
                     .newDecoder()
                     .onMalformedInput(CodingErrorAction.REPLACE)
                     .onUnmappableCharacter(CodingErrorAction.REPLACE)
-                    .replaceWith(NO_TEXT)),
-            MOST_PEEKED);
+                    .replaceWith(UNDECODABLE)),
+            MAX_PEEKED);
   }
 
   private static Optional<Charset> readMark(InputStream in) throws IOException {
@@ -76,7 +76,7 @@ abstract class TextSource extends ImportSource {
     if (c == 0 || isHalf) {
       throw CommandFailure.failed(
           ("line %d is not valid %s; set the file's encoding with --encoding, such as"
-            + " windows-1252 for Excel files")
+                  + " windows-1252 for Excel files")
               .formatted(line, encoding.map(Charset::name).orElse("UTF-8")));
     }
     before = c;
@@ -94,9 +94,9 @@ abstract class TextSource extends ImportSource {
   }
 
   /** Appends a character. Fails if the text has reached its limit. */
-  final void add(int c, StringBuilder text, int most) {
-    if (text.length() == most) {
-      throw wrong("it has more than " + most + " characters");
+  final void add(int c, StringBuilder text, int max) {
+    if (text.length() == max) {
+      throw invalid("it has more than " + max + " characters");
     }
     text.append((char) c);
   }
@@ -104,9 +104,9 @@ abstract class TextSource extends ImportSource {
   /** Returns the next line, or its first 64 KiB, without consuming it. */
   final String peekLine() throws IOException {
     StringBuilder peeked = new StringBuilder();
-    in.mark(MOST_PEEKED);
+    in.mark(MAX_PEEKED);
     for (int c = in.read();
-        c >= 0 && c != '\n' && peeked.length() < MOST_PEEKED - 1;
+        c >= 0 && c != '\n' && peeked.length() < MAX_PEEKED - 1;
         c = in.read()) {
       peeked.append((char) c);
     }
@@ -122,7 +122,7 @@ abstract class TextSource extends ImportSource {
     return new Item("line " + first, key, value, Optional.empty());
   }
 
-  final CommandFailure wrong(String why) {
+  final CommandFailure invalid(String why) {
     return CommandFailure.failed("line " + first + ": " + why);
   }
 

@@ -10,11 +10,11 @@ public final class JsonOption {
   @Option(names = "--json", description = "Prints one JSON object per line.")
   private boolean json;
 
-  public boolean isWanted() {
+  public boolean isEnabled() {
     return json;
   }
 
-  public void say(String sentence, Map<?, ?> object) {
+  public void report(String sentence, Map<?, ?> object) {
     System.out.println(json ? Json.text(object) : sentence);
   }
 

@@ -19,7 +19,7 @@ public final class Progress {
     }
   }
 
-  private static final long PACE_NANOS = 200_000_000;
+  private static final long REFRESH_NANOS = 200_000_000;
 
   private final boolean isShown = isTerminal();
   private final Unit unit;
@@ -55,9 +55,9 @@ public final class Progress {
   }
 
   /** Shows the amount that is done, including the amount before the beginning. */
-  public void at(long done) {
+  public void update(long done) {
     long now = System.nanoTime();
-    if (isShown && now - shownNanos > PACE_NANOS) {
+    if (isShown && now - shownNanos > REFRESH_NANOS) {
       shownNanos = now;
       String line = line(unit, begin, done, total, (now - startNanos) / 1e9);
       System.err.print("\r" + line + " ");

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Buffered standard output. Throws {@link OutputEnded} when nothing reads it any more. */
+/**
+ * Buffered standard output. Throws {@link OutputClosedException} when nothing reads it any more.
+ */
 public final class StandardOutput extends OutputStream {
 
   private static final int BUFFER_BYTES = 1 << 16;
@@ -21,8 +23,8 @@ public final class StandardOutput extends OutputStream {
     return (text + '\n').getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Whether a file lacks a part of the output. The reader of a pipe may have seen enough. */
-  public static boolean isCutOff() {
+  /** Whether output to a file was truncated. A closed pipe does not count. */
+  public static boolean isTruncated() {
     return System.out.checkError() && Files.isRegularFile(Path.of("/dev/stdout"));
   }
 
@@ -52,7 +54,7 @@ public final class StandardOutput extends OutputStream {
   private static void check() {
     // This call also flushes.
     if (System.out.checkError()) {
-      throw new OutputEnded();
+      throw new OutputClosedException();
     }
   }
 }

@@ -15,7 +15,7 @@ public final class AddressOptions {
       paramLabel = "ADDR",
       description =
           "The address to listen on (127.0.0.1). A node with a directory remembers its"
-            + " address and ports.")
+              + " address and ports.")
   private Optional<String> host = Optional.empty();
 
   @Option(
@@ -49,31 +49,31 @@ public final class AddressOptions {
       paramLabel = "DIR",
       description =
           "The directory with tls.crt, tls.key and ca.crt; the first node generates them if"
-            + " it is empty. By default 'tls' in the node's own directory, unless the node"
-            + " listens on 127.0.0.1.")
+              + " it is empty. By default 'tls' in the node's own directory, unless the node"
+              + " listens on 127.0.0.1.")
   private Optional<Path> certificates = Optional.empty();
 
   @Option(names = "--insecure", description = "Listens for other machines without encryption.")
   private boolean isInsecure;
 
   /** Returns the given settings. Options override the file. */
-  GivenSettings given() {
+  UserSettings given() {
     return NodeConfig.given(configFile, settings())
-        .with("--host", GivenSettings.HOST, host)
-        .with("--port", GivenSettings.PORT, port)
-        .with("--http-port", GivenSettings.HTTP_PORT, httpPort);
+        .with("--host", UserSettings.HOST, host)
+        .with("--port", UserSettings.PORT, port)
+        .with("--http-port", UserSettings.HTTP_PORT, httpPort);
   }
 
   /** Returns the node's address. Parts that are not given come from the last address. */
   public NodeAddress address(Supplier<Optional<NodeAddress>> last) {
-    boolean isWhole = host.isPresent() && port.isPresent() && httpPort.isPresent();
+    boolean isComplete = host.isPresent() && port.isPresent() && httpPort.isPresent();
     NodeAddress otherwise =
-        (isWhole ? Optional.<NodeAddress>empty() : last.get()).orElse(NodeAddress.DEFAULT);
-    GivenSettings given = given();
+        (isComplete ? Optional.<NodeAddress>empty() : last.get()).orElse(NodeAddress.DEFAULT);
+    UserSettings given = given();
     return new NodeAddress(
-        given.text(GivenSettings.HOST).orElse(otherwise.host()),
-        given.port(GivenSettings.PORT).orElse(otherwise.port()),
-        given.port(GivenSettings.HTTP_PORT).orElse(otherwise.httpPort()));
+        given.text(UserSettings.HOST).orElse(otherwise.host()),
+        given.port(UserSettings.PORT).orElse(otherwise.port()),
+        given.port(UserSettings.HTTP_PORT).orElse(otherwise.httpPort()));
   }
 
   public Optional<Path> configFile() {
@@ -90,14 +90,14 @@ public final class AddressOptions {
   }
 
   /** Returns the options that pass these settings to another node. */
-  public List<String> settingWords() {
-    List<String> words = new ArrayList<>();
-    configFile.ifPresent(file -> words.addAll(List.of("--config", file.toString())));
+  public List<String> settingArgs() {
+    List<String> args = new ArrayList<>();
+    configFile.ifPresent(file -> args.addAll(List.of("--config", file.toString())));
     if (configFile.isPresent()) {
       // The file may set the directory and the cluster of another node.
-      words.addAll(List.of("--set", GivenSettings.DATA + "=", "--set", GivenSettings.JOIN + "="));
+      args.addAll(List.of("--set", UserSettings.DATA + "=", "--set", UserSettings.JOIN + "="));
     }
-    settings().forEach(setting -> words.addAll(List.of("--set", setting)));
-    return words;
+    settings().forEach(setting -> args.addAll(List.of("--set", setting)));
+    return args;
   }
 }

@@ -39,7 +39,7 @@ public final class ConfigCommand implements Runnable {
         .filter(setting -> isShown(setting.getKey(), setting.getValue()))
         .collect(
             Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (a, b) -> a, TreeMap::new))
-        .forEach((key, value) -> table.add(key, text(key, value), place(value)));
+        .forEach((key, value) -> table.add(key, text(key, value), origin(value)));
     System.out.print(table);
   }
 
@@ -59,13 +59,13 @@ public final class ConfigCommand implements Runnable {
         : String.valueOf(value.unwrapped());
   }
 
-  private static String place(ConfigValue value) {
+  private static String origin(ConfigValue value) {
     return isDefault(value) ? "default" : value.origin().description();
   }
 
   /** Whether a value comes from a library's resource, and not from the user's application.conf. */
   private static boolean isDefault(ConfigValue value) {
-    String place = value.origin().description();
-    return place.contains(" @ ") && !place.startsWith("application.");
+    String origin = value.origin().description();
+    return origin.contains(" @ ") && !origin.startsWith("application.");
   }
 }

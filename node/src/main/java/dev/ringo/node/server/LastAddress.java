@@ -58,10 +58,10 @@ public record LastAddress(Path file) {
     return read()
         .map(
             address ->
-                new GivenSettings(ConfigFactory.empty())
-                    .with(file.toString(), GivenSettings.HOST, Optional.of(address.host()))
-                    .with(file.toString(), GivenSettings.PORT, Optional.of(address.port()))
-                    .with(file.toString(), GivenSettings.HTTP_PORT, Optional.of(address.httpPort()))
+                new UserSettings(ConfigFactory.empty())
+                    .with(file.toString(), UserSettings.HOST, Optional.of(address.host()))
+                    .with(file.toString(), UserSettings.PORT, Optional.of(address.port()))
+                    .with(file.toString(), UserSettings.HTTP_PORT, Optional.of(address.httpPort()))
                     .all());
   }
 

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.cluster.Membership;
-import dev.ringo.extension.LastingActor;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Disk;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
@@ -37,9 +37,9 @@ final class LastMembers {
 
   private static final Logger LOG = LoggerFactory.getLogger(LastMembers.class);
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
-  private static final Duration LOOK_SOON = Duration.ofMillis(20);
-  private static final String LOOK = "look again";
+  private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration SETTLE_DELAY = Duration.ofMillis(20);
+  private static final String REFRESH = "look again";
 
   /** The file, or empty for a node in memory. */
   private final Optional<Path> file;
@@ -96,11 +96,11 @@ final class LastMembers {
   }
 
   /** Updates the list while the node is a member. Removes former members after a time. */
-  void keep(ActorSystem<?> system, Duration forgetAfter) {
-    LastingActor.start(system, keeper(forgetAfter), "ringo-last-members", Props.empty());
+  void track(ActorSystem<?> system, Duration forgetAfter) {
+    PermanentActor.start(system, tracker(forgetAfter), "ringo-last-members", Props.empty());
   }
 
-  private Behavior<Object> keeper(Duration forgetAfter) {
+  private Behavior<Object> tracker(Duration forgetAfter) {
     return Behaviors.setup(
         context -> {
           Cluster cluster = Cluster.get(context.getSystem());
@@ -117,7 +117,8 @@ final class LastMembers {
               message -> {
                 update(cluster, remembered);
                 // The cluster's state may change shortly after the event.
-                context.setReceiveTimeout(message == LOOK ? LOOK_AGAIN : LOOK_SOON, LOOK);
+                context.setReceiveTimeout(
+                    message == REFRESH ? REFRESH_INTERVAL : SETTLE_DELAY, REFRESH);
                 return Behaviors.same();
               });
         });

@@ -22,7 +22,7 @@ import java.util.Optional;
 public final class NodeConfig {
 
   /** System properties that look like settings but are none. */
-  private static final List<String> NO_SETTINGS =
+  private static final List<String> IGNORED_PROPERTIES =
       List.of("ringo.node.archive", "ringo.node.jvm", "ringo.log.tag", "ringo.test");
 
   private static final String TLS_DIRECTORY = "ringo.tls.directory";
@@ -38,20 +38,21 @@ public final class NodeConfig {
                 options.address().host(),
                 "akka.remote.artery.canonical.port",
                 options.address().port(),
-                GivenSettings.HOST,
+                UserSettings.HOST,
                 options.address().host(),
-                GivenSettings.PORT,
+                UserSettings.PORT,
                 options.address().port(),
                 "ringo.http.host",
                 options.address().host(),
-                GivenSettings.HTTP_PORT,
+                UserSettings.HTTP_PORT,
                 options.address().httpPort(),
                 "akka.cluster.roles",
                 List.copyOf(roles),
                 "akka.cluster.app-version",
                 Version.ofRingo()));
     if (options.joinsOthers()) {
-      // Interval at which Akka asks the other nodes. A node that may begin a cluster waits longer.
+      // Interval at which Akka asks the other nodes. A node that may form a new cluster waits
+      // longer.
       byOptions = byOptions.withValue("akka.cluster.seed-node-timeout", fromAnyRef("2 s"));
     }
     if (options.directory().isPresent()) {
@@ -97,11 +98,11 @@ public final class NodeConfig {
   }
 
   /** Returns the settings of {@code --set}, of system properties and of the file. */
-  static GivenSettings given(Optional<Path> configFile, List<String> settings) {
+  static UserSettings given(Optional<Path> configFile, List<String> settings) {
     Config file = SettingsFile.read(configFile);
     Config given = changes(settings).withFallback(ConfigFactory.defaultOverrides());
     // The file may refer to defaults, which take time to read.
-    return new GivenSettings(
+    return new UserSettings(
         file.isEmpty()
             ? given
             : given
@@ -113,11 +114,11 @@ public final class NodeConfig {
   /** Fails if a setting of Ringo is unknown or wrong. */
   public static void check(Optional<Path> configFile, List<String> settings) {
     changes(settings);
-    checkSurroundings(configFile);
+    checkFileAndProperties(configFile);
   }
 
   /** Fails if a setting of Ringo in the file or in system properties is unknown or wrong. */
-  public static void checkSurroundings(Optional<Path> configFile) {
+  public static void checkFileAndProperties(Optional<Path> configFile) {
     Config file = SettingsFile.read(configFile);
     Config properties = systemProperties();
     // Reading the defaults takes time, and most nodes use only options.
@@ -134,7 +135,7 @@ public final class NodeConfig {
 
   private static Config systemProperties() {
     Config properties = ConfigFactory.defaultOverrides();
-    for (String key : NO_SETTINGS) {
+    for (String key : IGNORED_PROPERTIES) {
       properties = properties.withoutPath(key);
     }
     return properties;

@@ -1,8 +1,8 @@
 package dev.ringo.node.server;
 
 import dev.ringo.cluster.Membership;
-import dev.ringo.ring.NodeId;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +29,16 @@ public record NodeOptions(
         .orElseGet(() -> Membership.roles(id, address.host()));
   }
 
-  /** Whether the node waits for others to begin the cluster. */
+  /** Whether the node waits for others to form the cluster. */
   public boolean joinsOthers() {
     return !join.isEmpty() && !SeedNodes.isSame(join.get(0), cluster());
   }
 
-  /** Whether the node may begin a cluster: it waits for no others, was in none, and none runs. */
-  boolean mayBegin(List<Endpoint> lastMembers, Predicate<Endpoint> runs) {
+  /**
+   * Whether the node may form a new cluster: it is the first seed, has never been a member, and no
+   * other seed is running.
+   */
+  boolean mayFormCluster(List<Endpoint> lastMembers, Predicate<Endpoint> runs) {
     return !joinsOthers() && lastMembers.isEmpty() && join.stream().noneMatch(runs);
   }
 

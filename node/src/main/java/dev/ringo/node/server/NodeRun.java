@@ -13,7 +13,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.VoteMemory;
+import dev.ringo.cluster.VoteStorage;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.gateway.Gateway;
@@ -50,30 +50,30 @@ import org.slf4j.LoggerFactory;
 final class NodeRun {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
-  private static final int MOST_ATTEMPTS = 5;
+  private static final int MAX_ATTEMPTS = 5;
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration ONLY_ONE_LIMIT = Duration.ofSeconds(15);
-  private static final Duration FIRST_JOIN_PAUSE = Duration.ofMillis(300);
+  private static final Duration DUPLICATE_ID_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration MIN_JOIN_BACKOFF = Duration.ofMillis(300);
 
-  /** Longest pause between attempts. A very busy node may take as long to answer. */
-  private static final Duration LONGEST_JOIN_PAUSE = Duration.ofSeconds(20);
+  /** Maximum backoff between attempts. A very busy node may take as long to answer. */
+  private static final Duration MAX_JOIN_BACKOFF = Duration.ofSeconds(20);
 
-  private static final Duration REJOIN_PACE = Duration.ofSeconds(2);
+  private static final Duration REJOIN_INTERVAL = Duration.ofSeconds(2);
 
-  /** Time for an actor system to end. After it, only a new process can join again. */
-  private static final Duration END_LIMIT = Duration.ofMinutes(1);
+  /** Time for an actor system to terminate. After it, only a new process can join again. */
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofMinutes(1);
 
   /** The state that survives a restart of the node's actor system. */
-  private static final class Kept {
+  private static final class ProcessState {
     final LastMembers lastMembers;
-    final NodeMemory copies = new NodeMemory();
-    final VoteMemory votes = new VoteMemory();
+    final NodeMemory replicas = new NodeMemory();
+    final VoteStorage votes = new VoteStorage();
     final Set<String> roles;
-    Optional<Encryption> encryption = Optional.empty();
+    Optional<TlsBootstrap> encryption = Optional.empty();
     Optional<Endpoint> newerCluster = Optional.empty();
     boolean isReady;
 
-    Kept(NodeOptions options) {
+    ProcessState(NodeOptions options) {
       lastMembers =
           options
               .directory()
@@ -85,15 +85,15 @@ final class NodeRun {
   }
 
   private final NodeOptions options;
-  private final Kept kept;
+  private final ProcessState processState;
   private final ActorSystem<Void> system;
   private final StartWaits waiting;
 
-  private NodeRun(NodeOptions options, Kept kept, ActorSystem<Void> system) {
+  private NodeRun(NodeOptions options, ProcessState processState, ActorSystem<Void> system) {
     this.options = options;
-    this.kept = kept;
+    this.processState = processState;
     this.system = system;
-    this.waiting = new StartWaits(system, options, END_LIMIT);
+    this.waiting = new StartWaits(system, options, TERMINATION_TIMEOUT);
     RemotingShutdownTimeout.install(system);
   }
 
@@ -103,64 +103,69 @@ final class NodeRun {
       Optional<Invitation> invitation,
       boolean untilStdinEnds,
       PrintStream out) {
-    Kept kept = new Kept(options);
-    Config config = config(options, kept);
+    ProcessState processState = new ProcessState(options);
+    Config config = config(options, processState);
     NodeLog.apply(config);
     checkGateway(config, options);
     Ports.requireFree(options.address().host(), options.address().ports());
-    boolean mayBegin = options.mayBegin(otherLastMembers(options, kept), Endpoint::isListening);
-    kept.encryption = Encryption.prepare(config, options.address(), mayBegin, invitation);
-    OrderlyStop stop = OrderlyStop.install(config.getDuration("ringo.node.stop-timeout"));
+    boolean mayFormCluster =
+        options.mayFormCluster(otherLastMembers(options, processState), Endpoint::isListening);
+    processState.encryption =
+        TlsBootstrap.prepare(config, options.address(), mayFormCluster, invitation);
+    GracefulShutdown stop = GracefulShutdown.install(config.getDuration("ringo.node.stop-timeout"));
     if (untilStdinEnds) {
       stop.stopAtEndOf(System.in);
     }
     try {
-      runUntilStopped(options, kept, stop, out);
+      runUntilStopped(options, processState, stop, out);
       return ExitCode.OK;
     } catch (StartWaits.Stopped e) {
       return ExitCode.OK;
     } catch (CommandFailure e) {
-      stop.endsWith(e.exitCode());
+      stop.setExitCode(e.exitCode());
       throw e;
     } catch (Throwable e) {
-      stop.endsWith(ExitCode.FAILED);
+      stop.setExitCode(ExitCode.FAILED);
       throw e;
     }
   }
 
   /** Runs the node, and restarts it whenever the cluster has removed it. */
   private static void runUntilStopped(
-      NodeOptions options, Kept kept, OrderlyStop stop, PrintStream out) {
+      NodeOptions options, ProcessState processState, GracefulShutdown stop, PrintStream out) {
     for (int attempt = 1; ; attempt++) {
-      NodeRun run = new NodeRun(options, kept, createSystem(options, kept));
+      NodeRun run = new NodeRun(options, processState, createSystem(options, processState));
       boolean serves = false;
       try {
-        run.waiting.unlessItEnds(() -> run.serve(stop, out));
+        run.waiting.unlessTerminating(() -> run.serve(stop, out));
         serves = true;
-        run.waiting.forTheEnd();
+        run.waiting.awaitTermination();
         return;
       } catch (CommandFailure e) {
         attempt = serves ? 0 : attempt;
-        if (e.exitCode() != ExitCode.DOWNED || attempt == MOST_ATTEMPTS) {
+        if (e.exitCode() != ExitCode.DOWNED || attempt == MAX_ATTEMPTS) {
           throw e;
         }
         LOG.warn("The cluster removed this node as unreachable; rejoining");
-        // After a long separation, the last members are only those of the node's own part.
-        kept.newerCluster = kept.votes.takeNewerCluster().map(SeedNodes::endpointOf);
+        // After a long network partition, the last members are only those on this node's side.
+        processState.newerCluster =
+            processState.votes.takeNewerCluster().map(SeedNodes::endpointOf);
       }
     }
   }
 
-  private static Config config(NodeOptions options, Kept kept) {
-    Config config = NodeConfig.of(options, kept.roles);
+  private static Config config(NodeOptions options, ProcessState processState) {
+    Config config = NodeConfig.of(options, processState.roles);
     // After a restart, a node first waits for others that may already be in a cluster.
-    return otherLastMembers(options, kept).isEmpty()
+    return otherLastMembers(options, processState).isEmpty()
         ? config
         : config.withValue("akka.cluster.seed-node-timeout", ConfigValueFactory.fromAnyRef("10 s"));
   }
 
-  private static List<Endpoint> otherLastMembers(NodeOptions options, Kept kept) {
-    return Stream.concat(kept.lastMembers.read(options.join()).stream(), kept.newerCluster.stream())
+  private static List<Endpoint> otherLastMembers(NodeOptions options, ProcessState processState) {
+    return Stream.concat(
+            processState.lastMembers.read(options.join()).stream(),
+            processState.newerCluster.stream())
         .distinct()
         .filter(member -> !SeedNodes.isSame(member, options.cluster()))
         .toList();
@@ -174,10 +179,12 @@ final class NodeRun {
     }
   }
 
-  private static ActorSystem<Void> createSystem(NodeOptions options, Kept kept) {
+  private static ActorSystem<Void> createSystem(NodeOptions options, ProcessState processState) {
     ActorSystemSetup setup =
         ActorSystemSetup.create(
-            BootstrapSetup.create(config(options, kept)), kept.copies, kept.votes);
+            BootstrapSetup.create(config(options, processState)),
+            processState.replicas,
+            processState.votes);
     try {
       return ActorSystem.create(Behaviors.empty(), "ringo", setup);
     } catch (Exception e) { // Scala throws undeclared checked exceptions.
@@ -185,19 +192,19 @@ final class NodeRun {
     }
   }
 
-  private void serve(OrderlyStop stop, PrintStream out) {
+  private void serve(GracefulShutdown stop, PrintStream out) {
     startStore();
     // The replay of the commit log may have taken long, and does not count.
     waiting.within(setting("start-timeout"));
     Cluster cluster = Cluster.get(system);
     // Before it joins, the node has no cluster to leave.
-    stop.covers(system);
+    stop.register(system);
     join(cluster);
     awaitShards();
-    kept.encryption.ifPresent(encryption -> encryption.keep(system));
+    processState.encryption.ifPresent(encryption -> encryption.scheduleRenewal(system));
     InetSocketAddress gateway = bindGateway();
     Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
-    if (!kept.isReady) {
+    if (!processState.isReady) {
       printReady(out, address, gateway);
     } else {
       LOG.info("Rejoined the cluster as {}", address);
@@ -206,17 +213,17 @@ final class NodeRun {
   }
 
   private void printReady(PrintStream out, Endpoint address, InetSocketAddress gateway) {
-    kept.isReady = true;
+    processState.isReady = true;
     out.println(
         "ready node=%s cluster=%s http=%s://%s"
             .formatted(
                 options.id(),
                 address,
-                kept.encryption.isPresent() ? "https" : "http",
+                processState.encryption.isPresent() ? "https" : "http",
                 new Endpoint(options.address().host(), gateway.getPort())));
     out.flush();
     reportToSystemd();
-    kept.encryption.ifPresent(
+    processState.encryption.ifPresent(
         encryption ->
             encryption.invite(
                 options.directory().map(found -> found.path().toAbsolutePath().getParent()), out));
@@ -257,28 +264,28 @@ final class NodeRun {
   private void join(Cluster cluster) {
     CompletableFuture<Done> up = new CompletableFuture<>();
     cluster.registerOnMemberUp(() -> up.complete(Done.done()));
-    // If the others do not answer, a first node begins alone. Both clusters unite later.
+    // If the others do not respond, the first seed forms a cluster alone. The clusters merge later.
     Address self = cluster.selfAddress();
-    kept.votes.join(
+    processState.votes.join(
         SeedNodes.of(self, options.join()).stream().filter(one -> !one.equals(self)).toList());
-    List<Endpoint> last = otherLastMembers(options, kept);
+    List<Endpoint> last = otherLastMembers(options, processState);
     if (last.isEmpty()) {
       joinOthers(cluster, up);
     } else {
       rejoin(cluster, last, up);
     }
-    requireToBeTheOnly(cluster);
+    requireUniqueNodeId(cluster);
     ClusterView.get(system).expect(last.stream().map(Endpoint::toString).toList());
-    kept.lastMembers.keep(system, setting("forget-member-after"));
+    processState.lastMembers.track(system, setting("forget-member-after"));
     options
         .directory()
         .ifPresent(directory -> LastAddress.in(directory.path()).write(options.address()));
   }
 
   /**
-   * Joins the nodes of {@code --join}, or begins a cluster. Asks only if a port is open, and with
-   * growing pauses, as each question cancels the one before. Fails if no port was open for {@code
-   * ringo.node.join-timeout}, or if none took the node in within the time for a start.
+   * Joins the nodes of {@code --join}, or forms a new cluster. Tries only if a port is open, and
+   * with exponential backoff, as each attempt cancels the previous one. Fails if no port was open
+   * for {@code ringo.node.join-timeout}, or if no node accepted the join within the start timeout.
    */
   private void joinOthers(Cluster cluster, CompletableFuture<Done> up) {
     List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
@@ -290,22 +297,22 @@ final class NodeRun {
       waiting.until("joining", up);
       return;
     }
-    Rejoin.announceThatItOnlyJoins(system, up);
+    Rejoin.announceJoinOnly(system, up);
     Duration limit = setting("join-timeout");
     Duration limitIfOpen = setting("start-timeout");
-    Duration pause = FIRST_JOIN_PAUSE;
+    Duration backoff = MIN_JOIN_BACKOFF;
     long begin = System.nanoTime();
     long lastOpen = begin;
     while (cluster.selfMember().status().equals(MemberStatus.removed())) {
       if (System.nanoTime() - begin > limitIfOpen.toNanos()) {
-        throw waiting.notTakenIn(limitIfOpen);
+        throw waiting.joinTimedOut(limitIfOpen);
       } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
         lastOpen = System.nanoTime();
         cluster.joinSeedNodes(seeds);
-        waiting.upTo(pause, up);
-        pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_JOIN_PAUSE));
+        waiting.upTo(backoff, up);
+        backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_JOIN_BACKOFF));
       } else if (System.nanoTime() - lastOpen > limit.toNanos()) {
-        throw waiting.notTakenIn(limit);
+        throw waiting.joinTimedOut(limit);
       } else {
         waiting.upTo(POLL, up);
       }
@@ -314,11 +321,11 @@ final class NodeRun {
   }
 
   /** Waits until the cluster has removed a former process of this node. */
-  private void requireToBeTheOnly(Cluster cluster) {
+  private void requireUniqueNodeId(Cluster cluster) {
     CompletableFuture<Void> never = new CompletableFuture<>();
     long since = System.nanoTime();
     while (!cluster.selfUniqueAddress().equals(addressOfThis())) {
-      if (System.nanoTime() - since > ONLY_ONE_LIMIT.toNanos()) {
+      if (System.nanoTime() - since > DUPLICATE_ID_TIMEOUT.toNanos()) {
         throw CommandFailure.failed(
             "the member at %s is node %s too: is one of their directories a copy of the other?"
                 .formatted(addressOfThis(), options.id()));
@@ -334,7 +341,7 @@ final class NodeRun {
   private void rejoin(Cluster cluster, List<Endpoint> last, CompletableFuture<Done> up) {
     Endpoint self = options.cluster();
     List<Endpoint> members = Rejoin.members(last, options.join(), self, Endpoint::isListening);
-    kept.votes.know(
+    processState.votes.addAddresses(
         last.stream()
             .map(one -> SeedNodes.addressOf(cluster.selfAddress(), one.host(), one.port()))
             .toList());
@@ -343,13 +350,13 @@ final class NodeRun {
     long since = System.nanoTime();
     while (!up.isDone() && System.nanoTime() - since < limit.toNanos()) {
       rejoin.attempt();
-      waiting.upTo(REJOIN_PACE, up);
+      waiting.upTo(REJOIN_INTERVAL, up);
     }
     if (!up.isDone()) {
       throw CommandFailure.failed(
           ("could not rejoin the cluster within %d s (ringo.node.rejoin-timeout): a majority"
-            + " of the last members, %s, must be running. %s")
-              .formatted(limit.toSeconds(), members, Rejoin.WAY_OUT));
+                  + " of the last members, %s, must be running. %s")
+              .formatted(limit.toSeconds(), members, Rejoin.REMEDY));
     }
     waiting.within(setting("start-timeout"));
   }

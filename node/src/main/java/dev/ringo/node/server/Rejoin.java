@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The return of a node to its last cluster. If all nodes are starting, one of them begins the
- * cluster, but only once most of them run. So a node that cannot reach the others never begins a
- * second cluster.
+ * Rejoins a node to its last cluster. If all nodes are starting, one of them forms the cluster, but
+ * only once a majority is running. So a node that cannot reach the others never forms a second
+ * cluster.
  */
 final class Rejoin {
 
@@ -35,11 +35,11 @@ final class Rejoin {
   /** The name of an actor that a node has if it only joins, for instance with a new disk. */
   private static final String ONLY_JOINS = "ringo-only-joins";
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(5);
 
-  static final String WAY_OUT =
+  static final String REMEDY =
       "If some are permanently gone or have new addresses, specify a running node with"
-            + " --join HOST:PORT, or, if none is running, all remaining nodes";
+          + " --join HOST:PORT, or, if none is running, all remaining nodes";
 
   private final Cluster cluster;
   private final Endpoint self;
@@ -50,7 +50,7 @@ final class Rejoin {
   private int attempts;
   private int attemptsAlone;
 
-  /** The running members that will not begin the cluster. */
+  /** The running members that will not form the cluster. */
   private final Set<Endpoint> onlyJoining = ConcurrentHashMap.newKeySet();
 
   Rejoin(Cluster cluster, Endpoint self, List<Endpoint> members) {
@@ -62,18 +62,18 @@ final class Rejoin {
     this.members = all.stream().sorted(Comparator.comparing(Endpoint::toString)).toList();
   }
 
-  /** Lets the others find out that this node will not begin the cluster, until it has joined. */
-  static void announceThatItOnlyJoins(ActorSystem<?> system, CompletionStage<Done> up) {
+  /** Lets the others find out that this node will not form the cluster, until it has joined. */
+  static void announceJoinOnly(ActorSystem<?> system, CompletionStage<Done> up) {
     Behavior<Done> untilUp = Behaviors.receiveMessage(done -> Behaviors.stopped());
     up.thenAccept(system.systemActorOf(untilUp, ONLY_JOINS, Props.empty())::tell);
   }
 
-  private void askWhetherItOnlyJoins(Endpoint member) {
+  private void probeJoinOnly(Endpoint member) {
     Address address = SeedNodes.addressOf(cluster.selfAddress(), member.host(), member.port());
     cluster
         .system()
         .actorSelection(address + "/system/" + ONLY_JOINS)
-        .resolveOne(ANSWER_LIMIT)
+        .resolveOne(RESOLVE_TIMEOUT)
         .thenRun(() -> onlyJoining.add(member));
   }
 
@@ -84,11 +84,11 @@ final class Rejoin {
     attemptsAlone = running.size() == 1 ? attemptsAlone + 1 : 0;
     if (attemptsAlone == QUIET_ATTEMPTS) {
       List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
-      LOG.warn("None of the last members {} answers. {}.", others, WAY_OUT);
+      LOG.warn("None of the last members {} answers. {}.", others, REMEDY);
     }
     onlyJoining.retainAll(running);
     if (++attempts > QUIET_ATTEMPTS) {
-      running.subList(0, running.indexOf(self)).forEach(this::askWhetherItOnlyJoins);
+      running.subList(0, running.indexOf(self)).forEach(this::probeJoinOnly);
     }
     List<Endpoint> seeds = seeds(members, running, onlyJoining, self);
     List<Address> addresses = SeedNodes.of(cluster.selfAddress(), seeds);
@@ -96,7 +96,7 @@ final class Rejoin {
       LOG.info("Of the last members {} these are running: {}", members, running);
     }
     long now = System.nanoTime();
-    // A node that begins a cluster needs time to ask the others first.
+    // A node that forms a cluster needs time to ask the others first.
     boolean asksAgain = !seeds.get(0).equals(self) && isTimeToAsk(began, askedAt, now);
     if (!addresses.equals(tried) || asksAgain) {
       tried = addresses;
@@ -106,17 +106,17 @@ final class Rejoin {
   }
 
   /**
-   * Whether to ask again. The pauses grow, as each question cancels the one before, and busy nodes
-   * answer late.
+   * Whether to retry. The backoff grows, as each attempt cancels the previous one and busy nodes
+   * reply late.
    */
   static boolean isTimeToAsk(long began, long askedAt, long now) {
     return now - askedAt > (now - began) / 4;
   }
 
   /**
-   * Returns the members of which most have to run before a node may begin the cluster: the last
-   * members and those of {@code --join}. The latter are all if the node is among them and none of
-   * the others runs, as these may be lost for good.
+   * Returns the members of which a majority must be running before a node may form the cluster: the
+   * last members and those of {@code --join}. Only the latter count if the node is among them and
+   * none of the others runs, as these may be permanently lost.
    */
   static List<Endpoint> members(
       List<Endpoint> last, List<Endpoint> given, Endpoint self, Predicate<Endpoint> runs) {
@@ -142,15 +142,15 @@ final class Rejoin {
     return List.copyOf(both);
   }
 
-  /** Returns the nodes to join. If the node itself is the first, it may begin the cluster. */
+  /** Returns the nodes to join. If the node itself is the first, it may form the cluster. */
   static List<Endpoint> seeds(
       List<Endpoint> members, List<Endpoint> running, Set<Endpoint> onlyJoining, Endpoint self) {
-    boolean mayBegin =
+    boolean mayFormCluster =
         onlyJoining.containsAll(running.subList(0, running.indexOf(self)))
             && 2 * running.size() > members.size();
-    List<Endpoint> seeds = new ArrayList<>(mayBegin ? running : members);
+    List<Endpoint> seeds = new ArrayList<>(mayFormCluster ? running : members);
     seeds.remove(self);
-    if (mayBegin) {
+    if (mayFormCluster) {
       seeds.add(0, self);
     }
     return seeds;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Akka's seed nodes. A node that is the first in its own list may begin a cluster. */
+/** Akka's seed nodes. A node that is the first in its own list may form a cluster. */
 final class SeedNodes {
 
   private SeedNodes() {}
@@ -42,20 +42,19 @@ final class SeedNodes {
 
   static boolean isSame(Endpoint one, Endpoint other) {
     return one.port() == other.port()
-        && (one.host().equalsIgnoreCase(other.host()) || hasSameNumber(one.host(), other.host()));
+        && (one.host().equalsIgnoreCase(other.host()) || hasSameIp(one.host(), other.host()));
   }
 
-  private static boolean hasSameNumber(String host, String other) {
-    Optional<String> number = numberOf(host);
-    return number.isPresent() && number.equals(numberOf(other));
+  private static boolean hasSameIp(String host, String other) {
+    Optional<String> ip = ipOf(host);
+    return ip.isPresent() && ip.equals(ipOf(other));
   }
 
   /** Returns a node's addresses by name and by IP. The node answers only to one of them. */
   private static Set<Address> namesOf(Endpoint endpoint, Address self) {
     Set<Address> names = new LinkedHashSet<>();
     names.add(addressOf(self, endpoint.host(), endpoint.port()));
-    numberOf(endpoint.host())
-        .ifPresent(number -> names.add(addressOf(self, number, endpoint.port())));
+    ipOf(endpoint.host()).ifPresent(ip -> names.add(addressOf(self, ip, endpoint.port())));
     return names;
   }
 
@@ -64,7 +63,7 @@ final class SeedNodes {
     return new Address(self.protocol(), self.system(), inBrackets, port);
   }
 
-  private static Optional<String> numberOf(String host) {
+  private static Optional<String> ipOf(String host) {
     try {
       return Optional.of(InetAddress.getByName(host).getHostAddress());
     } catch (UnknownHostException e) {

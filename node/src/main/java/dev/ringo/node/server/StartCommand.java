@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.InvitedNode;
-import dev.ringo.ring.NodeId;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,8 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "start",
     description = {
-      "Starts a node and runs until it is stopped. When it is ready, it prints one"
-            + " line:",
+      "Starts a node and runs until it is stopped. When it is ready, it prints one" + " line:",
       "  ready node=<HEX32> cluster=<host:port> http=<url>",
       "RINGO_JAVA_OPTS holds options for its JVM, such as -Xmx2g."
     },
@@ -36,15 +35,16 @@ import picocli.CommandLine.TypeConversionException;
     })
 public final class StartCommand implements Callable<Integer> {
 
-  @ArgGroup private Place place = new Place();
+  @ArgGroup private Storage storage = new Storage();
 
-  private static final class Place {
+  private static final class Storage {
 
     @Option(
         names = "--id",
         paramLabel = "HEX32",
-        description = "The id of an in-memory node, which is its position on the ring; by default a"
-            + " random one.")
+        description =
+            "The id of an in-memory node, which is its position on the ring; by default a"
+                + " random one.")
     private Optional<NodeId> id = Optional.empty();
 
     @Option(
@@ -52,8 +52,8 @@ public final class StartCommand implements Callable<Integer> {
         paramLabel = "NODE_DIR",
         description =
             "The node's directory, or one in which the node finds or creates its directory."
-            + " Without it the node keeps its data in memory. A node that lost its disk comes"
-            + " back with an empty directory that is named by its id.")
+                + " Without it the node keeps its data in memory. A node that lost its disk comes"
+                + " back with an empty directory that is named by its id.")
     private Optional<Path> data = Optional.empty();
   }
 
@@ -99,38 +99,37 @@ public final class StartCommand implements Callable<Integer> {
   @Mixin private AddressOptions addresses;
 
   /** Returns the given settings. Options override the file. */
-  GivenSettings given() {
+  UserSettings given() {
     return addresses
         .given()
-        .with("--id", GivenSettings.DATA, place.id.map(inMemory -> ""))
-        .with("--data", GivenSettings.DATA, place.data.map(Path::toString))
-        .with("--invitation", GivenSettings.INVITATION, invitation.map(Invitation::toString))
+        .with("--id", UserSettings.DATA, storage.id.map(inMemory -> ""))
+        .with("--data", UserSettings.DATA, storage.data.map(Path::toString))
+        .with("--invitation", UserSettings.INVITATION, invitation.map(Invitation::toString))
         .with(
             "--join",
-            GivenSettings.JOIN,
+            UserSettings.JOIN,
             Optional.of(join.stream().map(Endpoint::toString).toList()).filter(l -> !l.isEmpty()));
   }
 
   /** Returns the settings of the node that would start. Creates no files. */
   Config config() {
-    NodeConfig.checkSurroundings(addresses.configFile());
-    GivenSettings given = given();
-    Optional<Path> data = given.text(GivenSettings.DATA).map(Path::of);
+    NodeConfig.checkFileAndProperties(addresses.configFile());
+    UserSettings given = given();
+    Optional<Path> data = given.text(UserSettings.DATA).map(Path::of);
     Config last = data.flatMap(LastAddress::asSettings).orElse(ConfigFactory.empty());
     return NodeConfig.withDefaults(given.all().withFallback(last), data.isPresent());
   }
 
   @Override
   public Integer call() {
-    NodeConfig.checkSurroundings(addresses.configFile());
-    GivenSettings given = given();
+    NodeConfig.checkFileAndProperties(addresses.configFile());
+    UserSettings given = given();
     join = given.join();
     invitation = given.invitation();
-    Optional<NodeDirectory> directory =
-        given.text(GivenSettings.DATA).map(Path::of).map(this::open);
+    Optional<NodeDirectory> directory = given.text(UserSettings.DATA).map(Path::of).map(this::open);
     NodeOptions options =
         new NodeOptions(
-            directory.map(NodeDirectory::node).or(() -> place.id).orElseGet(NodeId::random),
+            directory.map(NodeDirectory::node).or(() -> storage.id).orElseGet(NodeId::random),
             directory,
             addresses.address(
                 () ->
@@ -148,7 +147,7 @@ public final class StartCommand implements Callable<Integer> {
   }
 
   /** Returns the setting for the certificates of an invited node, unless another one is given. */
-  private Stream<String> ownCertificates(GivenSettings given, Optional<NodeDirectory> directory) {
+  private Stream<String> ownCertificates(UserSettings given, Optional<NodeDirectory> directory) {
     String setting = "ringo.tls.directory";
     boolean hasOther = invitation.isEmpty() || given.text(setting).isPresent();
     return directory
@@ -172,8 +171,8 @@ public final class StartCommand implements Callable<Integer> {
       if (join.isEmpty() && invitation.isEmpty() && found.map(NodeDirectory::isNew).orElse(true)) {
         throw CommandFailure.usage(
             ("--data: %s is empty, and does not say which cluster the node belongs to. Add"
-            + " --join HOST:PORT of a running node. For the first node of a new cluster, 'ringo"
-            + " create-node' creates a directory")
+                    + " --join HOST:PORT of a running node. For the first node of a new cluster, 'ringo"
+                    + " create-node' creates a directory")
                 .formatted(path));
       }
       return found.isPresent()

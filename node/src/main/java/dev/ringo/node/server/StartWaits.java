@@ -33,9 +33,9 @@ final class StartWaits {
   /**
    * Creates the waits for a node.
    *
-   * @param endLimit the time in which the actors have to end after all else has stopped
+   * @param terminationTimeout the time in which the actors have to end after all else has stopped
    */
-  StartWaits(ActorSystem<?> system, NodeOptions options, Duration endLimit) {
+  StartWaits(ActorSystem<?> system, NodeOptions options, Duration terminationTimeout) {
     this.system = system;
     this.options = options;
     CoordinatedShutdown.get(system)
@@ -43,7 +43,8 @@ final class StartWaits {
             CoordinatedShutdown.PhaseActorSystemTerminate(),
             "ringo-end-limit",
             () -> {
-              late.completeOnTimeout(Done.done(), endLimit.toMillis(), TimeUnit.MILLISECONDS);
+              late.completeOnTimeout(
+                  Done.done(), terminationTimeout.toMillis(), TimeUnit.MILLISECONDS);
               return CompletableFuture.completedFuture(Done.done());
             });
   }
@@ -64,9 +65,9 @@ final class StartWaits {
   }
 
   /** Waits for a step up to a limit. Returns whether the step is done. */
-  boolean upTo(Duration most, CompletableFuture<?> step) {
+  boolean upTo(Duration max, CompletableFuture<?> step) {
     try {
-      CompletableFuture.anyOf(step, ended()).get(most.toNanos(), TimeUnit.NANOSECONDS);
+      CompletableFuture.anyOf(step, terminated()).get(max.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
@@ -75,21 +76,21 @@ final class StartWaits {
       throw new CancellationException("interrupted");
     }
     if (!step.isDone()) {
-      forTheEnd();
+      awaitTermination();
       throw new Stopped();
     }
     return true;
   }
 
   /** Runs a step. If it fails because the actor system ends, reports the reason for the end. */
-  void unlessItEnds(Runnable step) {
+  void unlessTerminating(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {
       if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
         throw e;
       }
-      forTheEnd();
+      awaitTermination();
       throw new Stopped();
     }
   }
@@ -103,9 +104,9 @@ final class StartWaits {
   }
 
   /** Waits for the end of the actor system. Fails unless the end was requested. */
-  void forTheEnd() {
-    CompletableFuture.anyOf(ended(), late).join();
-    if (!ended().isDone()) {
+  void awaitTermination() {
+    CompletableFuture.anyOf(terminated(), late).join();
+    if (!terminated().isDone()) {
       throw CommandFailure.failed("the node was stopped, but its actor system did not terminate");
     }
     Reason reason =
@@ -115,30 +116,30 @@ final class StartWaits {
     if (reason.equals(CoordinatedShutdown.clusterDowningReason())) {
       throw CommandFailure.downed(
           ("the cluster continued without this node, %s: it could not be reached, or it was"
-            + " in a minority")
+                  + " in a minority")
               .formatted(options.cluster()));
     }
     if (reason.equals(CoordinatedShutdown.incompatibleConfigurationDetectedReason())) {
       throw CommandFailure.failed(
           ("the cluster of --join %s has incompatible settings or an incompatible release;"
-            + " its log says which")
+                  + " its log says which")
               .formatted(joined()));
     }
-    if (!(reason instanceof OrderlyStop.StopRequested)
+    if (!(reason instanceof GracefulShutdown.StopRequested)
         && !reason.equals(CoordinatedShutdown.clusterLeavingReason())) {
       throw CommandFailure.failed("the node stopped unexpectedly: " + reason);
     }
   }
 
-  CommandFailure notTakenIn(Duration joinLimit) {
+  CommandFailure joinTimedOut(Duration joinLimit) {
     return CommandFailure.failed(
         ("no node of --join %s accepted this one within %d s: check that a node is running"
-            + " there, that this is its cluster port (25520), and that all nodes or none use"
-            + " TLS")
+                + " there, that this is its cluster port (25520), and that all nodes or none use"
+                + " TLS")
             .formatted(joined(), joinLimit.toSeconds()));
   }
 
-  private CompletableFuture<?> ended() {
+  private CompletableFuture<?> terminated() {
     return system.getWhenTerminated().toCompletableFuture();
   }
 

@@ -1,2 +1,2 @@
-/** The life of a node, from its start to its end. */
+/** The life cycle of a node. */
 package dev.ringo.node.server;

@@ -23,7 +23,7 @@ final class ArchiveTest {
 
   /** Anybody who can write to the target could otherwise make a restore omit entries as erased. */
   @Test
-  void aPlainListIsNotTheLastOnceThereIsAnEncryptedList() throws IOException {
+  void aPlainManifestIsNotTheLastOnceThereIsAnEncryptedManifest() throws IOException {
     Path key = Files.writeString(directory.resolve("key"), "k".repeat(40));
     try (Store store = new DirectoryStore(directory)) {
       store.lock();

@@ -51,7 +51,7 @@ final class ArchiverTest {
   }
 
   private Archiver archiver(Duration retryLimit) {
-    return archiver(retryLimit, ReusablePieces.nothing(Instant.now()));
+    return archiver(retryLimit, ReusablePieces.none(Instant.now()));
   }
 
   private Archiver archiver(Duration retryLimit, ReusablePieces before) {
@@ -65,7 +65,7 @@ final class ArchiverTest {
     return part;
   }
 
-  /** Otherwise, those of an interrupted backup would stay for good. */
+  /** Otherwise, those of an interrupted backup would stay forever. */
   @Test
   void theObjectsOfATableAreRecorded() throws IOException {
     gateway.on("GET /mon/table/t", 200, ENTRY.formatted(1, "") + "{\"end\":true}\n");
@@ -74,12 +74,11 @@ final class ArchiverTest {
     assertThat(directory.resolve("objects")).isEmptyDirectory();
   }
 
-  /** Otherwise, the next backup could not go on once some entries of the page are gone. */
+  /** Otherwise, the next backup could not resume once some entries of the page are gone. */
   @Test
   void anObjectEndsWithAPageOfTheGateway() throws IOException {
     ByteArrayOutputStream read = new ByteArrayOutputStream();
-    byte[] entry =
-        Frame.encode(EntryId.at(1), 0, new byte[1], new byte[EntryStream.MOST_IN_MEMORY]);
+    byte[] entry = Frame.encode(EntryId.at(1), 0, new byte[1], new byte[EntryStream.MAX_IN_MEMORY]);
     for (int i = 0; i < 130; i++) {
       read.writeBytes(entry);
     }
@@ -147,7 +146,7 @@ final class ArchiverTest {
     }
   }
 
-  /** Otherwise, a backup would take hours after the loss of nodes with copies of many domains. */
+  /** Otherwise, a backup would take hours after the loss of nodes with replicas of many domains. */
   @Timeout(50)
   @Test
   void onlyTheFirstUnavailableDomainsAreWaitedFor() throws IOException {
@@ -166,9 +165,9 @@ final class ArchiverTest {
         .endsWith(read + "&timeout=5000");
   }
 
-  /** Their domains would fail in each backup, for good. */
+  /** Their domains would fail in each backup, forever. */
   @Test
-  void lostValuesTakeNoPatienceFromOtherDomains() throws IOException {
+  void lostValuesDoNotShortenRetriesOfOtherDomains() throws IOException {
     String read = "GET /mon/data/d?from=0:1";
     gateway.on("GET /mon/rules/d", 200, "{}");
     gateway.on(read, 503, "{\"code\":\"damaged\",\"message\":\"damaged\"}");
@@ -183,10 +182,10 @@ final class ArchiverTest {
     return Frame.encode(new EntryId(0), Frame.SKIP, name, json.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The table is read anew each time, so a part of it is no progress. */
+  /** The table is reread on each attempt, so a partial read is not progress. */
   @Timeout(100)
   @Test
-  void aTableWhoseListAlwaysBreaksOffEndsTheBackup() {
+  void aTableWhoseListIsAlwaysInterruptedEndsTheBackup() {
     String value = Base64.getEncoder().encodeToString(new byte[1 << 20]);
     StringBuilder list = new StringBuilder();
     for (int i = 0; i < 33; i++) {

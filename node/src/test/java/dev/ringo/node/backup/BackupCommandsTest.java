@@ -134,7 +134,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aNoteWhoseOutcomeIsUnknownIsRepeated() {
+  void aRecordWhoseOutcomeIsUnknownIsRepeated() {
     entries("0:1", "0:2", "a");
     String note = "PUT /mon/table/ringo.backups/" + ID;
     gateway.on(
@@ -150,7 +150,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void chunksThatAreReadAtOnceStayInTheirOrder() throws IOException {
+  void chunksThatAreReadConcurrentlyStayInTheirOrder() throws IOException {
     String list = LINE.formatted("c1").replace("\"chunks\":1", "\"chunks\":3");
     gateway.on("GET /mon/data", 200, list + "{\"end\":true,\"domains\":1}\n");
     entries("0:1&to=1", "1:1", "a", "b");
@@ -194,7 +194,7 @@ final class BackupCommandsTest {
 
   /** Without full backups, an erased value would stay in all further ones. */
   @Test
-  void aFullBackupReadsAllAndTheNextOnesGoOnFromIt() {
+  void aFullBackupReadsAllAndTheNextOnesContinueFromIt() {
     backUpTwo();
     String begin = known.replaceAll(".*\"begin\":\"([^\"]+)\".*", "$1");
     entries("0:4", "0:5", "c");
@@ -227,7 +227,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aRestoredDomainHasItsRulesAndACopyHasNone() {
+  void aRestoredDomainHasItsRetentionAndACopyHasNone() {
     backUpTwo();
     for (String name : List.of("d", "copy")) {
       String path = "POST /mon/data/" + name;
@@ -284,9 +284,9 @@ final class BackupCommandsTest {
     assertThat(run("verify-backup").out()).isEqualTo("{\"backups\":1,\"objects\":1}\n");
   }
 
-  /** They may have erased keys, and no other list names them. */
+  /** They may have erased keys, and no other manifest names them. */
   @Test
-  void theObjectsOfADamagedListAreRemovedWithIt() throws IOException {
+  void theObjectsOfADamagedManifestAreRemovedWithIt() throws IOException {
     backUpTwo();
     Files.write(files("backups").get(0), new byte[1]);
     entries("0:1", "0:4", "b");
@@ -298,7 +298,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aPlaceWithoutBackupsIsNamed() {
+  void aTargetWithoutBackupsIsNamed() {
     for (String command : List.of("backups", "verify-backup")) {
       CommandRun run = run(command);
       assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -307,7 +307,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aDamagedListHidesNoEarlierBackup() throws IOException {
+  void aDamagedManifestHidesNoEarlierBackup() throws IOException {
     backUpTwo();
     entries("0:4", "0:5", "c");
     backup(1);
@@ -361,7 +361,7 @@ final class BackupCommandsTest {
 
   /** Its file has the name of the damaged one, as it has the same entries. */
   @Test
-  void aFullBackupMendsADamagedFile() throws IOException {
+  void aFullBackupRepairsADamagedFile() throws IOException {
     backUpTwo();
     Path object = files("objects").get(0);
     Files.write(object, new byte[50]);

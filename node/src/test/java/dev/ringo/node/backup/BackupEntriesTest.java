@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two objects with the entries a, b, c and d, e. The values of b and d are long. */
 final class BackupEntriesTest {
 
-  private static final int LONG = EntryStream.MOST_IN_MEMORY + 1;
+  private static final int LONG = EntryStream.MAX_IN_MEMORY + 1;
 
   @TempDir private Path directory;
 
@@ -55,7 +55,7 @@ final class BackupEntriesTest {
     pieces.add(new Piece(object.name(), object.size(), keys.length, DomainPosition.FIRST));
   }
 
-  /** Reads the keys and values behind some entries. */
+  /** Reads the keys and values after some entries. */
   private String read(int skipped) throws IOException {
     StringBuilder keys = new StringBuilder();
     try (BackupEntries entries = new BackupEntries(archive, pieces, skipped)) {
@@ -105,7 +105,7 @@ final class BackupEntriesTest {
   void aListCannotNameAFileOutsideTheObjects() throws IOException {
     Path victim = Files.createFile(directory.resolve("victim"));
     Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST);
-    archive.note(Instant.EPOCH, new Backup.Part(Map.of("path", "d"), List.of(forged)));
+    archive.checkpoint(Instant.EPOCH, new Backup.Part(Map.of("path", "d"), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");
     assertThat(victim).exists();
   }

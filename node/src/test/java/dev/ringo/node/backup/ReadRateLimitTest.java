@@ -17,7 +17,7 @@ final class ReadRateLimitTest {
 
   /** A single pause for the whole value could be so long that the gateway closes the connection. */
   @Test
-  void aLongValueIsReadAtTheRateAndNotAtOnce() throws IOException {
+  void aBlobIsReadAtTheRateAndNotAtOnce() throws IOException {
     List<Long> readNanos = new ArrayList<>();
     InputStream value =
         new InputStream() {

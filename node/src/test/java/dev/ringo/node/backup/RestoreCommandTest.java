@@ -336,14 +336,14 @@ final class RestoreCommandTest {
     read("d?from=0:1", new Entries().entry("a", "1").entry("b", "2").entry("c", "3").end("0:4"));
     assertThat(run("backup", "--full").code()).isZero();
     gateway.on("POST /mon/data/d?create", 200, "[\"error\",\"domain already exists\"]");
-    String copies = "[{\"chunk\":0,\"last\":%1$d,\"num_entries\":%1$d}]".formatted(keys.length);
-    gateway.on("GET /mon/domains/domain?detail&name=d", 200, copies);
+    String replicas = "[{\"chunk\":0,\"last\":%1$d,\"num_entries\":%1$d}]".formatted(keys.length);
+    gateway.on("GET /mon/domains/domain?detail&name=d", 200, replicas);
     Entries entries = new Entries();
     Stream.of(keys).forEach(key -> entries.entry(key, "1"));
     read("d?from=0:1", entries.end("0:9"));
   }
 
-  /** A restore omits the entries of a damaged object, and goes on with the next object. */
+  /** A restore omits the entries of a damaged object, and continues with the next object. */
   @Test
   void aGapThatAnEarlierRestoreLeftIsNamed() {
     for (String first : new String[] {"a", "b"}) {
@@ -355,7 +355,7 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void anEmptyDomainKeepsItsOwnRules() {
+  void anEmptyDomainKeepsItsOwnRetention() {
     gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"1d\",\"holds\":[\"a\"]}");
     restoredInPart();
     gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"365d\",\"holds\":[]}");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Commands that read and follow a domain through a gateway. */
 final class CatCommandTest {
 
-  private static final String COPIES =
+  private static final String REPLICAS =
       "[{\"chunk\":0,\"last\":9,\"committed\":9},{\"chunk\":1,\"last\":15,\"committed\":0},"
           + "{\"chunk\":1,\"last\":17,\"committed\":0}]";
 
@@ -45,8 +45,8 @@ final class CatCommandTest {
   }
 
   @Test
-  void aLongValueIsInBase64() {
-    byte[] value = new byte[EntryStream.MOST_IN_MEMORY + 1];
+  void aBlobIsInBase64() {
+    byte[] value = new byte[EntryStream.MAX_IN_MEMORY + 1];
     stream("d?from=0:1", new Entries().entry("a", value).entry("b", "2").end("0:3"));
     assertThat(run("cat d").out())
         .contains("\"value64\":\"" + Base64.getEncoder().encodeToString(value) + "\"}\n")
@@ -54,7 +54,7 @@ final class CatCommandTest {
   }
 
   @Test
-  void aStreamThatBreaksOffIsTakenUpAgainWithoutRepeating() {
+  void aStreamThatIsInterruptedIsResumedWithoutRepeating() {
     stream(
         "d?from=0:1", new Entries().entry("a", "1").position("{\"next\":\"0:2\"}").entry("b", "2"));
     stream("d?from=0:2", new Entries().entry("b", "2").entry("c", "3").end("0:4"));
@@ -64,7 +64,7 @@ final class CatCommandTest {
         .isEqualTo(Entries.line("a", "1") + Entries.line("b", "2") + Entries.line("c", "3"));
   }
 
-  /** Runs {@code cat}: the first stream breaks off inside a long value, the next is given. */
+  /** Runs {@code cat}: the first stream is truncated inside a blob, the next is given. */
   private CommandRun catWithBreakIn(byte[] value, byte[] next) {
     byte[] whole = around(value);
     gateway.on(
@@ -81,13 +81,13 @@ final class CatCommandTest {
   }
 
   private static byte[] longValue() {
-    byte[] value = new byte[2 * EntryStream.MOST_IN_MEMORY];
+    byte[] value = new byte[2 * EntryStream.MAX_IN_MEMORY];
     new Random(1).nextBytes(value);
     return value;
   }
 
   @Test
-  void aLongValueGoesOnAfterABreak() {
+  void aBlobContinuesAfterABreak() {
     CommandRun cat = catWithBreakIn(longValue(), around(longValue()));
     assertThat(cat.code()).isZero();
     assertThat(cat.bytes())
@@ -95,7 +95,7 @@ final class CatCommandTest {
   }
 
   @Test
-  void aValueThatAlwaysBreaksOffEndsTheCommand() {
+  void aValueThatIsAlwaysInterruptedEndsTheCommand() {
     byte[] whole = around(longValue());
     CommandRun cat = catWithBreakIn(longValue(), Arrays.copyOf(whole, whole.length / 2));
     assertThat(cat.code()).isNotZero();
@@ -152,7 +152,7 @@ final class CatCommandTest {
 
   @Test
   void tailBeginsBeforeTheEndOfTheLastChunkAndFollows() {
-    gateway.on("GET /mon/domains/domain?name=d&detail", 200, COPIES);
+    gateway.on("GET /mon/domains/domain?name=d&detail", 200, REPLICAS);
     stream("d?from=1:16&follow", new Entries().entry("a", "1").position("{\"next\":\"1:18\"}"));
     stream("d?from=1:18&follow", new Entries().entry("b", "2"));
     assertThat(run("tail d -n 2 --limit 2").out())
@@ -161,14 +161,14 @@ final class CatCommandTest {
 
   @Test
   void tailBeginsBeforeTheEndOfWhatWasCommitted() {
-    String copies = COPIES.replace("15,\"committed\":0", "15,\"committed\":14");
-    gateway.on("GET /mon/domains/domain?name=d&detail", 200, copies);
+    String replicas = REPLICAS.replace("15,\"committed\":0", "15,\"committed\":14");
+    gateway.on("GET /mon/domains/domain?name=d&detail", 200, replicas);
     stream("d?from=1:15&follow", new Entries().entry("a", "1"));
     assertThat(run("tail d -n 0 --limit 1").out()).isEqualTo(Entries.line("a", "1"));
   }
 
   @Test
-  void aDomainThatIsNotThereIsToldAtOnce() {
+  void aDomainThatDoesNotExistIsReportedImmediately() {
     gateway.on("GET /mon/domains/domain?name=d&detail", 404, "\"Unknown domain\"");
     gateway.on(
         "GET /mon/data/d?from=0:1",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exports and imports that begin while another one with the same files is under way. */
+/** Exports and imports that begin while another one with the same files is in flight. */
 final class CommandLockTest {
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
@@ -25,7 +25,7 @@ final class CommandLockTest {
   private void runsAlone(String command, Path file, String lock) throws IOException {
     String[] arguments = {command, "d", file.toString(), "--url", gateway.url()};
     Path place = directory.resolve(lock);
-    try (JournalLock other = JournalLock.takeFile(place).orElseThrow()) {
+    try (JournalLock other = JournalLock.tryAcquireFile(place).orElseThrow()) {
       assertThat(other.channel().isOpen()).isTrue();
       assertThat(CommandRun.of(arguments).err()).contains("another " + command, "is in progress");
     }
@@ -55,12 +55,12 @@ final class CommandLockTest {
   void aFileThatWasDeletedAfterItWasOpenedIsNoLock() throws IOException {
     Path file = directory.resolve("a");
     Path place = directory.resolve("a.lock");
-    CommandLock first = CommandLock.take(file, "test");
+    CommandLock first = CommandLock.acquire(file, "test");
     try (FileChannel opened = FileChannel.open(place, StandardOpenOption.WRITE)) {
       assertThat(CommandLock.isAt(place, opened)).isTrue();
       first.close();
       assertThat(CommandLock.isAt(place, opened)).isFalse();
-      try (CommandLock next = CommandLock.take(file, "test")) {
+      try (CommandLock next = CommandLock.acquire(file, "test")) {
         assertThat(CommandLock.isAt(place, next.lock().channel())).isTrue();
         assertThat(CommandLock.isAt(place, opened)).isFalse();
       }

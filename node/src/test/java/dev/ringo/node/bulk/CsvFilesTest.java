@@ -119,7 +119,8 @@ final class CsvFilesTest {
     assertThat(run("key,value\n1,a\n2,b").code()).isZero();
     assertThat(run("key,value\n1,a\n2,bb\n3,c").out()).isEqualTo("imported: 2 items, 4 in total\n");
     assertThat(domain.stored()).containsExactly("1=a", "2=b", "2=bb", "3=c");
-    assertThat(run("key,value\n1,a\n2,bb\n3,c\n").out()).isEqualTo("imported: 0 items, 4 in total\n");
+    assertThat(run("key,value\n1,a\n2,bb\n3,c\n").out())
+        .isEqualTo("imported: 0 items, 4 in total\n");
   }
 
   @Test
@@ -129,7 +130,7 @@ final class CsvFilesTest {
   }
 
   @Test
-  void theFirstLineTellsWhatPartsTheColumns() throws IOException {
+  void theFirstLineTellsTheDelimiter() throws IOException {
     List<String> files =
         List.of(
             "k;v\n1;a,b", "k|v\n1|a,b", "k\tv\n1\ta,b", "sep=;\r\nk;v\n1;a,b", "k,v\n1,\"a,b\"");

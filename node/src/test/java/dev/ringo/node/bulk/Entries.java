@@ -5,7 +5,7 @@ import dev.ringo.format.Frame;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** A stream of entries in the form in which a gateway sends it. */
+/** A stream of entries in the format in which a gateway sends it. */
 public final class Entries {
 
   static final String LINE = "{\"entry\":\"%s\",\"time\":%d,\"key\":\"%s\",\"value\":\"%s\"}\n";

@@ -47,18 +47,18 @@ final class EntryStreamTest {
   }
 
   @Test
-  void aLongValueIsCheckedWhenItIsRead() throws IOException {
-    byte[] value = new byte[EntryStream.MOST_IN_MEMORY + 1];
+  void aBlobIsCheckedWhenItIsRead() throws IOException {
+    byte[] value = new byte[EntryStream.MAX_IN_MEMORY + 1];
     EntryStream stream = stream(new Entries().entry("a", value).end("0:2").bytes());
     Entry entry = stream.next().orElseThrow();
     assertThat(entry.value()).hasBinaryContent(value);
     byte[] garbled = new Entries().entry("a", value).end("0:2").bytes();
-    garbled[EntryStream.MOST_IN_MEMORY]++;
+    garbled[EntryStream.MAX_IN_MEMORY]++;
     assertThatThrownBy(() -> readAll(garbled)).hasMessageContaining("incomplete value");
   }
 
   @Test
-  void whatHasNoEndWasCutOff() {
+  void whatHasNoEndWasTruncated() {
     byte[] whole = new Entries().entry("a", "value").end("0:2").bytes();
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
@@ -77,7 +77,7 @@ final class EntryStreamTest {
   }
 
   @Test
-  void aGatewayThatCannotGoOnSaysWhy() {
+  void aGatewayThatCannotContinueSaysWhy() {
     byte[] bytes =
         new Entries()
             .entry("a", "1")

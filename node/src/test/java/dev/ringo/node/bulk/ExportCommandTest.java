@@ -58,9 +58,9 @@ final class ExportCommandTest {
     return files;
   }
 
-  /** The key and the value are not UTF-8. In the second export, the list breaks off once. */
+  /** The key and the value are not UTF-8. In the second export, the list is truncated once. */
   @Test
-  void aTableIsWrittenWithItsVersionsAndAnewEachTime() throws IOException {
+  void aTableIsWrittenWithItsVersionsAndAgainEachTime() throws IOException {
     String line =
         "{\"key\":\"\uFFFD\",\"path\":\"%FF\",\"version\":7,\"size\":2,\"value\":\"/wA=\"}\n";
     String end = "{\"end\":true,\"entries\":1}\n";
@@ -174,7 +174,7 @@ final class ExportCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"d.jsonl", "out"})
-  void whatIsGoneIsExportedAnew(String name) throws IOException {
+  void whatIsGoneIsExportedAgain(String name) throws IOException {
     Path target = directory.resolve(name);
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
     assertThat(export(target).code()).isZero();
@@ -227,19 +227,20 @@ final class ExportCommandTest {
 
   /** Two of them would mix their files. */
   @Test
-  void oneExportAtATimeWritesToAPlace() throws IOException {
+  void oneExportAtATimeWritesToATarget() throws IOException {
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
     Path place = directory.resolve("out.ringo-export.lock");
-    try (JournalLock other = JournalLock.takeFile(place).orElseThrow()) {
+    try (JournalLock other = JournalLock.tryAcquireFile(place).orElseThrow()) {
       assertThat(other.channel().isOpen()).isTrue();
-      assertThat(export(directory.resolve("out")).err()).contains("another export", "is in progress");
+      assertThat(export(directory.resolve("out")).err())
+          .contains("another export", "is in progress");
     }
     assertThat(export(directory.resolve("out")).code()).isZero();
     assertThat(place).doesNotExist();
   }
 
   @Test
-  void whatWasWrittenAfterTheLastStateIsTakenBack() throws IOException {
+  void whatWasWrittenAfterTheLastStateIsRolledBack() throws IOException {
     Path file = directory.resolve("d.jsonl");
     Path out = directory.resolve("out");
     stream("0:1", new Entries().entry("a", "1").entry("a", "2").end("0:3"));
@@ -330,7 +331,7 @@ final class ExportCommandTest {
   }
 
   @Test
-  void aDomainThatIsNotThereLeavesNothingBehind() {
+  void aDomainThatDoesNotExistLeavesNothingBehind() {
     gateway.on(
         "GET /mon/data/d?from=0:1", 404, "{\"code\":\"no-such-domain\",\"message\":\"No.\"}");
     assertThat(export(directory.resolve("d.jsonl")).code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -340,7 +341,7 @@ final class ExportCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"none/d.jsonl", "none/d.parquet"})
-  void aFileInADirectoryThatIsNotThereIsWrongUsage(String name) {
+  void aFileInADirectoryThatDoesNotExistIsWrongUsage(String name) {
     CommandRun run = export(directory.resolve(name));
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err()).contains("there is no directory " + directory.resolve("none"));

@@ -48,9 +48,9 @@ final class FakeDomain {
 
   /** Returns the keys that were sent since the last call. */
   synchronized List<String> sent() {
-    List<String> copy = List.copyOf(sent);
+    List<String> replica = List.copyOf(sent);
     sent.clear();
-    return copy;
+    return replica;
   }
 
   /** Sets a function that returns the error code for a key, or an empty text to store it. */
@@ -58,7 +58,7 @@ final class FakeDomain {
     refuse = code;
   }
 
-  /** Breaks off the next reply to a batch after a number of lines. All items are stored. */
+  /** Truncates the next reply to a batch after a number of lines. All items are stored. */
   synchronized void breakAfter(int answers) {
     answersBeforeItBreaks = answers;
   }

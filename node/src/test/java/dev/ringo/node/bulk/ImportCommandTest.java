@@ -47,7 +47,7 @@ final class ImportCommandTest {
   void filesBelowADirectoryHaveTheirPathsAsKeys() throws IOException {
     file("in/b", "2");
     file("in/a/x y", "1");
-    Files.write(directory.resolve("in/large.bin"), new byte[EntryStream.MOST_IN_MEMORY + 1]);
+    Files.write(directory.resolve("in/large.bin"), new byte[EntryStream.MAX_IN_MEMORY + 1]);
     CommandRun run = run(directory.resolve("in"));
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo("imported: 3 items, 3 in total\n");
@@ -104,7 +104,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void anImportIntoANewClusterDoesNotGoOnFromTheLastOne() throws IOException {
+  void anImportIntoANewClusterDoesNotContinueFromTheLastOne() throws IOException {
     Path file = file("a.jsonl", LINES);
     assertThat(run(file).code()).isZero();
     domain.clear();
@@ -133,8 +133,8 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aLineWithALongValueIsPutByItself() throws IOException {
-    String value = "x".repeat(EntryStream.MOST_IN_MEMORY + 1);
+  void aLineWithABlobIsPutByItself() throws IOException {
+    String value = "x".repeat(EntryStream.MAX_IN_MEMORY + 1);
     Path file = file("a.jsonl", LINES + "{\"key\":\"large.bin\",\"text\":\"" + value + "\"}\n");
     assertThat(run(file).out()).isEqualTo("imported: 6 items, 6 in total\n");
     assertThat(domain.stored()).hasSize(6).endsWith("large.bin=262145 bytes");
@@ -173,7 +173,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aWrongLineIsNamedAndWhatIsBeforeItIsStored() throws IOException {
+  void anInvalidLineIsNamedAndWhatIsBeforeItIsStored() throws IOException {
     Path file = file("a.jsonl", LINES + "{\"key\":\"x\"}\n");
     CommandRun run = run(file);
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
@@ -202,7 +202,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aReplyThatBreaksOffIsAskedForAgainAndNothingIsDoubled() throws IOException {
+  void aReplyThatIsInterruptedIsAskedForAgainAndNothingIsDoubled() throws IOException {
     domain.breakAfter(2);
     assertThat(run(file("a.jsonl", LINES)).out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(domain.stored()).isEqualTo(ALL);
@@ -233,7 +233,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aRunThatWasKilledInTheMiddleOfABatchGoesOn() throws IOException {
+  void aRunThatWasKilledInTheMiddleOfABatchContinues() throws IOException {
     Path file = file("a.jsonl", LINES);
     domain.refuse(key -> key.equals("k4") ? "value-too-large" : "");
     assertThat(run(file).code()).isEqualTo(ExitCode.FAILED);
@@ -250,17 +250,17 @@ final class ImportCommandTest {
   }
 
   @Test
-  void linesThatWereAddedAreImportedAndAChangedFileAnew() throws IOException {
+  void linesThatWereAddedAreImportedAndAChangedFileAgain() throws IOException {
     Path file = file("a.jsonl", LINES);
     assertThat(run(file).code()).isZero();
     Files.writeString(file, LINES + "{\"key\":\"x\",\"text\":\"5\"}\n");
     assertThat(run(file).out()).isEqualTo("imported: 1 items, 6 in total\n");
     // The file keeps its length and its last item.
     Files.writeString(file, LINES.replace("v1", "w1") + "{\"key\":\"x\",\"text\":\"5\"}\n");
-    CommandRun anew = run(file);
-    assertThat(anew.err())
+    CommandRun again = run(file);
+    assertThat(again.err())
         .contains("has changed since its last import: importing everything again");
-    assertThat(anew.out()).isEqualTo("imported: 6 items, 6 in total\n");
+    assertThat(again.out()).isEqualTo("imported: 6 items, 6 in total\n");
     assertThat(domain.stored()).hasSize(12).contains("k1=v1", "k1=w1");
     assertThat(run(file).out()).isEqualTo("imported: 0 items, 6 in total\n");
   }
@@ -336,7 +336,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void whatWasUnderWayIsStoredOnce() throws IOException {
+  void whatWasInFlightIsStoredOnce() throws IOException {
     Path file = file("a.jsonl", LINES);
     domain.refuse(key -> key.equals("k4") ? "value-too-large" : "");
     assertThat(run(file).code()).isEqualTo(ExitCode.FAILED);

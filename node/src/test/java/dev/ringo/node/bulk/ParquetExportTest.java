@@ -129,7 +129,7 @@ final class ParquetExportTest {
 
   /** A row group is in memory until it is written. */
   @Test
-  void rowGroupsOfLongValuesStaySmall() throws Exception {
+  void rowGroupsOfBlobsStaySmall() throws Exception {
     Entries entries = new Entries();
     Random random = new Random(1);
     byte[] value = new byte[700_000];

@@ -74,7 +74,7 @@ final class TableImportTest {
   }
 
   @Test
-  void anImportIntoAnEmptyTableThatWasCreatedAnewStoresAll() throws IOException {
+  void anImportIntoAnEmptyTableThatWasCreatedAgainStoresAll() throws IOException {
     assertThat(run(LINE).code()).isZero();
     table.clear();
     list("2");
@@ -94,7 +94,8 @@ final class TableImportTest {
     CommandRun again = run(LINE + "{\"path\":\"%FF\",\"text\":\"2\"}\n");
     assertThat(again.out()).isEqualTo("imported: 1 items, 2 in total\n");
     assertThat(again.err())
-        .contains("no longer in t, which is empty: delete", "t.jsonl.ringo-import to import everything");
+        .contains(
+            "no longer in t, which is empty: delete", "t.jsonl.ringo-import to import everything");
     assertThat(table).isEqualTo(Map.of("%FF", "2"));
   }
 }

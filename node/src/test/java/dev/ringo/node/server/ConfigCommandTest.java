@@ -26,7 +26,7 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void eachSettingHasThePlaceThatItComesFrom() throws IOException {
+  void eachSettingHasItsOrigin() throws IOException {
     Path file = directory.resolve("ringo.conf");
     Files.writeString(
         file,

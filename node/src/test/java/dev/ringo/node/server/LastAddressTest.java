@@ -33,7 +33,7 @@ final class LastAddressTest {
   }
 
   @Test
-  void theNodesOfAHostGoOnFromTheLowestPort() throws IOException {
+  void theNodesOfAHostContinueFromTheLowestPort() throws IOException {
     Path other = Files.createDirectory(directory.resolve("other"));
     Path unused = Files.createDirectory(directory.resolve("unused"));
     LastAddress.in(directory).write(LAST.plus(1));

@@ -52,7 +52,7 @@ final class LastMembersTest {
   }
 
   @Test
-  void whoIsGoneForLongIsForgotten() {
+  void aMemberGoneForLongIsForgotten() {
     remembered.update(List.of("a", "b"));
     now.set(11);
     assertThat(remembered.update(List.of("b"))).isTrue();

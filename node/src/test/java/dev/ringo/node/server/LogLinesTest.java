@@ -63,7 +63,7 @@ final class LogLinesTest {
   }
 
   @Test
-  void aWrongFormatNamesTheRightOnes() {
+  void anInvalidFormatNamesTheRightOnes() {
     assertThatThrownBy(() -> apply("ringo.log.format = xml"))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("text or json");

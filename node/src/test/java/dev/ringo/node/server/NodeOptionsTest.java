@@ -21,14 +21,14 @@ final class NodeOptionsTest {
   /** Its disk may be a new one. It would make certificates that the others refuse. */
   @Test
   void theFirstNodeBeginsNoSecondClusterBesideOneThatRuns() {
-    assertThat(joining(SELF, OTHER).mayBegin(List.of(), node -> false)).isTrue();
-    assertThat(joining(SELF, OTHER).mayBegin(List.of(), OTHER::equals)).isFalse();
+    assertThat(joining(SELF, OTHER).mayFormCluster(List.of(), node -> false)).isTrue();
+    assertThat(joining(SELF, OTHER).mayFormCluster(List.of(), OTHER::equals)).isFalse();
   }
 
   @Test
   void aNodeThatWasInAClusterOrJoinsOthersBeginsNone() {
-    assertThat(joining().mayBegin(List.of(), node -> false)).isTrue();
-    assertThat(joining().mayBegin(List.of(OTHER), node -> false)).isFalse();
-    assertThat(joining(OTHER, SELF).mayBegin(List.of(), node -> false)).isFalse();
+    assertThat(joining().mayFormCluster(List.of(), node -> false)).isTrue();
+    assertThat(joining().mayFormCluster(List.of(OTHER), node -> false)).isFalse();
+    assertThat(joining(OTHER, SELF).mayFormCluster(List.of(), node -> false)).isFalse();
   }
 }

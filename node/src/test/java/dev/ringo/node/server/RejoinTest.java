@@ -15,7 +15,7 @@ final class RejoinTest {
   private static final List<Endpoint> ALL = List.of(A, B, C);
 
   @Test
-  void ofMostMembersTheFirstThatRunsBegins() {
+  void ofMostMembersTheFirstThatRunsFormsTheCluster() {
     assertThat(Rejoin.seeds(ALL, ALL, Set.of(), A)).containsExactly(A, B, C);
     assertThat(Rejoin.seeds(ALL, List.of(B, C), Set.of(), B)).containsExactly(B, C);
   }
@@ -34,7 +34,7 @@ final class RejoinTest {
   }
 
   @Test
-  void aNodeThatDoesNotReachMostMembersNeverBegins() {
+  void aNodeThatDoesNotReachMostMembersNeverFormsACluster() {
     assertThat(Rejoin.seeds(ALL, List.of(A), Set.of(), A)).containsExactly(B, C);
     assertThat(Rejoin.seeds(List.of(A, B), List.of(A), Set.of(), A)).containsExactly(B);
     assertThat(Rejoin.seeds(List.of(A, B, C, D), List.of(A, B), Set.of(), A))

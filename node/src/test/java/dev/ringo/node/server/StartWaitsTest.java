@@ -50,7 +50,7 @@ final class StartWaitsTest {
           Duration.ofSeconds(1));
 
   private void failWhileItEnds(Reason reason) {
-    waiting.unlessItEnds(
+    waiting.unlessTerminating(
         () -> {
           CoordinatedShutdown.get(system).runAll(reason);
           throw new IllegalStateException("the materializer was shut down");
@@ -68,7 +68,7 @@ final class StartWaitsTest {
 
   @Test
   void aNodeThatIsToldToStopWhileItStartsHasNotFailed() {
-    assertThatThrownBy(() -> failWhileItEnds(new OrderlyStop.StopRequested()))
+    assertThatThrownBy(() -> failWhileItEnds(new GracefulShutdown.StopRequested()))
         .isInstanceOf(StartWaits.Stopped.class);
   }
 
@@ -116,7 +116,7 @@ final class StartWaitsTest {
     CommandFailure failure = CommandFailure.failed("the port is in use");
     assertThatThrownBy(
             () ->
-                waiting.unlessItEnds(
+                waiting.unlessTerminating(
                     () -> {
                       throw failure;
                     }))

@@ -1,13 +1,13 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.Codec;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.Domain;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.client.Codec;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.client.GetOptions;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,10 +44,9 @@ public abstract class AbstractRingoClient implements RingoClient {
   protected abstract CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout);
 
   /**
-   * Returns the place behind the first entry of a scan if no retry can read this entry; empty if a
-   * copy may have it.
+   * Returns the position after the first entry of a scan if that entry is permanently unreadable;
+   * empty if a replica may still have it.
    */
-  protected abstract CompletionStage<Optional<ScanCursor>> behindLost(
+  protected abstract CompletionStage<Optional<ScanCursor>> skipLostEntry(
       DomainName domain, ScanCursor from, Duration timeout);
-
 }

@@ -1,54 +1,54 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.Failure;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
-import dev.ringo.replica.CopyReader.ReadReply;
 import dev.ringo.replica.KeyPage;
-import dev.ringo.client.Failure;
+import dev.ringo.replica.ReplicaReader.ReadReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 sealed interface ChunkRead {
 
-  /** The answer of one chunk to a get or a search for keys in its domain. */
-  sealed interface Answer extends ChunkRead {
+  /** One chunk's result for a get or key search. */
+  sealed interface Result extends ChunkRead {
 
-    /** Returns the least number of chunks that the domain has. */
+    /** Returns a lower bound on the domain's chunk count. */
     long chunks();
 
     /** Whether a missing node may have more values or keys. */
-    boolean mayLack();
+    boolean mayBeIncomplete();
   }
 
   /**
-   * Some values of the key, and the place where the chunk has more.
+   * A page of the key's values.
    *
    * @param next the index from which to continue, 0 if there are no more
    * @param upTo the last index that was searched
    */
-  record Some(List<Value> values, long next, long upTo, long chunks, boolean mayLack)
-      implements Answer {
+  record Values(List<Value> values, long next, long upTo, long chunks, boolean mayBeIncomplete)
+      implements Result {
 
     /** Adds the values that follow, or returns the failure to read them. */
     ChunkRead with(ChunkRead rest) {
-      if (rest instanceof Some more) {
+      if (rest instanceof Values more) {
         List<Value> all = new ArrayList<>(values);
         all.addAll(more.values);
-        return new Some(all, more.next, more.upTo, more.chunks, more.mayLack);
+        return new Values(all, more.next, more.upTo, more.chunks, more.mayBeIncomplete);
       }
       return rest;
     }
   }
 
-  record Keys(KeyPage page, long chunks, boolean mayLack) implements Answer {}
+  record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {}
 
   /**
-   * Some entries of the log, and the place where it has more.
+   * A page of log entries.
    *
    * @param next the index from which to continue, 0 if there are no more
    * @param upTo the last index that was searched
@@ -60,43 +60,43 @@ sealed interface ChunkRead {
   record Failed(Failure failure) implements ChunkRead {}
 
   /**
-   * Returns the empty answer for an expired chunk.
+   * Returns the empty result for an expired chunk.
    *
    * @param chunks how many chunks the domain has at least
    */
-  static ChunkRead nothing(ReadRequest read, long chunks) {
+  static ChunkRead empty(ReadRequest read, long chunks) {
     long upTo = read.from() - 1;
     return switch (read.wanted().kind()) {
-      case KEY -> new Some(List.of(), 0, upTo, chunks, false);
+      case KEY -> new Values(List.of(), 0, upTo, chunks, false);
       case ALL -> new Scanned(List.of(), 0, upTo, chunks);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
     };
   }
 
-  /** Decodes a reply and checks its CRCs; empty if the reply was damaged on its way. */
+  /** Decodes a reply and checks its CRCs; empty if the reply was corrupted in transit. */
   static Optional<ChunkRead> of(ReadRequest read, ReadReply reply) {
     try {
       return Optional.of(
           switch (read.wanted().kind()) {
-            case KEY -> valuesIn(read, reply);
-            case ALL -> entriesIn(read, reply);
-            case KEYS -> new Keys(KeyPage.of(reply), reply.chunks(), reply.mayLack());
+            case KEY -> decodeValues(read, reply);
+            case ALL -> decodeEntries(read, reply);
+            case KEYS -> new Keys(KeyPage.of(reply), reply.chunks(), reply.mayBeIncomplete());
           });
     } catch (DamagedEntryException e) {
       return Optional.empty();
     }
   }
 
-  private static ChunkRead valuesIn(ReadRequest read, ReadReply reply) {
+  private static ChunkRead decodeValues(ReadRequest read, ReadReply reply) {
     List<Value> values = new ArrayList<>(reply.frames().size());
     for (byte[] bytes : reply.frames()) {
       values.add(valueOf(read, scanOf(bytes)));
     }
-    return new Some(values, reply.next(), reply.upTo(), reply.chunks(), reply.mayLack());
+    return new Values(values, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 
   /** Decodes a reply with one item for each index; the item of an unwanted entry is empty. */
-  private static ChunkRead entriesIn(ReadRequest read, ReadReply reply) {
+  private static ChunkRead decodeEntries(ReadRequest read, ReadReply reply) {
     List<ScanResult.Entry> entries = new ArrayList<>();
     long index = read.from();
     for (byte[] bytes : reply.frames()) {
@@ -119,8 +119,8 @@ sealed interface ChunkRead {
 
   private static Value valueOf(ReadRequest read, EntryScan scan) {
     EntryId id = scan.frame().id();
-    return scan.externalValue()
-        .map(external -> new Value(id, read.chunk(), external))
+    return scan.blobRef()
+        .map(blob -> new Value(id, read.chunk(), blob))
         .orElseGet(() -> new Value(id, scan.frame().value()));
   }
 }

@@ -2,14 +2,14 @@ package dev.ringo.client.internal;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import dev.ringo.client.GetOptions;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.CopyReader;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.PublishedCopy;
-import dev.ringo.client.GetOptions;
-import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,24 +19,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The reads of single chunks. A sealed chunk is read from a closed copy, first this node's own,
+ * Reads individual chunks. A sealed chunk is read from a closed replica, preferably the local one,
  * which needs no message; the newest chunk is read through its owner.
  */
 final class ChunkReads {
 
   private final ClusterView view;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final RequestSender requests;
   private final ErasedKeys erased;
   private final Executor readers;
   private final KnownChunks chunks;
-  private final boolean storesCopies;
+  private final boolean storesReplicas;
 
   ChunkReads(ActorSystem<?> system, KnownChunks chunks) {
     this.chunks = chunks;
     this.view = ClusterView.get(system);
-    this.local = LocalCopies.get(system);
-    this.storesCopies = view.self().isPresent();
+    this.local = LocalReplicaInventory.get(system);
+    this.storesReplicas = view.self().isPresent();
     this.requests = RequestSender.get(system);
     this.erased = ErasedKeys.get(system);
     this.readers =
@@ -45,9 +45,12 @@ final class ChunkReads {
             : system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
-  /** Reads this node's closed copies. Most chunks lack the key, so messages would be wasted. */
-  CompletionStage<Map<Long, ChunkRead>> readHere(List<ReadRequest> sealed, ReplyBudget budget) {
-    if (sealed.isEmpty() || !storesCopies) {
+  /**
+   * Reads this node's closed replicas. Most chunks do not contain the key, so messages would be
+   * wasted.
+   */
+  CompletionStage<Map<Long, ChunkRead>> readLocal(List<ReadRequest> sealed, ReplyBudget budget) {
+    if (sealed.isEmpty() || !storesReplicas) {
       return CompletableFuture.completedFuture(Map.of());
     }
     return CompletableFuture.supplyAsync(
@@ -58,9 +61,9 @@ final class ChunkReads {
               break;
             }
             local
-                .copyOf(request.chunk())
-                .filter(PublishedCopy::isClosed)
-                .flatMap(copy -> answer(copy, request))
+                .replicaOf(request.chunk())
+                .filter(PublishedReplica::isClosed)
+                .flatMap(replica -> answer(replica, request))
                 .ifPresent(read -> found.put(request.number(), read));
           }
           return found;
@@ -68,64 +71,66 @@ final class ChunkReads {
         readers);
   }
 
-  /** Reads a copy on this node; empty if another copy must be asked. */
-  private Optional<ChunkRead> answer(PublishedCopy copy, ReadRequest request) {
-    ReadReply reply = CopyReader.answer(copy, request.asked(0, null), erased);
+  /** Reads a replica on this node; empty if another replica must be asked. */
+  private Optional<ChunkRead> answer(PublishedReplica replica, ReadRequest request) {
+    ReadReply reply = ReplicaReader.answer(replica, request.toMessage(0, null), erased);
     boolean isEnough =
         reply.status() == ReadStatus.OK
-            && (!reply.frames().isEmpty() || reply.next() == 0 || !request.takesLarge());
+            && (!reply.frames().isEmpty() || reply.next() == 0 || !request.allowsOversized());
     return isEnough ? ChunkRead.of(request, reply) : Optional.empty();
   }
 
-  /** Reads one chunk, from this node's copy or another one. */
+  /** Reads one chunk, from this node's replica or another one. */
   CompletionStage<ChunkRead> read(ReadRequest request, boolean isSealed, ReplyBudget budget) {
-    return readHere(isSealed ? List.of(request) : List.of(), budget)
-        .thenCompose(here -> read(request, isSealed, here, budget));
+    return readLocal(isSealed ? List.of(request) : List.of(), budget)
+        .thenCompose(localReads -> read(request, isSealed, localReads, budget));
   }
 
   /**
    * Reads one chunk.
    *
-   * @param here the result of {@link #readHere}
+   * @param localReads the result of {@link #readLocal}
    */
   CompletionStage<ChunkRead> read(
-      ReadRequest request, boolean isSealed, Map<Long, ChunkRead> here, ReplyBudget budget) {
+      ReadRequest request, boolean isSealed, Map<Long, ChunkRead> localReads, ReplyBudget budget) {
     if (chunks.isExpired(request.domain(), request.number())) {
       return CompletableFuture.completedFuture(
-          ChunkRead.nothing(request, chunks.of(request.domain())));
+          ChunkRead.empty(request, chunks.of(request.domain())));
     }
-    boolean ofAnyCopy = request.options().read() == GetOptions.Read.ANY;
-    Optional<ChunkRead> found = Optional.ofNullable(here.get(request.number()));
-    if (found.isEmpty() && ofAnyCopy) {
-      ReadRequest whole = request.takesLarge() ? request.withMaxBytes(budget.most()) : request;
+    boolean ofAnyReplica = request.options().read() == GetOptions.Read.ANY;
+    Optional<ChunkRead> found = Optional.ofNullable(localReads.get(request.number()));
+    if (found.isEmpty() && ofAnyReplica) {
+      ReadRequest fullRead =
+          request.allowsOversized() ? request.withMaxBytes(budget.max()) : request;
       found =
           local
               .inMemory(request.chunk())
-              .filter(copy -> !isSealed || copy.isClosed())
-              .flatMap(copy -> answer(copy, whole));
+              .filter(replica -> !isSealed || replica.isClosed())
+              .flatMap(replica -> answer(replica, fullRead));
     }
     return found.isPresent()
         ? CompletableFuture.completedFuture(found.get())
-        : ask(request, isSealed, ofAnyCopy, budget);
+        : ask(request, isSealed, ofAnyReplica, budget);
   }
 
   private CompletionStage<ChunkRead> ask(
-      ReadRequest request, boolean isSealed, boolean ofAnyCopy, ReplyBudget budget) {
-    if (isSealed && request.isOfFirstValues() && !request.takesLarge()) {
-      return firstOfSealed(request, budget);
-    } else if (isSealed || ofAnyCopy) {
-      return ask(PendingChunkRead.ofCopies(view.membership(), request, isSealed, chunks, budget));
+      ReadRequest request, boolean isSealed, boolean ofAnyReplica, ReplyBudget budget) {
+    if (isSealed && request.wantsFirstValues() && !request.allowsOversized()) {
+      return readFirstSealed(request, budget);
+    } else if (isSealed || ofAnyReplica) {
+      return ask(PendingChunkRead.ofReplicas(view.membership(), request, isSealed, chunks, budget));
     }
-    return request.isOfFirstValues() ? first(request, budget) : askOwner(request, budget);
+    return request.wantsFirstValues() ? readFirst(request, budget) : askOwner(request, budget);
   }
 
   /** Reads the first values in a batch with other gets, and further ones from the owner. */
-  private CompletionStage<ChunkRead> first(ReadRequest request, ReplyBudget budget) {
-    GetLane.Key lane = new GetLane.Key(request.domain(), request.number(), request.maxEntries());
+  private CompletionStage<ChunkRead> readFirst(ReadRequest request, ReplyBudget budget) {
+    GetBatcher.Key batcher =
+        new GetBatcher.Key(request.domain(), request.number(), request.maxEntries());
     return requests
         .add(
-            lane,
-            messenger -> new GetLane(lane, messenger),
+            batcher,
+            messenger -> new GetBatcher(batcher, messenger),
             new KeyRead<ReadReply>(request.wanted().key(), budget.deadlineNanos()))
         .thenCompose(
             reply -> {
@@ -133,7 +138,7 @@ final class ChunkReads {
               if (answer.isEmpty()) {
                 return askOwner(request, budget);
               }
-              ChunkRead.Some found = (ChunkRead.Some) answer.get();
+              ChunkRead.Values found = (ChunkRead.Values) answer.get();
               return found.next() == 0 || found.values().size() >= request.maxEntries()
                   ? CompletableFuture.completedFuture(found)
                   : askOwner(request.from(found.next(), found.upTo()), budget)
@@ -141,15 +146,15 @@ final class ChunkReads {
             });
   }
 
-  /** Reads the first values in a batch with other gets, or else alone from any closed copy. */
-  private CompletionStage<ChunkRead> firstOfSealed(ReadRequest request, ReplyBudget budget) {
-    SealedGetLane.Key lane =
-        new SealedGetLane.Key(
+  /** Reads the first values in a batch with other gets, or else alone from any closed replica. */
+  private CompletionStage<ChunkRead> readFirstSealed(ReadRequest request, ReplyBudget budget) {
+    SealedGetBatcher.Key batcher =
+        new SealedGetBatcher.Key(
             request.domain(), request.number(), request.maxEntries(), request.maxBytes());
     return requests
         .add(
-            lane,
-            messenger -> new SealedGetLane(lane, messenger),
+            batcher,
+            messenger -> new SealedGetBatcher(batcher, messenger),
             new KeyRead<ReadReply>(request.wanted().key(), budget.deadlineNanos()))
         .thenCompose(
             reply ->
@@ -157,19 +162,20 @@ final class ChunkReads {
                     .<CompletionStage<ChunkRead>>map(CompletableFuture::completedFuture)
                     .orElseGet(
                         () ->
-                            askClosedCopies(request, reply.equals(SealedGetLane.SILENT), budget)));
+                            askClosedReplicas(
+                                request, reply.equals(SealedGetBatcher.UNRESPONSIVE), budget)));
   }
 
   private static Optional<ChunkRead> decode(ReadRequest request, ReadReply reply) {
     return reply.status() == ReadStatus.OK ? ChunkRead.of(request, reply) : Optional.empty();
   }
 
-  private CompletionStage<ChunkRead> askClosedCopies(
-      ReadRequest request, boolean isFirstNodeSilent, ReplyBudget budget) {
+  private CompletionStage<ChunkRead> askClosedReplicas(
+      ReadRequest request, boolean isFirstNodeUnresponsive, ReplyBudget budget) {
     return ask(
-        isFirstNodeSilent
-            ? PendingChunkRead.ofOtherCopies(view.membership(), request, chunks, budget)
-            : PendingChunkRead.ofCopies(view.membership(), request, true, chunks, budget));
+        isFirstNodeUnresponsive
+            ? PendingChunkRead.ofOtherReplicas(view.membership(), request, chunks, budget)
+            : PendingChunkRead.ofReplicas(view.membership(), request, true, chunks, budget));
   }
 
   private CompletionStage<ChunkRead> askOwner(ReadRequest request, ReplyBudget budget) {

@@ -12,14 +12,14 @@ import akka.util.ByteString;
 import com.typesafe.config.Config;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.AlreadyExists;
 import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
-import dev.ringo.client.CreateResult;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.ErasureReport;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.PutOptions;
@@ -27,29 +27,29 @@ import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.client.ScanResult;
+import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.client.Table;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
-import dev.ringo.cluster.Contact;
+import dev.ringo.cluster.Connectivity;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
-import dev.ringo.entity.OwnerSettings;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.ValueNodes;
-import dev.ringo.replica.ValueReader;
+import dev.ringo.replica.BlobNodes;
+import dev.ringo.replica.BlobReader;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.storage.blob.IncomingValue;
-import dev.ringo.storage.blob.SpooledValue;
-import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
+import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,23 +65,23 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The client of an actor system: checks requests, limits how many are under way, and sends them.
+ * The client of an actor system: checks requests, limits how many are in flight, and sends them.
  */
 final class ClusterClient extends StatusClient implements Extension {
 
   private static final ExtensionId<ClusterClient> ID = new OnePerSystem<>(ClusterClient::new);
 
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private static final Failure WAS_DELETED =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain was deleted while it was read");
 
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final int replicas;
   private final long maxReplyBytes;
 
-  /** Most bytes that one get needs: the largest value in a message, its key and its frame. */
-  private final int mostOfOneGet;
+  /** Maximum bytes that one get needs: the largest inline value, its key and its frame. */
+  private final int maxBytesPerGet;
 
   private final KnownChunks chunks;
   private final RequestsByName byName;
@@ -89,7 +89,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private final Puts puts;
   private final Gets gets;
   private final Scans scans;
-  private final ValueReader valueReader;
+  private final BlobReader valueReader;
   private final TableClient tables;
   private final Erasures erasures;
   private final AtomicLong replyBytes = new AtomicLong();
@@ -97,20 +97,20 @@ final class ClusterClient extends StatusClient implements Extension {
   private ClusterClient(ActorSystem<?> system) {
     super(system);
     Config ringo = system.settings().config().getConfig("ringo");
-    local = LocalCopies.get(system);
+    local = LocalReplicaInventory.get(system);
     replicas = OwnerSettings.defaultReplicas(ringo);
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
-    mostOfOneGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
-    chunks = new KnownChunks(catalog::find, catalog::rulesOrAsk);
+    maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
+    chunks = new KnownChunks(catalog::find, catalog::policyOrRefresh);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
     puts = new Puts(system, chunks, limits);
     ChunkReads reads = new ChunkReads(system, chunks);
     KeyCache keys = new KeyCache(ringo.getInt("client.keycache-keys"));
-    gets = new Gets(chunks, keys, reads, new NodesWithMore(view), this);
+    gets = new Gets(chunks, keys, reads, new UnmergedNodes(view), this);
     scans = new Scans(chunks, reads);
-    valueReader = new ValueReader(system, ValueNodes.of(view));
+    valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);
   }
@@ -125,27 +125,28 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   private CompletionStage<Boolean> awaitNodes(long deadlineNanos) {
-    boolean areThere = !view.membership().ring().isEmpty();
-    return areThere || deadlineNanos - System.nanoTime() <= 0
-        ? completedFuture(areThere)
-        : view.after(LOOK_AGAIN, () -> awaitNodes(deadlineNanos));
+    boolean hasNodes = !view.membership().ring().isEmpty();
+    return hasNodes || deadlineNanos - System.nanoTime() <= 0
+        ? completedFuture(hasNodes)
+        : view.after(POLL_INTERVAL, () -> awaitNodes(deadlineNanos));
   }
 
   @Override
   public CompletionStage<Boolean> isReady(Duration timeout) {
-    return Contact.get(system).reachMajority(timeout);
+    return Connectivity.get(system).awaitMajority(timeout);
   }
 
   @Override
-  public CompletionStage<CreateResult> create(DomainName given, CreateOptions options) {
+  public CompletionStage<CreateResult> create(DomainName visibleName, CreateOptions options) {
     long deadline = System.nanoTime() + options.timeout().toNanos();
     return requests.admit(
-        requests.checkNew(given),
+        requests.checkNew(visibleName),
         CreateFailed::new,
         () ->
             catalog
-                .askForName(given, options.timeout())
-                .thenCompose(kept -> createAs(catalog.current(given), options, deadline)));
+                .resolveName(visibleName, options.timeout())
+                .thenCompose(
+                    internalName -> createAs(catalog.current(visibleName), options, deadline)));
   }
 
   private CompletionStage<CreateResult> createAs(
@@ -163,11 +164,11 @@ final class ClusterClient extends StatusClient implements Extension {
 
   private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> answer) {
     if (answer.isEmpty()) {
-      return new CreateFailed(requests.notCreatedInTime());
+      return new CreateFailed(requests.createTimeout());
     }
     CreateReply reply = answer.get();
     if (reply.status() == CreateStatus.CREATED) {
-      return new Created(reply.owner(), info.id(), reply.copies(), info.replicationFactor());
+      return new Created(reply.owner(), info.id(), reply.replicas(), info.replicationFactor());
     }
     return reply.existing().filter(ChunkInfo::isTable).isPresent()
         ? new CreateFailed(new Failure(Reason.OTHER_KIND, "a table has this name"))
@@ -177,15 +178,17 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
     return catalog
-        .askForName(domain, timeout)
+        .resolveName(domain, timeout)
         .thenApply(ReadException::nameOrThrow)
-        .thenCompose(kept -> tables.infoOf(ChunkId.of(chunks.of(kept) - 1, kept), timeout));
+        .thenCompose(
+            internalName ->
+                tables.infoOf(ChunkId.of(chunks.of(internalName) - 1, internalName), timeout));
   }
 
   @Override
-  protected CompletionStage<Optional<ScanCursor>> behindLost(
+  protected CompletionStage<Optional<ScanCursor>> skipLostEntry(
       DomainName domain, ScanCursor from, Duration timeout) {
-    return new LostEntries(this, chunks).behind(catalog.current(domain), from, timeout);
+    return new LostEntries(this, chunks).positionAfter(catalog.current(domain), from, timeout);
   }
 
   @Override
@@ -200,23 +203,23 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         PutResult.NotStored::new,
-        kept -> puts.put(kept, key, value, options));
+        internalName -> puts.put(internalName, key, value, options));
   }
 
   @Override
   public CompletionStage<PutResult> put(
-      DomainName domain, byte[] key, SpooledValue value, PutOptions options) {
+      DomainName domain, byte[] key, SpooledBlob value, PutOptions options) {
     return puts.deleteAfter(
         byName.send(
             domain,
             options.timeout(),
             PutResult.NotStored::new,
-            kept -> puts.put(kept, key, value, options)),
+            internalName -> puts.put(internalName, key, value, options)),
         value);
   }
 
   @Override
-  public IncomingValue receive() throws IOException {
+  public IncomingBlob receive() throws IOException {
     return puts.receive();
   }
 
@@ -228,24 +231,28 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
     return value
-        .elsewhere()
+        .blobLocation()
         .map(
-            where ->
-                valueReader.stream(where.chunk(), where.value(), here(where.chunk()), from, to))
+            location ->
+                valueReader.stream(
+                    location.chunk(), location.value(), localHolder(location.chunk()), from, to))
         .orElseGet(
             () ->
                 Source.single(
                     ByteString.fromArrayUnsafe(value.bytes(), (int) from, (int) (to - from))));
   }
 
-  /** Returns this node if it has a copy. */
-  private List<NodeId> here(ChunkId chunk) {
-    return local.copyOf(chunk).map(copy -> List.of(copy.replica().node())).orElse(List.of());
+  /** Returns this node if it has a replica. */
+  private List<NodeId> localHolder(ChunkId chunk) {
+    return local
+        .replicaOf(chunk)
+        .map(replica -> List.of(replica.replica().node()))
+        .orElse(List.of());
   }
 
   @Override
   public CompletionStage<ValueResult<byte[]>> bytes(Value value, GetOptions options) {
-    if (value.isHere()) {
+    if (value.isInline()) {
       return completedFuture(new ValueResult.Found<>(value.bytes()));
     }
     if (value.length() > maxReplyBytes) {
@@ -265,7 +272,7 @@ final class ClusterClient extends StatusClient implements Extension {
     return stream(value, 0, length)
         .completionTimeout(options.timeout())
         .runForeach(part -> bytes.put(part.asByteBuffer()), system)
-        // A step of its own: the last one does not run if the caller cancels it.
+        // A separate stage, because the last stage does not run if the caller cancels it.
         .whenComplete((read, failure) -> budget.release())
         .handle(
             (read, wrapped) -> {
@@ -291,24 +298,27 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        kept -> get(kept, key, Integer.MAX_VALUE, options));
+        internalName -> get(internalName, key, Integer.MAX_VALUE, options));
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
     return byName.send(
-        domain, options.timeout(), ValuesResult.Failed::new, kept -> get(kept, key, 1, options));
+        domain,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        internalName -> get(internalName, key, 1, options));
   }
 
   private CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, int most, GetOptions options) {
+      DomainName domain, byte[] key, int max, GetOptions options) {
     return read(
         requests.check(key).or(() -> chunks.checkIsDomain(domain)),
         gets.firstBytes(domain, Selection.Kind.KEY),
         options,
         ValuesResult.Failed::new,
-        budget -> gets.get(domain, key, most, options, budget),
+        budget -> gets.get(domain, key, max, options, budget),
         requests.gets(true, ClusterClient::bytesOf));
   }
 
@@ -344,57 +354,62 @@ final class ClusterClient extends StatusClient implements Extension {
 
   @Override
   public CompletionStage<KeysResult> keys(
-      DomainName domain, byte[] prefix, byte[] after, int most, GetOptions options) {
+      DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
     return byName.send(
         domain,
         options.timeout(),
         KeysResult.SearchFailed::new,
-        kept -> keys(kept, Selection.keys(prefix, after), most, options));
+        internalName -> keys(internalName, Selection.keys(prefix, after), max, options));
   }
 
   private CompletionStage<KeysResult> keys(
-      DomainName domain, Selection wanted, int most, GetOptions options) {
+      DomainName domain, Selection wanted, int max, GetOptions options) {
     return read(
         requests.checkNodes().or(() -> chunks.checkIsDomain(domain)),
         gets.firstBytes(domain, Selection.Kind.KEYS),
         options,
         KeysResult.SearchFailed::new,
-        budget -> gets.keys(domain, wanted, most, options, budget),
+        budget -> gets.keys(domain, wanted, max, options, budget),
         (outcome, nanos) -> {});
   }
 
   @Override
   public CompletionStage<ScanResult> entries(
-      DomainName domain, Scan scan, int most, GetOptions options) {
+      DomainName domain, Scan scan, int max, GetOptions options) {
     return byName.send(
-        domain, options.timeout(), ScanFailed::new, kept -> page(kept, scan, most, options));
+        domain,
+        options.timeout(),
+        ScanFailed::new,
+        internalName -> page(internalName, scan, max, options));
   }
 
   private CompletionStage<ScanResult> page(
-      DomainName domain, Scan scan, int most, GetOptions options) {
+      DomainName domain, Scan scan, int max, GetOptions options) {
     return read(
         requests
             .checkNodes()
             .or(() -> chunks.checkIsDomain(domain))
             .or(() -> scan.domain().filter(read -> !read.equals(domain)).map(read -> WAS_DELETED)),
-        CopyLog.MAX_READ_BYTES,
+        LocalLog.MAX_READ_BYTES,
         options,
         ScanFailed::new,
-        budget -> scans.page(domain, scan, most, options, budget),
+        budget -> scans.page(domain, scan, max, options, budget),
         (outcome, nanos) -> {});
   }
 
   private <T> CompletionStage<T> read(
-      Optional<Failure> wrong,
+      Optional<Failure> rejection,
       int firstBytes,
       GetOptions options,
       Function<Failure, T> refused,
       Function<ReplyBudget, CompletionStage<T>> start,
       ObjLongConsumer<T> load) {
     ReplyBudget budget =
-        new ReplyBudget(replyBytes, maxReplyBytes, mostOfOneGet, options.timeout());
+        new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, options.timeout());
     Optional<Failure> failure =
-        wrong.isPresent() || budget.growTo(firstBytes) ? wrong : Optional.of(RequestSender.BUSY);
+        rejection.isPresent() || budget.growTo(firstBytes)
+            ? rejection
+            : Optional.of(RequestSender.BUSY);
     return requests
         .admit(0, failure, refused, () -> start.apply(budget), load)
         .whenComplete((outcome, bug) -> budget.release());

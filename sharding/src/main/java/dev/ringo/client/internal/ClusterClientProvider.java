@@ -1,8 +1,8 @@
 package dev.ringo.client.internal;
 
+import akka.actor.typed.ActorSystem;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.RingoClientProvider;
-import akka.actor.typed.ActorSystem;
 
 /** Provides {@link ClusterClient} to {@link RingoClient#get}. */
 public final class ClusterClientProvider implements RingoClientProvider {

@@ -1,26 +1,26 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.DeleteResult;
-import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.Subscription;
-import dev.ringo.client.ValuesResult;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;
-import dev.ringo.client.ValueResult;
-import dev.ringo.ring.DomainName;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Subscription;
 import dev.ringo.client.Table;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.ring.DomainName;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,8 +28,6 @@ import java.util.function.Function;
 
 /** The implementation of {@link Domain} for members of the cluster. */
 final class ClusterDomain<K, V> implements Domain<K, V> {
-
-
 
   private final DomainReader<K, V> reader;
   private final PutOptions puts;
@@ -122,8 +120,8 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   }
 
   @Override
-  public Subscription<K, V> subscription(String name, Table<String, byte[]> places) {
-    return new ClusterSubscription<>(reader, name, places);
+  public Subscription<K, V> subscription(String name, Table<String, byte[]> offsets) {
+    return new ClusterSubscription<>(reader, name, offsets);
   }
 
   @Override
@@ -137,13 +135,13 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   }
 
   @Override
-  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long most) {
-    return reader.allKeys(Optional.of(prefix), after, most);
+  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long max) {
+    return reader.allKeys(Optional.of(prefix), after, max);
   }
 
   @Override
   public Flow<Pair<K, V>, PutResult, NotUsed> puts() {
-    return puts(PUTS_UNDER_WAY);
+    return puts(DEFAULT_PUT_PARALLELISM);
   }
 
   @Override
@@ -197,7 +195,7 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
 
   @Override
   public Flow<K, ValuesResult<V>, NotUsed> gets() {
-    return gets(GETS_UNDER_WAY);
+    return gets(DEFAULT_GET_PARALLELISM);
   }
 
   @Override

@@ -1,10 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.DomainEntry;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
-import dev.ringo.client.Subscription;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.Materializer;
@@ -12,14 +7,19 @@ import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
-import dev.ringo.replication.ChunkInfo;
+import dev.ringo.client.DomainEntry;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.ReadException;
 import dev.ringo.client.FetchResult;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.Subscription;
 import dev.ringo.client.Table;
 import dev.ringo.client.WriteResult;
+import dev.ringo.replication.ChunkInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -31,34 +31,38 @@ import java.util.function.BiFunction;
 /** The implementation of {@link Subscription} for members of the cluster. */
 final class ClusterSubscription<K, V> implements Subscription<K, V> {
 
-  /** Most entries that may be processed before the place is saved. */
-  private static final int MOST_UNSAVED = 1000;
+  /** Maximum number of entries processed before the offset is saved. */
+  private static final int MAX_UNSAVED = 1000;
 
   private final DomainReader<K, V> reader;
   private final String name;
-  private final Table<String, byte[]> places;
+  private final Table<String, byte[]> offsets;
 
-  ClusterSubscription(DomainReader<K, V> reader, String name, Table<String, byte[]> places) {
+  ClusterSubscription(DomainReader<K, V> reader, String name, Table<String, byte[]> offsets) {
     this.reader = reader;
     this.name = name;
-    this.places = places;
+    this.offsets = offsets;
   }
 
   /**
-   * The stored place.
+   * The stored offset.
    *
    * @param version of the table's entry, 0 if there is none
-   * @param domain parameters of the domain to which the place belongs
+   * @param domain parameters of the domain to which the offset belongs
    * @param state bytes of the state; empty without one
    */
-  private record Saved(long version, ChunkInfo domain, ScanCursor next, Optional<byte[]> state) {
+  private record Checkpoint(
+      long version, ChunkInfo domain, ScanCursor next, Optional<byte[]> state) {
 
-    private static Saved start(long version, ChunkInfo domain) {
-      return new Saved(version, domain, ScanCursor.START, Optional.empty());
+    private static Checkpoint start(long version, ChunkInfo domain) {
+      return new Checkpoint(version, domain, ScanCursor.START, Optional.empty());
     }
 
-    /** Parses a stored place. The place in an earlier domain of the name is the start. */
-    private static Optional<Saved> parse(
+    /**
+     * Parses a stored offset. An offset from an earlier domain with the same name resets to the
+     * start.
+     */
+    private static Optional<Checkpoint> parse(
         long version, byte[] stored, ChunkInfo domain, boolean hasState) {
       int end = 0;
       while (end < stored.length && stored[end] != '\n') {
@@ -68,11 +72,15 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
           end < stored.length
               ? Optional.of(Arrays.copyOfRange(stored, end + 1, stored.length))
               : Optional.empty();
-      String[] place = new String(stored, 0, end, StandardCharsets.US_ASCII).split(" ", 2);
-      boolean isHere = place[place.length - 1].equals(Long.toHexString(domain.creation()));
-      return ScanCursor.parse(place[0])
+      String[] offset = new String(stored, 0, end, StandardCharsets.US_ASCII).split(" ", 2);
+      boolean isSameDomain = offset[offset.length - 1].equals(Long.toHexString(domain.creation()));
+      return ScanCursor.parse(offset[0])
           .filter(next -> state.isPresent() == hasState)
-          .map(next -> isHere ? new Saved(version, domain, next, state) : start(version, domain));
+          .map(
+              next ->
+                  isSameDomain
+                      ? new Checkpoint(version, domain, next, state)
+                      : start(version, domain));
     }
 
     private Scan rest() {
@@ -80,14 +88,14 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
     }
 
     private byte[] toBytes() {
-      byte[] place =
+      byte[] offset =
           (next + " " + Long.toHexString(domain.creation())).getBytes(StandardCharsets.US_ASCII);
       if (state.isEmpty()) {
-        return place;
+        return offset;
       }
-      byte[] bytes = Arrays.copyOf(place, place.length + 1 + state.get().length);
-      bytes[place.length] = '\n';
-      System.arraycopy(state.get(), 0, bytes, place.length + 1, state.get().length);
+      byte[] bytes = Arrays.copyOf(offset, offset.length + 1 + state.get().length);
+      bytes[offset.length] = '\n';
+      System.arraycopy(state.get(), 0, bytes, offset.length + 1, state.get().length);
       return bytes;
     }
   }
@@ -95,7 +103,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
   @Override
   public <T, M> Source<ScanCursor, NotUsed> atLeastOnce(
       FlowWithContext<DomainEntry<K, V>, ScanCursor, T, ScanCursor, M> work) {
-    return saved(false)
+    return checkpoint(false)
         .flatMapConcat(
             start ->
                 reader
@@ -103,16 +111,16 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
                     .asSourceWithContext(DomainEntry::next)
                     .via(work)
                     .asSource()
-                    .map(ClusterSubscription::placeAfter)
-                    .batch(MOST_UNSAVED, place -> place, (before, place) -> place)
-                    .scanAsync(start, (before, place) -> save(before, place, Optional.empty()))
+                    .map(ClusterSubscription::offsetAfter)
+                    .batch(MAX_UNSAVED, offset -> offset, (before, offset) -> offset)
+                    .scanAsync(start, (before, offset) -> save(before, offset, Optional.empty()))
                     .mapError(CompletionException.class, Throwable::getCause)
                     .drop(1)
-                    .map(Saved::next));
+                    .map(Checkpoint::next));
   }
 
-  private static ScanCursor placeAfter(Pair<?, ScanCursor> done) {
-    FailedResult.succeeded(done.first());
+  private static ScanCursor offsetAfter(Pair<?, ScanCursor> done) {
+    FailedResult.orThrow(done.first());
     return done.second();
   }
 
@@ -121,7 +129,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
       Codec<S> codec, S initial, BiFunction<S, DomainEntry<K, V>, S> add) {
     return Source.fromMaterializer(
             (materializer, attributes) ->
-                saved(true)
+                checkpoint(true)
                     .flatMapConcat(
                         start ->
                             reader
@@ -142,11 +150,11 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
         .mapMaterializedValue(stage -> NotUsed.getInstance());
   }
 
-  private <S> CompletionStage<Pair<Saved, S>> addPage(
+  private <S> CompletionStage<Pair<Checkpoint, S>> addPage(
       Codec<S> codec,
       S initial,
       BiFunction<S, DomainEntry<K, V>, S> add,
-      Saved before,
+      Checkpoint before,
       ScanResult.Page page,
       Materializer materializer) {
     // Always decodes a new state, because the function may change its argument.
@@ -157,7 +165,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
         .thenCompose(
             sum ->
                 save(before, page.next(), Optional.of(codec.encode(sum)))
-                    .thenApply(saved -> Pair.create(saved, sum)));
+                    .thenApply(checkpoint -> Pair.create(checkpoint, sum)));
   }
 
   private <S> S decode(Codec<S> codec, byte[] state) {
@@ -168,7 +176,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
     }
   }
 
-  private Source<Saved, NotUsed> saved(boolean hasState) {
+  private Source<Checkpoint, NotUsed> checkpoint(boolean hasState) {
     Duration timeout = reader.options().timeout();
     return Source.single(name)
         .mapAsync(
@@ -178,31 +186,32 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
                     .client()
                     .newestChunk(reader.name(), timeout)
                     .thenCombine(
-                        places.fetch(key), (domain, found) -> saved(domain, found, hasState)))
+                        offsets.fetch(key), (domain, found) -> checkpoint(domain, found, hasState)))
         .mapError(CompletionException.class, Throwable::getCause);
   }
 
-  private Saved saved(ChunkInfo domain, FetchResult<byte[]> found, boolean hasState) {
-    if (!(FailedResult.succeeded(found) instanceof FetchResult.Present<byte[]> present)) {
-      return Saved.start(0, domain);
+  private Checkpoint checkpoint(ChunkInfo domain, FetchResult<byte[]> found, boolean hasState) {
+    if (!(FailedResult.orThrow(found) instanceof FetchResult.Present<byte[]> present)) {
+      return Checkpoint.start(0, domain);
     }
-    return Saved.parse(present.version(), present.value(), domain, hasState)
+    return Checkpoint.parse(present.version(), present.value(), domain, hasState)
         .orElseThrow(
             () ->
                 failure(
                     Reason.INVALID,
                     "has no offset %s a state in the table %s: use another name"
-                        .formatted(hasState ? "with" : "without", places.name())));
+                        .formatted(hasState ? "with" : "without", offsets.name())));
   }
 
-  private CompletionStage<Saved> save(Saved before, ScanCursor next, Optional<byte[]> state) {
-    Saved now = new Saved(before.version(), before.domain(), next, state);
-    return places
+  private CompletionStage<Checkpoint> save(
+      Checkpoint before, ScanCursor next, Optional<byte[]> state) {
+    Checkpoint now = new Checkpoint(before.version(), before.domain(), next, state);
+    return offsets
         .compareAndSet(name, before.version(), now.toBytes())
         .thenApply(
             result -> {
-              if (FailedResult.succeeded(result) instanceof WriteResult.Written written) {
-                return new Saved(written.version(), before.domain(), next, state);
+              if (FailedResult.orThrow(result) instanceof WriteResult.Written written) {
+                return new Checkpoint(written.version(), before.domain(), next, state);
               }
               throw failure(Reason.BUSY, "was advanced by another stream: restart this one");
             });

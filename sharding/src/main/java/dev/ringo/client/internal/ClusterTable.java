@@ -1,15 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateTableResult;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.SizeResult;
-import dev.ringo.client.Table;
-import dev.ringo.client.TableChange;
-import dev.ringo.client.TableCursor;
-import dev.ringo.client.TableItem;
-import dev.ringo.client.TableOptions;
-import dev.ringo.client.UpdateResult;
-import dev.ringo.client.WriteResult;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
@@ -18,20 +8,30 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
-import dev.ringo.format.Frame;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.storage.log.TableKey;
-import dev.ringo.storage.log.TablePlace;
-import dev.ringo.entity.TableWrite;
+import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ValueResult;
-import dev.ringo.ring.DomainName;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.NotFetched;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableChange;
+import dev.ringo.client.TableCursor;
+import dev.ringo.client.TableItem;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.NotUpdated;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.NotWritten;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.format.Frame;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.TableKey;
+import dev.ringo.storage.log.WatchPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +45,8 @@ import java.util.function.UnaryOperator;
 /** The implementation of {@link Table} for members of the cluster. */
 final class ClusterTable<K, V> implements Table<K, V> {
 
-  private static final int PUT_AT_ONCE = 1000;
-  private static final int KEYS_OF_A_PAGE = 10_000;
+  private static final int PUT_ALL_PARALLELISM = 1000;
+  private static final int KEY_PAGE_SIZE = 10_000;
 
   private final DomainName name;
   private final TableClient client;
@@ -156,15 +156,15 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public CompletionStage<WriteResult> compareAndSet(K key, long version, V value) {
-    return write(key, Optional.of(value), checked(version));
+    return write(key, Optional.of(value), checkVersion(version));
   }
 
   @Override
   public CompletionStage<WriteResult> compareAndDelete(K key, long version) {
-    return write(key, Optional.empty(), checked(version));
+    return write(key, Optional.empty(), checkVersion(version));
   }
 
-  private static long checked(long version) {
+  private static long checkVersion(long version) {
     if (version < 0) {
       throw new IllegalArgumentException("a version must not be negative: " + version);
     }
@@ -191,14 +191,14 @@ final class ClusterTable<K, V> implements Table<K, V> {
     long deadline = System.nanoTime() + writeTimeout.toNanos();
     return Source.from(List.copyOf(entries))
         .map(entry -> Pair.create(entry.getKey(), entry.getValue()))
-        .via(puts(PUT_AT_ONCE, () -> Duration.ofNanos(deadline - System.nanoTime())))
+        .via(puts(PUT_ALL_PARALLELISM, () -> Duration.ofNanos(deadline - System.nanoTime())))
         .runWith(Sink.seq(), client.system())
         .thenApplyAsync(List::copyOf, client.executor());
   }
 
   @Override
   public Flow<Pair<K, V>, WriteResult, NotUsed> puts() {
-    return puts(PUTS_UNDER_WAY);
+    return puts(DEFAULT_PUT_PARALLELISM);
   }
 
   @Override
@@ -206,7 +206,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
     return puts(parallelism, () -> writeTimeout);
   }
 
-  /** Gives each put a time limit that starts when the stream takes its pair. */
+  /** Gives each put a timeout that starts when the stream takes its pair. */
   private Flow<Pair<K, V>, WriteResult, NotUsed> puts(int parallelism, Supplier<Duration> timeout) {
     return Flow.<Pair<K, V>>create()
         .map(pair -> request(pair, timeout.get(), NotUsed.getInstance()))
@@ -246,7 +246,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Flow<K, ValueResult<V>, NotUsed> gets() {
-    return gets(GETS_UNDER_WAY);
+    return gets(DEFAULT_GET_PARALLELISM);
   }
 
   @Override
@@ -293,17 +293,17 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<TableItem<K, Optional<V>>, NotUsed> watch(K key, long version) {
-    checked(version);
+    checkVersion(version);
     return watch(key, watch -> watch.behind(version));
   }
 
   @Override
   public Source<TableItem<K, Optional<V>>, NotUsed> watch(K key) {
-    return watch(key, watch -> TablePlace.NOW);
+    return watch(key, watch -> WatchPosition.NOW);
   }
 
   private Source<TableItem<K, Optional<V>>, NotUsed> watch(
-      K key, Function<TableWatchStream, TablePlace> from) {
+      K key, Function<TableWatchStream, WatchPosition> from) {
     return watching(watch -> watch.ofKey(keys.encode(key), from.apply(watch)))
         .map(
             change ->
@@ -318,13 +318,13 @@ final class ClusterTable<K, V> implements Table<K, V> {
   }
 
   @Override
-  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long most) {
+  public Source<K, NotUsed> keys(K prefix, Optional<K> after, long max) {
     byte[] begin = keys.encode(prefix);
-    return PageAndRest.keys(
+    return Paged.keys(
             after.map(keys::encode).orElse(new byte[0]),
-            (int) Math.min(KEYS_OF_A_PAGE, most),
-            (last, some) -> client.keys(name, Selection.keys(begin, last), some, gets.timeout()))
-        .take(most)
+            (int) Math.min(KEY_PAGE_SIZE, max),
+            (last, limit) -> client.keys(name, Selection.keys(begin, last), limit, gets.timeout()))
+        .take(max)
         .map(key -> TableScanStream.decode(keys, key, "key", 0));
   }
 

@@ -1,15 +1,15 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.DeleteResult;
-import dev.ringo.client.RulesResult;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.retention.Decision;
-import dev.ringo.retention.RuleChange;
+import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
+import dev.ringo.client.PolicyResult;
 import dev.ringo.client.ReadException;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -19,13 +19,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A client's deletions and changes of rules, which it repeats until their timeout. */
+/** Sends deletions and retention policy changes, and retries them until their timeout. */
 record DomainChanges(StatusClient client, Catalog catalog) {
 
-  private static final Duration PAUSE = Duration.ofMillis(600);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(600);
 
   CompletionStage<DeleteResult> delete(DomainName name, boolean isTable, Duration timeout) {
-    return surely(
+    return withRetries(
         name,
         System.nanoTime() + timeout.toNanos(),
         left ->
@@ -38,63 +38,64 @@ record DomainChanges(StatusClient client, Catalog catalog) {
                             : new NotDeleted(
                                 Refusals.of(
                                     outcome,
-                                    catalog.rules(catalog.current(name)),
+                                    catalog.policy(catalog.current(name)),
                                     Optional.empty()))),
         NotDeleted::new);
   }
 
-  CompletionStage<RulesResult> changeRules(
-      DomainName domain, List<RuleChange> changes, Duration timeout) {
+  CompletionStage<PolicyResult> changePolicy(
+      DomainName domain, List<PolicyChange> changes, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return surely(
+    return withRetries(
         domain,
         deadline,
         left ->
             catalog
-                .changeRules(domain, changes, left)
-                .thenCompose(outcome -> rulesAfter(outcome, catalog.current(domain), deadline)),
-        RulesResult.NotFound::new);
+                .changePolicy(domain, changes, left)
+                .thenCompose(outcome -> policyAfter(outcome, catalog.current(domain), deadline)),
+        PolicyResult.NotFound::new);
   }
 
-  private CompletionStage<RulesResult> rulesAfter(Decision outcome, DomainName kept, long due) {
+  private CompletionStage<PolicyResult> policyAfter(
+      Decision outcome, DomainName internalName, long deadline) {
     if (outcome != Decision.DONE) {
-      return CompletableFuture.completedFuture(new RulesResult.NotFound(Refusals.of(outcome)));
+      return CompletableFuture.completedFuture(new PolicyResult.NotFound(Refusals.of(outcome)));
     }
     return catalog
-        .timeFor(kept, Erasures.left(due))
-        .thenApply(now -> new RulesResult.Found(catalog.rules(kept), now));
+        .timeFor(internalName, Erasures.remaining(deadline))
+        .thenApply(now -> new PolicyResult.Found(catalog.policy(internalName), now));
   }
 
   /**
-   * Repeats a request that most nodes did not answer. Repeats one that finds no such domain or
-   * table until the owner agrees: the nodes' list may lack some, above all those of missing nodes.
+   * Retries a request that reached no majority. Also retries a "no such domain" result until the
+   * owner confirms it, because the catalog may be incomplete, especially while nodes are missing.
    */
-  private <T> CompletionStage<T> surely(
+  private <T> CompletionStage<T> withRetries(
       DomainName name,
       long deadline,
       Function<Duration, CompletionStage<T>> request,
       Function<Failure, T> failed) {
-    Supplier<CompletionStage<T>> again =
-        () -> client.view.after(PAUSE, () -> surely(name, deadline, request, failed));
+    Supplier<CompletionStage<T>> retry =
+        () -> client.view.after(RETRY_BACKOFF, () -> withRetries(name, deadline, request, failed));
     return request
-        .apply(Erasures.left(deadline))
+        .apply(Erasures.remaining(deadline))
         .thenCompose(
             result -> {
               if (FailedResult.isNoSuchDomain(result)) {
                 return client
-                    .newestChunk(name, Erasures.left(deadline))
-                    .thenCompose(there -> again.get())
-                    .exceptionally(unsure -> failed.apply(ReadException.failureOf(unsure)));
+                    .newestChunk(name, Erasures.remaining(deadline))
+                    .thenCompose(chunk -> retry.get())
+                    .exceptionally(error -> failed.apply(ReadException.failureOf(error)));
               }
-              boolean hasTime = Erasures.left(deadline).compareTo(PAUSE) > 0;
-              return hasTime && lacksMajority(result)
-                  ? again.get()
+              boolean hasTime = Erasures.remaining(deadline).compareTo(RETRY_BACKOFF) > 0;
+              return hasTime && hasNoMajority(result)
+                  ? retry.get()
                   : CompletableFuture.completedFuture(result);
             });
   }
 
-  /** Whether a request had no effect because most nodes did not answer. */
-  private static boolean lacksMajority(Object result) {
+  /** Whether a request had no effect because it reached no majority. */
+  private static boolean hasNoMajority(Object result) {
     return result instanceof FailedResult failed
         && failed.failure().reason() == Failure.Reason.UNAVAILABLE;
   }

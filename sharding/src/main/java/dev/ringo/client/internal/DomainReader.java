@@ -9,22 +9,22 @@ import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
+import dev.ringo.client.ScanResult;
 import dev.ringo.client.ScanResult.Page;
 import dev.ringo.client.ScanResult.ScanFailed;
-import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Cursor;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.internal.PageAndRest.Ask;
+import dev.ringo.client.internal.Paged.PageRequest;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The reads of a domain in an application's types: decodes them, and fetches large values.
+ * Typed reads of a domain: fetches blobs and decodes keys and values.
  *
  * @param skipped see {@link Domain#skipping}
  */
@@ -51,17 +51,17 @@ record DomainReader<K, V>(
     GetOptions options,
     Optional<Consumer<ReadException>> skipped) {
 
-  private static final int ENTRIES_OF_A_PAGE = 1000;
+  private static final int PAGE_SIZE = 1000;
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  private static final Duration WHEN_REFUSED = Duration.ofMillis(50);
+  private static final Duration BUSY_BACKOFF = Duration.ofMillis(50);
 
-  /** Pause after no node had a large value, and the least time for the next attempt. */
-  private static final Duration WHEN_AWAY = Duration.ofMillis(500);
+  /** Backoff when no node has a blob, and the minimum timeout of the next attempt. */
+  private static final Duration UNAVAILABLE_BACKOFF = Duration.ofMillis(500);
 
-  /** Pause between looks for new entries at the end of a domain. */
-  private static final Duration AT_THE_END = Duration.ofMillis(200);
+  /** Poll interval for new entries at the end of a domain. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   DomainReader<K, V> with(GetOptions newOptions) {
     return new DomainReader<>(client, name, keys, values, newOptions, skipped);
@@ -89,42 +89,40 @@ record DomainReader<K, V>(
     return client.next(cursor).thenCompose(this::values);
   }
 
-  /** Decodes the values before the second large one, to have only one large value in memory. */
+  /** Decodes the values before the second blob, so that at most one blob is in memory. */
   private CompletionStage<ValuesResult<V>> values(ValuesResult<Value> result) {
     if (result instanceof Failed<Value> failed) {
       return completedFuture(new Failed<>(failed.failure()));
     }
     List<Value> found = ((Found<Value>) result).values();
     Optional<Cursor> more = ((Found<Value>) result).more();
-    int first = longValue(found, 0);
-    int end = first == found.size() ? first : longValue(found, first + 1);
+    int first = indexOfBlob(found, 0);
+    int end = first == found.size() ? first : indexOfBlob(found, first + 1);
     List<Value> left = found.subList(end, found.size());
     Optional<Cursor> rest =
-        left.isEmpty()
-            ? more
-            : Optional.of(() -> completedFuture(new Found<>(left, more)));
-    CompletionStage<ValueResult<byte[]>> bytesOfLong =
+        left.isEmpty() ? more : Optional.of(() -> completedFuture(new Found<>(left, more)));
+    CompletionStage<ValueResult<byte[]>> blobBytes =
         first < found.size()
             ? bytes(found.get(first), options.timeout())
             : completedFuture(new ValueResult.Missing<>());
-    return bytesOfLong.thenApply(bytes -> values(found.subList(0, end), bytes, rest));
+    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, rest));
   }
 
-  /** Returns the position of the next large value, or the end of the list. */
-  private static int longValue(List<Value> values, int from) {
-    int place = from;
-    while (place < values.size() && values.get(place).isHere()) {
-      place++;
+  /** Returns the position of the next blob, or the end of the list. */
+  private static int indexOfBlob(List<Value> values, int from) {
+    int index = from;
+    while (index < values.size() && values.get(index).isInline()) {
+      index++;
     }
-    return place;
+    return index;
   }
 
   private ValuesResult<V> values(
-      List<Value> some, ValueResult<byte[]> bytesOfLong, Optional<Cursor> more) {
+      List<Value> some, ValueResult<byte[]> blobBytes, Optional<Cursor> more) {
     List<V> decoded = new ArrayList<>(some.size());
     for (Value value : some) {
       ValueResult<V> one =
-          decode(value.isHere() ? new ValueResult.Found<>(value.bytes()) : bytesOfLong);
+          decode(value.isInline() ? new ValueResult.Found<>(value.bytes()) : blobBytes);
       if (one instanceof ValueResult.Failed<V> failed) {
         return new Failed<>(failed.failure());
       }
@@ -143,19 +141,24 @@ record DomainReader<K, V>(
         : bytes(found.get(0), options.timeout()).thenApply(this::decode);
   }
 
-  /** Retries a large value that no node has. Holds no reply budget during the pauses. */
+  /**
+   * Fetches a value, retrying while a blob is unavailable. Holds no reply budget during the
+   * backoff.
+   */
   private CompletionStage<ValueResult<byte[]>> bytes(Value value, Duration timeout) {
-    if (value.isHere()) {
+    if (value.isInline()) {
       return client.bytes(value, options);
     }
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     return client
         .bytes(value, options.withTimeout(timeout))
         .thenCompose(
             result -> {
-              Duration left = timeout.minusNanos(System.nanoTime() - began).minus(WHEN_AWAY);
-              return failedWith(Reason.UNAVAILABLE, result) && left.compareTo(WHEN_AWAY) > 0
-                  ? after(WHEN_AWAY, () -> bytes(value, left))
+              Duration left =
+                  timeout.minusNanos(System.nanoTime() - startNanos).minus(UNAVAILABLE_BACKOFF);
+              return failedWith(Reason.UNAVAILABLE, result)
+                      && left.compareTo(UNAVAILABLE_BACKOFF) > 0
+                  ? after(UNAVAILABLE_BACKOFF, () -> bytes(value, left))
                       .thenApply(later -> failedWith(Reason.TIMEOUT, later) ? result : later)
                   : completedFuture(result);
             });
@@ -177,35 +180,35 @@ record DomainReader<K, V>(
   }
 
   Source<V, NotUsed> allValues(K key) {
-    return PageAndRest.all(() -> someValues(left -> get(key, left))).mapConcat(page -> page);
+    return Paged.all(() -> valuePage(left -> get(key, left))).mapConcat(page -> page);
   }
 
-  private CompletionStage<PageAndRest<List<V>>> someValues(
+  private CompletionStage<Paged<List<V>>> valuePage(
       Function<Duration, CompletionStage<ValuesResult<V>>> request) {
-    return repeat(request)
+    return retry(request)
         .thenApply(
             result -> {
-              Found<V> found = (Found<V>) FailedResult.succeeded(result);
-              Optional<Ask<List<V>>> rest =
-                  found.more().map(more -> () -> someValues(left -> next(more)));
-              return new PageAndRest<>(found.values(), rest);
+              Found<V> found = (Found<V>) FailedResult.orThrow(result);
+              Optional<PageRequest<List<V>>> rest =
+                  found.more().map(more -> () -> valuePage(left -> next(more)));
+              return new Paged<>(found.values(), rest);
             });
   }
 
   /**
    * Streams the keys that begin with the bytes of {@code prefix} and come after {@code after}.
    *
-   * @param most number of keys after which the stream ends
+   * @param max maximum number of keys to emit
    */
-  Source<K, NotUsed> allKeys(Optional<K> prefix, Optional<K> after, long most) {
-    byte[] begin = prefix.map(keys::encode).orElse(NOTHING);
-    return PageAndRest.keys(
-            after.map(keys::encode).orElse(NOTHING),
-            (int) Math.min(ENTRIES_OF_A_PAGE, most),
+  Source<K, NotUsed> allKeys(Optional<K> prefix, Optional<K> after, long max) {
+    byte[] begin = prefix.map(keys::encode).orElse(EMPTY);
+    return Paged.keys(
+            after.map(keys::encode).orElse(EMPTY),
+            (int) Math.min(PAGE_SIZE, max),
             (last, some) ->
-                repeat(left -> client.keys(name, begin, last, some, options.withTimeout(left)))
-                    .thenApply(result -> ((KeysResult.Keys) FailedResult.succeeded(result)).page()))
-        .take(most)
+                retry(left -> client.keys(name, begin, last, some, options.withTimeout(left)))
+                    .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page()))
+        .take(max)
         .map(this::key);
   }
 
@@ -218,18 +221,18 @@ record DomainReader<K, V>(
     return decoded(scan(from, follow).mapConcat(Page::entries));
   }
 
-  /** Streams the pages of a scan, without empty ones and without an end. */
+  /** Streams the non-empty pages of a scan indefinitely. */
   Source<Page, NotUsed> pages(Scan from) {
     return scan(from, true).filter(page -> !page.entries().isEmpty());
   }
 
-  /** Fetches large values, and decodes keys and values. */
+  /** Fetches blobs, and decodes keys and values. */
   Source<DomainEntry<K, V>, NotUsed> decoded(Source<ScanResult.Entry, NotUsed> entries) {
     return entries
         .mapAsync(
             1,
             entry ->
-                repeat(left -> bytes(entry.value(), left))
+                retry(left -> bytes(entry.value(), left))
                     .thenApply(bytes -> Pair.create(entry, bytes)))
         .mapConcat(
             pair -> {
@@ -242,34 +245,33 @@ record DomainReader<K, V>(
             });
   }
 
-  /** Reports an entry that is skipped. Throws the failure if it may pass, or ends the stream. */
+  /** Reports a skipped entry. Rethrows the failure if it is transient or skipping is disabled. */
   private void skip(ReadException failure) {
-    boolean isForGood =
+    boolean isPermanent =
         switch (failure.failure().reason()) {
           case UNDECODABLE, DAMAGED, INVALID -> true;
           default -> false;
         };
-    skipped.filter(report -> isForGood).orElseThrow(() -> failure).accept(failure);
+    skipped.filter(report -> isPermanent).orElseThrow(() -> failure).accept(failure);
   }
 
   /** Reads one page ahead of the consumer. */
   private Source<Page, NotUsed> scan(Scan scan, boolean follow) {
-    return PageAndRest.all(() -> page(scan).thenApply(result -> withRest(result, follow)));
+    return Paged.all(() -> page(scan).thenApply(result -> withRest(result, follow)));
   }
 
-  private PageAndRest<Page> withRest(ScanResult result, boolean follow) {
-    Page page = (Page) FailedResult.succeeded(result);
+  private Paged<Page> withRest(ScanResult result, boolean follow) {
+    Page page = (Page) FailedResult.orThrow(result);
     if (page.more().isEmpty() && !follow) {
-      return new PageAndRest<>(page, Optional.empty());
+      return new Paged<>(page, Optional.empty());
     }
     CompletionStage<ScanResult> next =
-        page.more().map(this::page).orElseGet(() -> after(AT_THE_END, () -> page(page.later())));
-    return new PageAndRest<>(
-        page, Optional.of(() -> next.thenApply(later -> withRest(later, follow))));
+        page.more().map(this::page).orElseGet(() -> after(POLL_INTERVAL, () -> page(page.later())));
+    return new Paged<>(page, Optional.of(() -> next.thenApply(later -> withRest(later, follow))));
   }
 
   private CompletionStage<ScanResult> page(Scan scan) {
-    return repeat(left -> client.entries(name, scan, ENTRIES_OF_A_PAGE, options.withTimeout(left)))
+    return retry(left -> client.entries(name, scan, PAGE_SIZE, options.withTimeout(left)))
         .thenCompose(
             result -> {
               if (skipped.isEmpty()
@@ -278,42 +280,42 @@ record DomainReader<K, V>(
                 return completedFuture(result);
               }
               return client
-                  .behindLost(name, scan.from(), options.timeout())
+                  .skipLostEntry(name, scan.from(), options.timeout())
                   .thenCompose(
-                      behind -> {
-                        if (behind.isEmpty()) {
+                      resumeAt -> {
+                        if (resumeAt.isEmpty()) {
                           return completedFuture(result);
                         }
                         skip(new ReadException(failed.failure()));
-                        return page(new Scan(behind.get(), scan.end(), scan.domain()));
+                        return page(new Scan(resumeAt.get(), scan.end(), scan.domain()));
                       });
             });
   }
 
   /**
-   * Makes a request, and retries it until the timeout while it is refused for a passing reason.
+   * Sends a request, and retries transient failures until the timeout.
    *
-   * @param request takes the time that is left
+   * @param request receives the remaining time
    */
-  private <R> CompletionStage<R> repeat(Function<Duration, CompletionStage<R>> request) {
-    return repeat(request, System.nanoTime() + options.timeout().toNanos());
+  private <R> CompletionStage<R> retry(Function<Duration, CompletionStage<R>> request) {
+    return retry(request, System.nanoTime() + options.timeout().toNanos());
   }
 
-  private static <R> CompletionStage<R> repeat(
+  private static <R> CompletionStage<R> retry(
       Function<Duration, CompletionStage<R>> request, long deadlineNanos) {
     return request
         .apply(Duration.ofNanos(deadlineNanos - System.nanoTime()))
         .thenCompose(
             result ->
-                FailedResult.isPassing(result) && deadlineNanos - System.nanoTime() > 0
-                    ? after(WHEN_REFUSED, () -> repeat(request, deadlineNanos))
+                FailedResult.isRetryable(result) && deadlineNanos - System.nanoTime() > 0
+                    ? after(BUSY_BACKOFF, () -> retry(request, deadlineNanos))
                     : completedFuture(result));
   }
 
   private static <R> CompletionStage<R> after(
-      Duration pause, Supplier<CompletionStage<R>> request) {
-    Executor later = CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS);
-    return CompletableFuture.supplyAsync(request, later).thenCompose(made -> made);
+      Duration delay, Supplier<CompletionStage<R>> request) {
+    Executor later = CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS);
+    return CompletableFuture.supplyAsync(request, later).thenCompose(stage -> stage);
   }
 
   private K key(byte[] key) {
@@ -340,11 +342,11 @@ record DomainReader<K, V>(
         key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next());
   }
 
-  private static ReadException unreadable(String what, ScanResult.Entry entry, Failure why) {
+  private static ReadException unreadable(String what, ScanResult.Entry entry, Failure cause) {
     return new ReadException(
         new Failure(
-            why.reason(),
+            cause.reason(),
             "the %s of entry %s: %s; resume from %s to skip it"
-                .formatted(what, entry.value().entry(), why.message(), entry.next())));
+                .formatted(what, entry.value().entry(), cause.message(), entry.next())));
   }
 }

@@ -2,19 +2,19 @@ package dev.ringo.client.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.internal.ChunkRead.Failed;
-import dev.ringo.client.internal.ChunkRead.Some;
+import dev.ringo.client.internal.ChunkRead.Values;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,70 +27,77 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The gets of a domain, which ask all its chunks at once. The newest chunk is read through its
- * owner; earlier ones are sealed, and any closed copy of them answers.
+ * Reads a key from all chunks of a domain concurrently. The newest chunk is read through its owner;
+ * earlier ones are sealed, and any closed replica can serve them.
  */
 record Gets(
     KnownChunks chunks,
     KeyCache keys,
     ChunkReads reads,
-    NodesWithMore withMore,
+    UnmergedNodes withMore,
     ClusterClient client) {
 
-  /** Bytes of a first answer. Most values are small; a get that finds a larger one asks again. */
+  /**
+   * Size limit of the initial reply, in bytes. Most values are small; a get that finds a larger one
+   * sends another request.
+   */
   private static final int FIRST_BYTES = 16 * 1024;
 
-  /** Bytes of all first answers to a search for keys, unless there are very many chunks. */
+  /**
+   * Total size limit of the initial replies to a key search, in bytes, unless there are very many
+   * chunks.
+   */
   private static final int KEY_BYTES = 256 * 1024;
 
-  private static final int LEAST_BYTES = 1024;
-  private static final int MOST_FIRST_BYTES = 1024 * 1024;
+  private static final int MIN_BYTES = 1024;
+  private static final int MAX_FIRST_BYTES = 1024 * 1024;
 
-  /** The answer for a sealed chunk that is known to lack the key. */
-  private static final ChunkRead NOTHING = new Some(List.of(), 0, 0, 0, false);
+  /** The result for a sealed chunk that is known not to contain the key. */
+  private static final ChunkRead EMPTY = new Values(List.of(), 0, 0, 0, false);
 
-  private static final Failure KEYS_NOT_SURE =
-      new Failure(Reason.UNAVAILABLE, "nodes that are missing or have just rejoined may have more keys");
+  private static final Failure KEYS_MAY_BE_INCOMPLETE =
+      new Failure(
+          Reason.UNAVAILABLE, "nodes that are missing or have just rejoined may have more keys");
 
   /** The request of a get to one chunk, and its outcome; empty if the chunk was not asked yet. */
   private record Read(ReadRequest request, Optional<ChunkRead> outcome) {}
 
-  /** Returns how many bytes all first answers to a get may have. */
+  /** Returns the total size limit of the initial replies to a get, in bytes. */
   int firstBytes(DomainName domain, Selection.Kind wanted) {
     long number = chunks.of(domain) - chunks.first(domain);
-    int each = bytesOfEach(number, wanted);
-    // Most of very many chunks lack the key. The newest is read in a batch with its own limit.
+    int each = bytesPerChunk(number, wanted);
+    // With very many chunks, few contain the key. The newest is read in a batch with its own limit.
     int newest = wanted == Selection.Kind.KEY ? FIRST_BYTES : each;
-    return (int) Math.min(MOST_FIRST_BYTES, (number - 1) * each + newest);
+    return (int) Math.min(MAX_FIRST_BYTES, (number - 1) * each + newest);
   }
 
-  private static int bytesOfEach(long chunks, Selection.Kind wanted) {
+  private static int bytesPerChunk(long chunks, Selection.Kind wanted) {
     int all = wanted == Selection.Kind.KEYS ? KEY_BYTES : FIRST_BYTES;
-    return (int) Math.max(LEAST_BYTES, all / chunks);
+    return (int) Math.max(MIN_BYTES, all / chunks);
   }
 
-  /** Returns the first values of a key, at most {@code most}. */
+  /** Returns the first values of a key, at most {@code max}. */
   CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, int most, GetOptions options, ReplyBudget budget) {
-    ReadRequest first = first(domain, Selection.ofKey(key, options.times()), most, options);
+      DomainName domain, byte[] key, int max, GetOptions options, ReplyBudget budget) {
+    ReadRequest first = first(domain, Selection.ofKey(key, options.times()), max, options);
     return readAll(first, 0, chunks.of(domain), budget)
         .thenCompose(
             reads -> {
-              remember(first, reads);
+              updateCache(first, reads);
               return join(reads, budget);
             });
   }
 
-  private ReadRequest first(DomainName domain, Selection wanted, int most, GetOptions options) {
+  private ReadRequest first(DomainName domain, Selection wanted, int max, GetOptions options) {
     long live = chunks.of(domain) - chunks.first(domain);
     return new ReadRequest(
-        domain, 0, wanted, 1, 0, most, bytesOfEach(live, wanted.kind()), live == 1, options);
+        domain, 0, wanted, 1, 0, max, bytesPerChunk(live, wanted.kind()), live == 1, options);
   }
 
-  /** Returns the first keys of a selection, at most {@code most}. */
+  /** Returns the first keys of a selection, at most {@code max}. */
   CompletionStage<KeysResult> keys(
-      DomainName domain, Selection wanted, int most, GetOptions options, ReplyBudget budget) {
-    return readAll(first(domain, wanted, most, options), 0, chunks.of(domain), budget)
+      DomainName domain, Selection wanted, int max, GetOptions options, ReplyBudget budget) {
+    return readAll(first(domain, wanted, max, options), 0, chunks.of(domain), budget)
         .thenCompose(
             reads -> {
               List<KeyPage> pages = new ArrayList<>();
@@ -104,65 +111,68 @@ record Gets(
                 }
                 pages.add(answer.page());
               }
-              return reads.stream().anyMatch(Gets::mayLack)
+              return reads.stream().anyMatch(Gets::mayBeIncomplete)
                   ? unlessMissing(
                       domain,
                       budget,
-                      new KeysResult.Keys(KeyPage.merged(pages, most)),
-                      missing -> new KeysResult.SearchFailed(KEYS_NOT_SURE.withMissing(missing)))
-                  : merged(reads, pages, budget).<KeysResult>thenApply(KeysResult.Keys::new);
+                      new KeysResult.Keys(KeyPage.merged(pages, max)),
+                      missing ->
+                          new KeysResult.SearchFailed(KEYS_MAY_BE_INCOMPLETE.withMissing(missing)))
+                  : mergePages(reads, pages, budget).<KeysResult>thenApply(KeysResult.Keys::new);
             });
   }
 
   /**
-   * Joins the chunks' pages. If keys rise with time, one chunk has all the next keys, and its share
-   * of the bytes is too small: it is asked again for more.
+   * Merges the chunks' pages. If keys increase over time, one chunk has all the next keys, and its
+   * share of the bytes is too small: it is asked again for more.
    */
-  private CompletionStage<KeyPage> merged(
+  private CompletionStage<KeyPage> mergePages(
       List<Read> answers, List<KeyPage> pages, ReplyBudget budget) {
-    ReadRequest any = answers.get(0).request();
-    KeyPage page = KeyPage.merged(pages, any.maxEntries());
-    boolean isShort = page.hasMore() && page.keys().size() < any.maxEntries() / 2;
+    ReadRequest template = answers.get(0).request();
+    KeyPage page = KeyPage.merged(pages, template.maxEntries());
+    boolean isShort = page.hasMore() && page.keys().size() < template.maxEntries() / 2;
     if (!isShort
-        || any.maxBytes() >= CopyLog.MAX_READ_BYTES
-        || !budget.growTo(CopyLog.MAX_READ_BYTES + KEY_BYTES)) {
+        || template.maxBytes() >= LocalLog.MAX_READ_BYTES
+        || !budget.growTo(LocalLog.MAX_READ_BYTES + KEY_BYTES)) {
       return completedFuture(page);
     }
     int first = pages.indexOf(KeyPage.firstToEnd(pages).orElseThrow());
-    ReadRequest again = answers.get(first).request().goingOn(any.from(), any.upTo());
+    ReadRequest again = answers.get(first).request().continueFrom(template.from(), template.upTo());
     return reads
         .read(again, first < pages.size() - 1, budget)
         .thenApply(
             outcome -> {
-              if (outcome instanceof ChunkRead.Keys more && more.chunks() > 0 && !more.mayLack()) {
+              if (outcome instanceof ChunkRead.Keys more
+                  && more.chunks() > 0
+                  && !more.mayBeIncomplete()) {
                 pages.set(first, more.page());
               }
-              return KeyPage.merged(pages, any.maxEntries());
+              return KeyPage.merged(pages, template.maxEntries());
             });
   }
 
-  private void remember(ReadRequest any, List<Read> reads) {
-    boolean isWorthIt =
+  private void updateCache(ReadRequest template, List<Read> reads) {
+    boolean isCacheable =
         reads.size() > 1
-            && any.options().times().equals(TimeSpan.ALWAYS)
-            && any.options().read() != GetOptions.Read.ANY
-            && chunks.areKeysCached(any.domain());
-    // Failures and answers from the cache tell of no chunks. The cache must not renew itself.
-    if (!isWorthIt || reads.stream().anyMatch(read -> chunksReportedBy(read) == 0)) {
+            && template.options().times().equals(TimeSpan.ALWAYS)
+            && template.options().read() != GetOptions.Read.ANY
+            && chunks.areKeysCached(template.domain());
+    // Failures and cached results report no chunks. A cache hit must not renew the cache entry.
+    if (!isCacheable || reads.stream().anyMatch(read -> chunksReportedBy(read) == 0)) {
       return;
     }
     List<Read> sealed = reads.subList(0, reads.size() - 1);
     long[] with =
         sealed.stream()
-            .filter(read -> !isEmpty((Some) read.outcome().get()) || mayLack(read))
+            .filter(read -> !isEmpty((Values) read.outcome().get()) || mayBeIncomplete(read))
             .mapToLong(read -> read.request().number())
             .toArray();
     long newest = reads.get(reads.size() - 1).request().number();
-    keys.put(any.domain(), any.wanted().key(), new KeyCache.Known(newest, with));
+    keys.put(template.domain(), template.wanted().key(), new KeyCache.Locations(newest, with));
   }
 
-  private static boolean isEmpty(Some some) {
-    return some.values().isEmpty() && some.next() == 0;
+  private static boolean isEmpty(Values part) {
+    return part.values().isEmpty() && part.next() == 0;
   }
 
   /** Returns the next values of an earlier get. */
@@ -183,23 +193,29 @@ record Gets(
             });
   }
 
-  /** Reads the chunks {@code from} to {@code end}, and further ones if an answer reveals them. */
+  /** Reads the chunks {@code from} to {@code end}, and further ones if a reply reveals them. */
   private CompletionStage<List<Read>> readAll(
-      ReadRequest any, long from, long end, ReplyBudget budget) {
+      ReadRequest template, long from, long end, ReplyBudget budget) {
     // The chunks up to the end may have expired meanwhile.
-    long to = Math.max(end, chunks.first(any.domain()) + 1);
+    long to = Math.max(end, chunks.first(template.domain()) + 1);
     CompletionStage<List<Read>> answers =
-        from == to - 1 ? readNewest(any.ofChunk(from), budget) : readLive(any, from, to, budget);
+        from == to - 1
+            ? readNewest(template.ofChunk(from), budget)
+            : readLive(template, from, to, budget);
     return answers.thenCompose(
         reads -> {
           long number = 0;
           for (Read read : reads) {
             number = Math.max(number, chunksReportedBy(read));
           }
-          chunks.learn(any.domain(), number);
+          chunks.learn(template.domain(), number);
           return number <= to
               ? completedFuture(reads)
-              : readAll(any.probing(bytesOfEach(number, any.wanted().kind())), to, number, budget)
+              : readAll(
+                      template.asProbe(bytesPerChunk(number, template.wanted().kind())),
+                      to,
+                      number,
+                      budget)
                   .thenApply(more -> Stream.concat(reads.stream(), more.stream()).toList());
         });
   }
@@ -211,27 +227,27 @@ record Gets(
   }
 
   private CompletionStage<List<Read>> readLive(
-      ReadRequest any, long from, long to, ReplyBudget budget) {
+      ReadRequest template, long from, long to, ReplyBudget budget) {
     List<ReadRequest> requests =
-        chunks.live(any.domain(), from, to).mapToObj(any::ofChunk).toList();
+        chunks.live(template.domain(), from, to).mapToObj(template::ofChunk).toList();
     List<ReadRequest> sealed = requests.subList(0, requests.size() - 1);
-    Optional<KeyCache.Known> known =
-        sealed.isEmpty() || any.wanted().kind() != Selection.Kind.KEY
+    Optional<KeyCache.Locations> known =
+        sealed.isEmpty() || template.wanted().kind() != Selection.Kind.KEY
             ? Optional.empty()
-            : keys.find(any.domain(), any.wanted().key());
-    Predicate<ReadRequest> isWithout =
-        read -> known.filter(cached -> cached.isWithout(read.number())).isPresent();
+            : keys.find(template.domain(), template.wanted().key());
+    Predicate<ReadRequest> isAbsent =
+        read -> known.filter(cached -> cached.isAbsentFrom(read.number())).isPresent();
     return reads
-        .readHere(sealed.stream().filter(isWithout.negate()).toList(), budget)
+        .readLocal(sealed.stream().filter(isAbsent.negate()).toList(), budget)
         .thenCompose(
-            here -> {
+            localReads -> {
               List<CompletionStage<Read>> asked = new ArrayList<>();
               for (ReadRequest one : requests) {
                 asked.add(
-                    isWithout.test(one)
-                        ? completedFuture(new Read(one, Optional.of(NOTHING)))
+                    isAbsent.test(one)
+                        ? completedFuture(new Read(one, Optional.of(EMPTY)))
                         : reads
-                            .read(one, one.number() < to - 1, here, budget)
+                            .read(one, one.number() < to - 1, localReads, budget)
                             .thenApply(outcome -> new Read(one, Optional.of(outcome))));
               }
               return RequestSender.all(asked);
@@ -239,37 +255,37 @@ record Gets(
   }
 
   private static long chunksReportedBy(Read read) {
-    return read.outcome().orElseThrow() instanceof ChunkRead.Answer some ? some.chunks() : 0;
+    return read.outcome().orElseThrow() instanceof ChunkRead.Result part ? part.chunks() : 0;
   }
 
-  /** Returns the values up to the first answer that is incomplete, and a cursor for the rest. */
+  /** Returns the values up to the first incomplete reply, and a cursor for the rest. */
   private CompletionStage<ValuesResult<Value>> join(List<Read> reads, ReplyBudget budget) {
     List<Value> values = new ArrayList<>();
     List<ReadRequest> rest = new ArrayList<>();
-    int most = reads.get(0).request().maxEntries();
+    int max = reads.get(0).request().maxEntries();
     for (Read read : reads) {
       if (read.outcome().isEmpty()) {
         rest.add(read.request());
       } else if (read.outcome().get() instanceof Failed failed) {
         return completedFuture(new ValuesResult.Failed<>(failed.failure()));
-      } else if (read.outcome().get() instanceof Some some) {
-        take(read.request(), some, values, rest);
+      } else if (read.outcome().get() instanceof Values part) {
+        take(read.request(), part, values, rest);
       }
     }
-    if (values.size() >= most) {
-      return found(values.subList(0, most), List.of());
+    if (values.size() >= max) {
+      return found(values.subList(0, max), List.of());
     }
     if (values.isEmpty() && !rest.isEmpty()) {
       return next(rest, budget);
     }
-    return values.isEmpty() && reads.stream().anyMatch(Gets::mayLack)
+    return values.isEmpty() && reads.stream().anyMatch(Gets::mayBeIncomplete)
         ? nothingFound(reads.get(0).request().domain(), budget)
         : found(values, rest);
   }
 
-  private static boolean mayLack(Read read) {
+  private static boolean mayBeIncomplete(Read read) {
     return read.request().options().read() != GetOptions.Read.ANY
-        && read.outcome().filter(some -> ((ChunkRead.Answer) some).mayLack()).isPresent();
+        && read.outcome().filter(part -> ((ChunkRead.Result) part).mayBeIncomplete()).isPresent();
   }
 
   /** Returns an empty result, or a failure if missing nodes may have values. */
@@ -278,7 +294,7 @@ record Gets(
         domain,
         budget,
         new Found<>(List.of(), Optional.empty()),
-        missing -> new ValuesResult.Failed<>(NodesWithMore.NOT_SURE.withMissing(missing)));
+        missing -> new ValuesResult.Failed<>(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(missing)));
   }
 
   /** Returns the result, or a failure with the names of the nodes that may have more. */
@@ -290,23 +306,20 @@ record Gets(
   }
 
   private static void take(
-      ReadRequest request, Some some, List<Value> values, List<ReadRequest> rest) {
+      ReadRequest request, Values part, List<Value> values, List<ReadRequest> rest) {
     if (rest.isEmpty()) {
-      values.addAll(some.values());
-      if (some.next() > 0) {
-        rest.add(request.goingOn(some.next(), some.upTo()));
+      values.addAll(part.values());
+      if (part.next() > 0) {
+        rest.add(request.continueFrom(part.next(), part.upTo()));
       }
-    } else if (!isEmpty(some)) {
-      rest.add(request.goingOn(request.from(), some.upTo()));
+    } else if (!isEmpty(part)) {
+      rest.add(request.continueFrom(request.from(), part.upTo()));
     }
   }
 
   private CompletionStage<ValuesResult<Value>> found(List<Value> values, List<ReadRequest> rest) {
     return completedFuture(
         new Found<>(
-            values,
-            rest.isEmpty()
-                ? Optional.empty()
-                : Optional.of(() -> client.next(rest))));
+            values, rest.isEmpty() ? Optional.empty() : Optional.of(() -> client.next(rest))));
   }
 }

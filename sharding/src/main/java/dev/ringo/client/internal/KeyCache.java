@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A cache of the sealed chunks that have a key, for the keys read last. Its entries expire: when
- * the parts of a split cluster merge, another log may replace that of a sealed chunk. Thread-safe.
+ * An LRU cache of which sealed chunks contain a key. Entries expire, because a sealed chunk's log
+ * may be replaced when a network partition heals. Thread-safe.
  */
 final class KeyCache {
 
@@ -18,54 +18,54 @@ final class KeyCache {
    * The chunks that are known to have a key.
    *
    * @param chunks how many of the domain's first chunks were searched
-   * @param with the numbers of those that have the key, ascending
+   * @param containing the numbers of those that have the key, ascending
    * @param untilNanos the time at which this expires
    */
-  record Known(long chunks, long[] with, long untilNanos) {
+  record Locations(long chunks, long[] containing, long untilNanos) {
 
-    Known(long chunks, long[] with) {
-      this(chunks, with, System.nanoTime() + LIFETIME.toNanos());
+    Locations(long chunks, long[] containing) {
+      this(chunks, containing, System.nanoTime() + TTL.toNanos());
     }
 
-    /** Whether a chunk is known to lack the key. */
-    boolean isWithout(long number) {
-      return number < chunks && Arrays.binarySearch(with, number) < 0;
+    /** Whether a chunk is known not to contain the key. */
+    boolean isAbsentFrom(long number) {
+      return number < chunks && Arrays.binarySearch(containing, number) < 0;
     }
   }
 
   private record Key(DomainName domain, ByteBuffer key) {}
 
-  private static final int MOST_KEY_BYTES = 256;
-  private static final int MOST_CHUNKS = 16;
-  private static final Duration LIFETIME = Duration.ofMinutes(1);
+  private static final int MAX_KEY_BYTES = 256;
+  private static final int MAX_CHUNKS = 16;
+  private static final Duration TTL = Duration.ofMinutes(1);
 
-  private final Map<Key, Known> newestLast;
+  private final Map<Key, Locations> lru;
 
   /**
-   * @param most keys to remember; 0 for none
+   * @param max maximum number of cached keys; 0 disables the cache
    */
-  KeyCache(int most) {
-    newestLast =
+  KeyCache(int max) {
+    lru =
         new LinkedHashMap<>(16, 0.75f, true) {
           private static final long serialVersionUID = 1L;
 
           @Override
-          protected boolean removeEldestEntry(Map.Entry<Key, Known> eldest) {
-            return size() > most;
+          protected boolean removeEldestEntry(Map.Entry<Key, Locations> eldest) {
+            return size() > max;
           }
         };
   }
 
-  synchronized Optional<Known> find(DomainName domain, byte[] key) {
-    return Optional.ofNullable(newestLast.get(new Key(domain, ByteBuffer.wrap(key))))
+  synchronized Optional<Locations> find(DomainName domain, byte[] key) {
+    return Optional.ofNullable(lru.get(new Key(domain, ByteBuffer.wrap(key))))
         .filter(known -> System.nanoTime() - known.untilNanos() < 0);
   }
 
-  /** Remembers the result of a get, unless it would take much memory. */
-  synchronized void put(DomainName domain, byte[] key, Known known) {
-    if (key.length > MOST_KEY_BYTES || known.with().length > MOST_CHUNKS) {
+  /** Caches the result of a get, unless it is too large. */
+  synchronized void put(DomainName domain, byte[] key, Locations known) {
+    if (key.length > MAX_KEY_BYTES || known.containing().length > MAX_CHUNKS) {
       return;
     }
-    newestLast.put(new Key(domain, ByteBuffer.wrap(key.clone())), known);
+    lru.put(new Key(domain, ByteBuffer.wrap(key.clone())), known);
   }
 }

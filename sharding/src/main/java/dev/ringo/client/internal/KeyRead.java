@@ -1,7 +1,7 @@
 package dev.ringo.client.internal;
 
 /** A read of one key, sent in a batch with others. */
-public final class KeyRead<T> extends PendingRequest<T> {
+final class KeyRead<T> extends PendingRequest<T> {
 
   private static final int OVERHEAD = 16;
 

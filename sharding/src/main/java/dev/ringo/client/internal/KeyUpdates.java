@@ -3,14 +3,14 @@ package dev.ringo.client.internal;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.FetchResult.Present;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.NotUpdated;
 import dev.ringo.client.UpdateResult.UnknownUpdate;
 import dev.ringo.client.UpdateResult.Updated;
-import dev.ringo.client.UpdateResult;
 import dev.ringo.client.WriteResult.Conflict;
 import dev.ringo.client.WriteResult.UnknownWrite;
 import dev.ringo.client.WriteResult.Written;
@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /**
- * The updates of keys through one client. Updates of the same key run one after the other, so they
- * do not conflict, and each knows the value that the one before it wrote. Thread-safe.
+ * Runs the key updates of one client. Updates of the same key run one after the other, so they do
+ * not conflict, and each knows the value that the one before it wrote. Thread-safe.
  *
  * <pre>
  *   read, unless it is known ──> function ──> set if the version is the same ──> next update
@@ -37,24 +37,24 @@ import java.util.function.UnaryOperator;
  */
 final class KeyUpdates {
 
-  private static final int MOST = 100_000;
+  private static final int MAX_PENDING = 100_000;
 
   private record Key(DomainName table, TableKey key) {}
 
   private record Update<V>(
       Key key, Codec<V> codec, V initial, UnaryOperator<V> function, long deadlineNanos) {
 
-    private Duration left() {
+    private Duration remaining() {
       return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
   }
 
   /** The outcome of an update, and the entry that it wrote, if it did. */
-  private record Ended<V>(UpdateResult<V> result, Optional<Present<byte[]>> written) {}
+  private record Completed<V>(UpdateResult<V> result, Optional<Present<byte[]>> written) {}
 
   private final TableClient client;
 
-  /** The entry that the last update of each key writes; removed when that update has ended. */
+  /** The entry that the last update of each key writes; removed when that update completes. */
   private final Map<Key, CompletableFuture<Optional<Present<byte[]>>>> last =
       new ConcurrentHashMap<>();
 
@@ -72,7 +72,7 @@ final class KeyUpdates {
       V initial,
       UnaryOperator<V> function,
       Duration timeout) {
-    if (open.incrementAndGet() > MOST) {
+    if (open.incrementAndGet() > MAX_PENDING) {
       open.decrementAndGet();
       return CompletableFuture.completedFuture(
           new NotUpdated<>(new Failure(Reason.BUSY, "too many updates are queued")));
@@ -87,30 +87,32 @@ final class KeyUpdates {
             : before)
         .thenComposeAsync(known -> begin(update, known), client.executor())
         .whenComplete(
-            (ended, failure) -> {
+            (completed, failure) -> {
               open.decrementAndGet();
               last.remove(key, written);
-              written.complete(failure == null ? ended.written() : Optional.empty());
+              written.complete(failure == null ? completed.written() : Optional.empty());
             })
-        .thenApply(Ended::result);
+        .thenApply(Completed::result);
   }
 
-  private <V> CompletionStage<Ended<V>> begin(Update<V> update, Optional<Present<byte[]>> known) {
-    if (update.left().isZero()) {
-      return ended(
+  private <V> CompletionStage<Completed<V>> begin(
+      Update<V> update, Optional<Present<byte[]>> known) {
+    if (update.remaining().isZero()) {
+      return completed(
           new NotUpdated<>(
               new Failure(Reason.TIMEOUT, "timed out waiting for earlier updates of this key")));
     }
     return known.isPresent() ? set(update, known) : read(update);
   }
 
-  private <V> CompletionStage<Ended<V>> read(Update<V> update) {
+  private <V> CompletionStage<Completed<V>> read(Update<V> update) {
     return client
-        .fetch(update.key().table(), update.key().key().bytes(), GetOptions.within(update.left()))
+        .fetch(
+            update.key().table(), update.key().key().bytes(), GetOptions.within(update.remaining()))
         .thenCompose(
             fetched ->
                 fetched instanceof FailedResult failed
-                    ? ended(new NotUpdated<>(failed.failure()))
+                    ? completed(new NotUpdated<>(failed.failure()))
                     : set(
                         update,
                         fetched instanceof Present<byte[]> present
@@ -119,20 +121,22 @@ final class KeyUpdates {
   }
 
   /** Applies the function, and writes its result if the key still has the same version. */
-  private <V> CompletionStage<Ended<V>> set(Update<V> update, Optional<Present<byte[]>> before) {
+  private <V> CompletionStage<Completed<V>> set(
+      Update<V> update, Optional<Present<byte[]>> before) {
     V value;
     try {
       value =
           before.map(present -> update.codec().decode(present.value())).orElse(update.initial());
     } catch (CodecException e) {
-      return ended(new NotUpdated<>(new Failure(Reason.UNDECODABLE, e.getMessage())));
+      return completed(new NotUpdated<>(new Failure(Reason.UNDECODABLE, e.getMessage())));
     }
-    V changed = Objects.requireNonNull(update.function().apply(value), "the function returned null");
+    V changed =
+        Objects.requireNonNull(update.function().apply(value), "the function returned null");
     byte[] bytes;
     try {
       bytes = update.codec().encode(changed);
     } catch (CodecException e) {
-      return ended(new NotUpdated<>(new Failure(Reason.INVALID, e.getMessage())));
+      return completed(new NotUpdated<>(new Failure(Reason.INVALID, e.getMessage())));
     }
     long version = before.map(Present::version).orElse(0L);
     return client
@@ -141,25 +145,25 @@ final class KeyUpdates {
             update.key().key().bytes(),
             Optional.of(bytes),
             version,
-            update.left())
+            update.remaining())
         .thenCompose(
             written -> {
               if (written instanceof Written done) {
                 return CompletableFuture.completedFuture(
-                    new Ended<>(
+                    new Completed<>(
                         new Updated<>(done.version(), changed),
                         Optional.of(new Present<>(done.version(), bytes))));
               } else if (written instanceof Conflict) {
                 return read(update);
               }
-              return ended(
+              return completed(
                   written instanceof UnknownWrite unknown
                       ? new UnknownUpdate<>(unknown.message())
                       : new NotUpdated<>(((FailedResult) written).failure()));
             });
   }
 
-  private static <V> CompletionStage<Ended<V>> ended(UpdateResult<V> result) {
-    return CompletableFuture.completedFuture(new Ended<>(result, Optional.empty()));
+  private static <V> CompletionStage<Completed<V>> completed(UpdateResult<V> result) {
+    return CompletableFuture.completedFuture(new Completed<>(result, Optional.empty()));
   }
 }

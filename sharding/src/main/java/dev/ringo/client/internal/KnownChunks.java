@@ -1,10 +1,10 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ScanCursor;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.retention.DomainRules;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.Map;
 import java.util.Optional;
@@ -13,29 +13,30 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
- * The number of chunks of each domain, as far as this client knows it from the list of domains and
- * from the answers of owners. A domain may have more. Thread-safe.
+ * A lower bound on each domain's chunk count, from the catalog and from owners' replies.
+ * Thread-safe.
  */
 final class KnownChunks {
 
-  /** Most domains with several chunks to remember; owners send forgotten numbers again. */
-  private static final int MOST = 100_000;
+  /** Maximum number of multi-chunk domains to cache. Owners report evicted counts again. */
+  private static final int MAX_DOMAINS = 100_000;
 
   static final Failure IS_TABLE =
       new Failure(Reason.OTHER_KIND, "this is the name of a table, not of a domain");
 
   private final Function<DomainName, Optional<CatalogEntry>> list;
-  private final Function<DomainName, DomainRules> rules;
+  private final Function<DomainName, RetentionPolicy> policies;
   private final Map<DomainName, Long> reported = new ConcurrentHashMap<>();
 
   /**
-   * @param list finds a domain in this node's list of domains
-   * @param rules finds the rules of a domain, which say which chunks have expired
+   * @param list finds a domain in this node's catalog
+   * @param policies finds a domain's retention policy, which says which chunks have expired
    */
   KnownChunks(
-      Function<DomainName, Optional<CatalogEntry>> list, Function<DomainName, DomainRules> rules) {
+      Function<DomainName, Optional<CatalogEntry>> list,
+      Function<DomainName, RetentionPolicy> policies) {
     this.list = list;
-    this.rules = rules;
+    this.policies = policies;
   }
 
   /** Returns the known number of chunks, at least 1. */
@@ -47,21 +48,21 @@ final class KnownChunks {
 
   /** Returns the number of the oldest chunk that has not expired. */
   long first(DomainName domain) {
-    return rules.apply(domain).first();
+    return policies.apply(domain).first();
   }
 
   boolean isExpired(DomainName domain, long chunk) {
-    return rules.apply(domain).isExpired(chunk);
+    return policies.apply(domain).isExpired(chunk);
   }
 
   /** Returns the chunks that have not expired, from {@code from} to before {@code to}. */
   LongStream live(DomainName domain, long from, long to) {
-    return rules.apply(domain).live(from, to);
+    return policies.apply(domain).live(from, to);
   }
 
-  /** Returns the place, or the beginning of the next live chunk if its chunk has expired. */
+  /** Returns the position, or the beginning of the next live chunk if its chunk has expired. */
   ScanCursor live(DomainName domain, ScanCursor from) {
-    DomainRules known = rules.apply(domain);
+    RetentionPolicy known = policies.apply(domain);
     return known.isExpired(from.chunk())
         ? new ScanCursor(known.live(from.chunk(), known.first() + 1).findFirst().orElseThrow(), 1)
         : from;
@@ -76,10 +77,10 @@ final class KnownChunks {
     return list.apply(domain).filter(CatalogEntry::keycache).isPresent();
   }
 
-  /** Notes that a domain has at least so many chunks, as an owner or a copy answered. */
+  /** Records a lower bound on a domain's chunk count, reported by an owner or a replica. */
   void learn(DomainName domain, long chunks) {
     if (chunks > of(domain)) {
-      if (reported.size() >= MOST) {
+      if (reported.size() >= MAX_DOMAINS) {
         reported.clear();
       }
       reported.merge(domain, chunks, Math::max);

@@ -2,11 +2,11 @@ package dev.ringo.client.internal;
 
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The partitions of the tables that a client used. Thread-safe. */
 final class KnownTables {
 
-  private static final int MOST_TABLES = 10_000;
+  private static final int MAX_TABLES = 10_000;
 
   private final RequestSender requests;
   private final Catalog catalog;
@@ -35,19 +35,21 @@ final class KnownTables {
     this.view = view;
   }
 
-  Optional<Partitions> known(DomainName given) {
-    return Optional.ofNullable(known.get(catalog.current(given)));
+  Optional<Partitions> known(DomainName visibleName) {
+    return Optional.ofNullable(known.get(catalog.current(visibleName)));
   }
 
-  /** Does the same as {@link #partitionsOf}, but first checks whether the table was deleted. */
-  CompletionStage<Partitions> newest(DomainName given, Duration timeout) {
-    return (catalog.isKept() ? CompletableFuture.completedFuture(given) : catalog.askForName(given))
-        .thenCompose(kept -> partitionsOf(given, timeout));
+  /** Like {@link #partitionsOf}, but first checks whether the table was deleted. */
+  CompletionStage<Partitions> newest(DomainName visibleName, Duration timeout) {
+    return (catalog.isStoredLocally()
+            ? CompletableFuture.completedFuture(visibleName)
+            : catalog.resolveName(visibleName))
+        .thenCompose(internalName -> partitionsOf(visibleName, timeout));
   }
 
   /** Returns the partitions of a table, or fails with a {@link ReadException}. */
-  CompletionStage<Partitions> partitionsOf(DomainName given, Duration timeout) {
-    DomainName table = catalog.current(given);
+  CompletionStage<Partitions> partitionsOf(DomainName visibleName, Duration timeout) {
+    DomainName table = catalog.current(visibleName);
     Partitions before = known.get(table);
     if (before != null) {
       return CompletableFuture.completedFuture(before);
@@ -64,19 +66,19 @@ final class KnownTables {
             first.inTime() && first.info().isEmpty()
                 // The table may have been deleted, and have another internal name now.
                 ? catalog
-                    .askForName(given, timeout)
+                    .resolveName(visibleName, timeout)
                     .thenApply(ReadException::nameOrThrow)
                     .thenCompose(
                         now ->
                             now.equals(table)
                                 ? remember(table, first)
-                                : partitionsOf(given, timeout))
+                                : partitionsOf(visibleName, timeout))
                 : remember(table, first));
   }
 
   private CompletionStage<Partitions> remember(DomainName table, TableCreation.Found first) {
     Partitions found = partitionsIn(first);
-    if (known.size() >= MOST_TABLES) {
+    if (known.size() >= MAX_TABLES) {
       known.clear();
     }
     known.put(table, found);
@@ -108,9 +110,9 @@ final class KnownTables {
             });
   }
 
-  /** Whether a partition's answer means that its table was deleted. */
-  boolean isDeleted(ReadStatus status, DomainName kept) {
-    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeletedOrAsk(kept);
+  /** Whether a partition's reply means that its table was deleted. */
+  boolean isDeleted(ReadStatus status, DomainName internalName) {
+    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeletedOrRefresh(internalName);
   }
 
   /** Returns the failure of a read, with the missing nodes. */

@@ -1,74 +1,74 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ChunkCopies;
+import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.storage.log.CopyLog;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.replica.CopyReader;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replication.CopiesAt;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The search for entries that no retry can read, because they are damaged in each copy. */
+/** Detects entries that are permanently unreadable because they are corrupt on every replica. */
 record LostEntries(StatusClient client, KnownChunks chunks) {
 
   /**
-   * Returns the place behind the first entry of a scan if this entry is lost; empty if a copy does
-   * not answer, or a missing node may have another one.
+   * Returns the position after the first entry of a scan if this entry is lost; empty if a replica
+   * does not respond, or a missing node may have another one.
    */
-  CompletionStage<Optional<ScanCursor>> behind(
+  CompletionStage<Optional<ScanCursor>> positionAfter(
       DomainName domain, ScanCursor from, Duration timeout) {
-    ScanCursor place = chunks.live(domain, from);
-    ChunkId chunk = ChunkId.of(place.chunk(), domain);
+    ScanCursor position = chunks.live(domain, from);
+    ChunkId chunk = ChunkId.of(position.chunk(), domain);
     return client
-        .copiesOf(chunk, timeout)
+        .replicasOf(chunk, timeout)
         .thenCompose(
             found ->
                 RequestSender.all(
-                    newestList(found).stream()
-                        .map(copy -> isDamaged(copy, chunk, place.index(), timeout))
+                    newestReplicaSet(found).stream()
+                        .map(replica -> isDamaged(replica, chunk, position.index(), timeout))
                         .toList()))
         .thenCombine(
             client.health(timeout),
             (damaged, health) ->
                 damaged.isEmpty() || damaged.contains(false) || !health.missingNodes().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ScanCursor(place.chunk(), place.index() + 1)));
+                    : Optional.of(new ScanCursor(position.chunk(), position.index() + 1)));
   }
 
-  private static List<ReplicaId> newestList(ChunkCopies found) {
-    return found.copies().stream()
-        .map(copy -> copy.state().list())
+  private static List<ReplicaId> newestReplicaSet(ChunkReplicas found) {
+    return found.replicas().stream()
+        .map(replica -> replica.state().list())
         .max(Comparator.naturalOrder())
-        .map(CopiesAt::copies)
-        .map(copies -> List.copyOf(copies.members()))
+        .map(ReplicaSetAt::replicas)
+        .map(replicas -> List.copyOf(replicas.members()))
         .orElse(List.of());
   }
 
   private CompletionStage<Boolean> isDamaged(
-      ReplicaId copy, ChunkId chunk, long index, Duration timeout) {
+      ReplicaId replica, ChunkId chunk, long index, Duration timeout) {
     return client
         .view
-        .<CopyReader.Command, ReadReply>ask(
-            copy.node(),
-            CopyReader.NAME,
+        .<ReplicaReader.Command, ReadReply>ask(
+            replica.node(),
+            ReplicaReader.NAME,
             replyTo ->
-                new CopyReader.Read(
-                    Optional.of(copy),
+                new ReplicaReader.Read(
+                    Optional.of(replica),
                     chunk,
                     Selection.ALL,
                     index,
                     index,
                     1,
-                    CopyLog.MAX_READ_BYTES,
+                    LocalLog.MAX_READ_BYTES,
                     0,
                     0,
                     replyTo),

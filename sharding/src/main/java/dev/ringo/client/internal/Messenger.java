@@ -2,21 +2,21 @@ package dev.ringo.client.internal;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.Reply;
 import java.util.List;
 
-/** The sender of requests' messages to owners and copies, which also completes the requests. */
+/** Sends messages to owners and replicas on behalf of requests, and completes the requests. */
 public interface Messenger {
 
   void toOwner(Request request);
 
-  /** Sends a message to the copies on a node; drops it if the node is not a member. */
-  void toCopies(NodeId node, CopyReader.Command command);
+  /** Sends a message to the replicas on a node; drops it if the node is not a member. */
+  void toReplicas(NodeId node, ReplicaReader.Command command);
 
   /** Sends a read to the node where the ring places the owner; drops it if there is no node. */
   void toOwnersNode(OwnedReadRequest read);
@@ -32,7 +32,7 @@ public interface Messenger {
    * Whether a domain or table was deleted. If this member does not know, it asks the nodes, and a
    * later call returns their answer.
    */
-  boolean isDeleted(DomainName kept);
+  boolean isDeleted(DomainName internalName);
 
   RequestSettings settings();
 

@@ -1,10 +1,10 @@
 package dev.ringo.client.internal;
 
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.CopyLog;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.LocalLog;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -31,10 +31,10 @@ record Partitions(DomainName table, TableVersions versions, List<ChunkId> chunks
   }
 
   /**
-   * Returns the bytes of each answer if all partitions are asked at once: about 1 MiB in all, but
-   * room for some of the longest keys.
+   * Returns the reply size limit per partition when all are queried concurrently: about 1 MiB in
+   * total, but enough for a few maximum-size keys each.
    */
-  int bytesOfEach() {
-    return Math.max(16 * 1024, Math.min(CopyLog.MAX_READ_BYTES, 1024 * 1024 / chunks.size()));
+  int bytesPerPartition() {
+    return Math.max(16 * 1024, Math.min(LocalLog.MAX_READ_BYTES, 1024 * 1024 / chunks.size()));
   }
 }

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A caller's request that has no outcome yet. Not thread-safe. */
-public class PendingRequest<T> {
+class PendingRequest<T> {
 
   private final long deadlineNanos;
   private final long bytes;
@@ -28,7 +28,7 @@ public class PendingRequest<T> {
     return result;
   }
 
-  final void keepIn(Set<PendingRequest<?>> unanswered) {
+  final void trackIn(Set<PendingRequest<?>> unanswered) {
     open = unanswered;
     open.add(this);
   }
@@ -50,7 +50,7 @@ public class PendingRequest<T> {
   }
 
   /** Fails the request, because its actor system has terminated. */
-  void end(String message) {
+  void abort(String message) {
     result.completeExceptionally(new IllegalStateException(message));
   }
 

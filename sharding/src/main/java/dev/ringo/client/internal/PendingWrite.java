@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /** An entry that a client writes, and whether a chunk may have stored it already. */
-public final class PendingWrite<T> extends PendingRequest<T> {
+final class PendingWrite<T> extends PendingRequest<T> {
 
   private final Function<String, T> unknown;
   private final int flags;
-  private final byte[] notes;
+  private final byte[] metadata;
   private final long condition;
   private long second;
 
@@ -19,7 +19,7 @@ public final class PendingWrite<T> extends PendingRequest<T> {
   private byte[] entry;
 
   /**
-   * The number of the chunk that may have stored the entry, or may still do so, because no answer
+   * The number of the chunk that may have stored the entry, or may still do so, because no reply
    * came; -1 if the entry is certainly not stored.
    */
   private long uncertainIn = -1;
@@ -29,24 +29,24 @@ public final class PendingWrite<T> extends PendingRequest<T> {
    *
    * @param unknown creates the outcome of a write that may be stored, now or later
    * @param flags of the entry's frame
-   * @param notes frames before the entry's own frame
-   * @param outside bytes of the value that are stored outside the entry
+   * @param metadata frames before the entry's own frame
+   * @param blobBytes bytes of the value that are stored outside the entry
    * @param condition see {@link TableWrite}; domains ignore it
    */
   public PendingWrite(
       Function<String, T> unknown,
       EntryId id,
       int flags,
-      byte[] notes,
+      byte[] metadata,
       byte[] key,
       byte[] value,
-      long outside,
+      long blobBytes,
       long condition,
       long deadlineNanos) {
-    super(deadlineNanos, notes.length + Frame.OVERHEAD + key.length + value.length + outside);
+    super(deadlineNanos, metadata.length + Frame.OVERHEAD + key.length + value.length + blobBytes);
     this.unknown = unknown;
     this.flags = flags;
-    this.notes = notes;
+    this.metadata = metadata;
     this.condition = condition;
     encode(id, key, value);
   }
@@ -54,9 +54,9 @@ public final class PendingWrite<T> extends PendingRequest<T> {
   private void encode(EntryId id, byte[] key, byte[] value) {
     byte[] frame = Frame.encode(id, flags, key, value);
     second = id.seconds();
-    entry = notes.length == 0 ? frame : Arrays.copyOf(notes, notes.length + frame.length);
-    if (notes.length > 0) {
-      System.arraycopy(frame, 0, entry, notes.length, frame.length);
+    entry = metadata.length == 0 ? frame : Arrays.copyOf(metadata, metadata.length + frame.length);
+    if (metadata.length > 0) {
+      System.arraycopy(frame, 0, entry, metadata.length, frame.length);
     }
   }
 
@@ -66,20 +66,20 @@ public final class PendingWrite<T> extends PendingRequest<T> {
 
   /** Leaves the outcome unknown: only the chunk's owner could tell it. */
   @Override
-  void end(String message) {
+  void abort(String message) {
     result().complete(unknown(message + ". The outcome of this write is unknown"));
   }
 
   /** Gives the entry another id. Only for entries that are certainly not stored. */
   void renew(EntryId id) {
-    Frame frame = Frame.at(entry, notes.length);
+    Frame frame = Frame.at(entry, metadata.length);
     encode(id, frame.key(), frame.value());
   }
 
   /** Gives the entry a later id than this second, unless its old id may be stored. */
-  void renewUnlessAbove(long least) {
-    if (second <= least && !isUncertain() && !isDone()) {
-      renew(EntryId.at(least + 1));
+  void renewUnlessAbove(long min) {
+    if (second <= min && !isUncertain() && !isDone()) {
+      renew(EntryId.at(min + 1));
     }
   }
 
@@ -110,7 +110,7 @@ public final class PendingWrite<T> extends PendingRequest<T> {
     uncertainIn = chunk;
   }
 
-  /** Notes that no message that is still on its way can store the entry. */
+  /** Records that no message still in flight can store the entry. */
   public void becomeCertain() {
     uncertainIn = -1;
   }

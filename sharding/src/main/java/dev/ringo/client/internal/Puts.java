@@ -3,27 +3,27 @@ package dev.ringo.client.internal;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.PutResult;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.BlobTransfer;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.TableWrite;
-import dev.ringo.entity.ValueTransfer;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.ValueNodes;
+import dev.ringo.replica.BlobNodes;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.blob.IncomingValue;
-import dev.ringo.storage.blob.SpooledValue;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,27 +37,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The puts to domains. Small values are sent to the owner in batches; large ones, which need a
- * disk, are first sent to the copies as files. Thread-safe.
+ * Sends puts to domains. Small values are sent to the owner in batches; blobs, which need a disk,
+ * are first sent to the replicas as files. Thread-safe.
  */
 final class Puts {
 
   private static final Logger LOG = LoggerFactory.getLogger(Puts.class);
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
   private final ActorSystem<?> system;
   private final ClusterView view;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final RequestSender requests;
   private final KnownChunks chunks;
   private final ValueLimits limits;
   private final Executor disk;
-  private final AtomicLong largePuts = new AtomicLong();
+  private final AtomicLong blobPuts = new AtomicLong();
 
   Puts(ActorSystem<?> system, KnownChunks chunks, ValueLimits limits) {
     this.system = system;
     this.view = ClusterView.get(system);
-    this.local = LocalCopies.get(system);
+    this.local = LocalReplicaInventory.get(system);
     this.requests = RequestSender.get(system);
     this.chunks = chunks;
     // Without a disk, each value has to fit into a message.
@@ -70,7 +70,7 @@ final class Puts {
     return limits;
   }
 
-  IncomingValue receive() throws IOException {
+  IncomingBlob receive() throws IOException {
     return local
         .values()
         .orElseThrow(() -> new IOException("this node has no disk"))
@@ -83,13 +83,13 @@ final class Puts {
   }
 
   CompletionStage<PutResult> put(DomainName domain, byte[] key, byte[] value, PutOptions options) {
-    Optional<Failure> wrong = check(domain, key, options).or(() -> check(value));
-    if (wrong.isEmpty() && value.length > limits.inline()) {
+    Optional<Failure> rejection = check(domain, key, options).or(() -> check(value));
+    if (rejection.isEmpty() && value.length > limits.inline()) {
       long deadline = System.nanoTime() + options.timeout().toNanos();
-      // With its whole length, one large value would leave no room for any other put.
+      // Charging a blob its full length would leave no capacity for other puts.
       return requests.admit(
           limits.inline(),
-          wrong,
+          rejection,
           NotStored::new,
           () ->
               CompletableFuture.supplyAsync(
@@ -100,10 +100,13 @@ final class Puts {
     int bytes = key.length + value.length;
     return requests.admit(
         bytes,
-        wrong,
+        rejection,
         NotStored::new,
         () ->
-            send(domain, options, write(idOf(options), 0, notes(options), key, value, 0, options)),
+            send(
+                domain,
+                options,
+                write(idOf(options), 0, metadata(options), key, value, 0, options)),
         requests.puts(Stored.class, bytes));
   }
 
@@ -115,12 +118,12 @@ final class Puts {
               new Failure(Reason.TIMEOUT, "timed out writing the value to this node's disk")));
     }
     try {
-      IncomingValue incoming = receive();
+      IncomingBlob incoming = receive();
       try {
         incoming.add(ByteBuffer.wrap(value));
-        SpooledValue spooled = incoming.finish();
-        PutOptions rest = options.withTimeout(Erasures.left(deadlineNanos));
-        return deleteAfter(bring(domain, key, spooled, rest), spooled);
+        SpooledBlob spooled = incoming.finish();
+        PutOptions rest = options.withTimeout(Erasures.remaining(deadlineNanos));
+        return deleteAfter(putBlob(domain, key, spooled, rest), spooled);
       } catch (IOException e) {
         incoming.drop();
         throw e;
@@ -132,11 +135,11 @@ final class Puts {
     }
   }
 
-  /** Deletes a value after its put, unless it is not known whether it is stored. */
-  CompletionStage<PutResult> deleteAfter(CompletionStage<PutResult> put, SpooledValue spooled) {
+  /** Deletes a spooled value after its put, unless the outcome is unknown. */
+  CompletionStage<PutResult> deleteAfter(CompletionStage<PutResult> put, SpooledBlob spooled) {
     return put.whenComplete(
         (outcome, bug) -> {
-          // If the entry may still be stored, copies may still fetch its value.
+          // If the entry may still be stored, replicas may still fetch its value.
           if (!(outcome instanceof PutResult.Unknown)) {
             disk.execute(spooled::delete);
           }
@@ -144,36 +147,36 @@ final class Puts {
   }
 
   CompletionStage<PutResult> put(
-      DomainName domain, byte[] key, SpooledValue value, PutOptions options) {
+      DomainName domain, byte[] key, SpooledBlob value, PutOptions options) {
     return requests.admit(
         0,
         check(domain, key, options),
         NotStored::new,
-        () -> bring(domain, key, value, options),
+        () -> putBlob(domain, key, value, options),
         requests.puts(Stored.class, key.length + value.value().length()));
   }
 
-  /** Transfers a value to the nodes of its copies, and then puts its entry. */
-  private CompletionStage<PutResult> bring(
-      DomainName domain, byte[] key, SpooledValue spooled, PutOptions options) {
-    ExternalValue value = spooled.value();
-    ByteArrayOutputStream notes = new ByteArrayOutputStream();
-    notes.writeBytes(notes(options));
-    notes.writeBytes(value.note());
+  /** Transfers a value to the nodes of its replicas, and then puts its entry. */
+  private CompletionStage<PutResult> putBlob(
+      DomainName domain, byte[] key, SpooledBlob spooled, PutOptions options) {
+    BlobRef value = spooled.value();
+    ByteArrayOutputStream metadata = new ByteArrayOutputStream();
+    metadata.writeBytes(metadata(options));
+    metadata.writeBytes(value.metadataFrame());
     PendingWrite<PutResult> put =
         write(
             options.id().orElse(spooled.id()),
             Frame.EXTERNAL,
-            notes.toByteArray(),
+            metadata.toByteArray(),
             key,
             value.link(),
             value.length(),
             options);
     system.systemActorOf(
-        ValueTransfer.create(
+        BlobTransfer.create(
             Owners.get(system)::tell,
-            ValueNodes.of(view),
-            new ValueTransfer.Task(
+            BlobNodes.of(view),
+            new BlobTransfer.Task(
                 domain,
                 chunks.of(domain) - 1,
                 value,
@@ -188,7 +191,7 @@ final class Puts {
                 put.result().complete(new NotStored(failureOf(outcome)));
               }
             }),
-        "ringo-large-put-" + largePuts.incrementAndGet(),
+        "ringo-large-put-" + blobPuts.incrementAndGet(),
         Props.empty());
     return put.result();
   }
@@ -200,44 +203,54 @@ final class Puts {
     }
     return switch (transfer.get()) {
       case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
-      case NO_COPY -> Failure.NO_COPY;
+      case NO_REPLICA -> Failure.NO_REPLICA;
       case BUSY -> Failure.busy("domain");
       case FULL ->
           new Failure(
               Reason.FULL, "the value cannot be written to disk on a majority of the replicas");
-      default -> new Failure(Reason.TIMEOUT, "timed out transferring the value to a majority of the replicas");
+      default ->
+          new Failure(
+              Reason.TIMEOUT, "timed out transferring the value to a majority of the replicas");
     };
   }
 
   private static PendingWrite<PutResult> write(
       EntryId id,
       int flags,
-      byte[] notes,
+      byte[] metadata,
       byte[] key,
       byte[] value,
-      long outside,
+      long blobBytes,
       PutOptions options) {
     long deadline = System.nanoTime() + options.timeout().toNanos();
     return new PendingWrite<>(
-        PutResult.Unknown::new, id, flags, notes, key, value, outside, TableWrite.ALWAYS, deadline);
+        PutResult.Unknown::new,
+        id,
+        flags,
+        metadata,
+        key,
+        value,
+        blobBytes,
+        TableWrite.ALWAYS,
+        deadline);
   }
 
-  private static byte[] notes(PutOptions options) {
+  private static byte[] metadata(PutOptions options) {
     return options
         .idempotencyKey()
-        .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).note())
-        .orElse(NOTHING);
+        .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
+        .orElse(EMPTY);
   }
 
   private CompletionStage<PutResult> send(
       DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
-    PutLane.Key key =
-        new PutLane.Key(
+    PutBatcher.Key key =
+        new PutBatcher.Key(
             domain,
             options.ack() == PutOptions.Ack.ALL,
             options.id().isPresent(),
             options.sequence());
-    return requests.add(key, messenger -> new PutLane(key, chunks, messenger), put);
+    return requests.add(key, messenger -> new PutBatcher(key, chunks, messenger), put);
   }
 
   private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {

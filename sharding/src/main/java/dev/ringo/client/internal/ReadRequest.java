@@ -1,14 +1,14 @@
 package dev.ringo.client.internal;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.format.TimeSpan;
-import dev.ringo.storage.log.CopyLog;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.replica.CopyReader;
-import dev.ringo.replica.CopyReader.ReadReply;
 import dev.ringo.client.GetOptions;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.Selection;
 import java.util.Optional;
 
 /**
@@ -17,8 +17,9 @@ import java.util.Optional;
  * @param number of the chunk in its domain
  * @param from the first index to search
  * @param upTo the last index to search; 0 for all acknowledged entries
- * @param maxBytes largest size of the entries in one answer
- * @param takesLarge whether a first entry that is larger is requested again with a higher limit
+ * @param maxBytes maximum size of the entries in one reply
+ * @param allowsOversized whether a first entry that is larger is requested again with a higher
+ *     limit
  */
 record ReadRequest(
     DomainName domain,
@@ -28,7 +29,7 @@ record ReadRequest(
     long upTo,
     int maxEntries,
     int maxBytes,
-    boolean takesLarge,
+    boolean allowsOversized,
     GetOptions options) {
 
   ChunkId chunk() {
@@ -37,17 +38,19 @@ record ReadRequest(
 
   ReadRequest ofChunk(long otherNumber) {
     return new ReadRequest(
-        domain, otherNumber, wanted, from, upTo, maxEntries, maxBytes, takesLarge, options);
+        domain, otherNumber, wanted, from, upTo, maxEntries, maxBytes, allowsOversized, options);
   }
 
-  /** Returns this request with another limit of bytes, and without larger entries. */
-  ReadRequest probing(int newMaxBytes) {
+  /**
+   * Returns this request with a different byte limit, and without retries for oversized entries.
+   */
+  ReadRequest asProbe(int newMaxBytes) {
     return new ReadRequest(
         domain, number, wanted, from, upTo, maxEntries, newMaxBytes, false, options);
   }
 
-  /** Returns a request for further entries of the chunk, as many as an answer may have. */
-  ReadRequest goingOn(long newFrom, long newUpTo) {
+  /** Returns a request for further entries of the chunk, as many as fit in a reply. */
+  ReadRequest continueFrom(long newFrom, long newUpTo) {
     return new ReadRequest(
         domain,
         number,
@@ -55,33 +58,33 @@ record ReadRequest(
         newFrom,
         newUpTo,
         maxEntries,
-        CopyLog.MAX_READ_BYTES,
+        LocalLog.MAX_READ_BYTES,
         true,
         options);
   }
 
-  /** Returns this request between other indexes. */
+  /** Returns this request with a different index range. */
   ReadRequest from(long newFrom, long newUpTo) {
     return new ReadRequest(
-        domain, number, wanted, newFrom, newUpTo, maxEntries, maxBytes, takesLarge, options);
+        domain, number, wanted, newFrom, newUpTo, maxEntries, maxBytes, allowsOversized, options);
   }
 
   ReadRequest withMaxBytes(int newMaxBytes) {
     return new ReadRequest(
-        domain, number, wanted, from, upTo, maxEntries, newMaxBytes, takesLarge, options);
+        domain, number, wanted, from, upTo, maxEntries, newMaxBytes, allowsOversized, options);
   }
 
   /** Whether the first values of a key are wanted, from any time. */
-  boolean isOfFirstValues() {
+  boolean wantsFirstValues() {
     return wanted.kind() == Selection.Kind.KEY
         && wanted.times().equals(TimeSpan.ALWAYS)
         && from <= 1
         && upTo == 0;
   }
 
-  /** Creates the message to the owner, or to any copy, which answers with the entries it has. */
-  CopyReader.Read asked(long request, ActorRef<ReadReply> replyTo) {
-    return new CopyReader.Read(
+  /** Creates the message to the owner, or to any replica, which answers with the entries it has. */
+  ReplicaReader.Read toMessage(long request, ActorRef<ReadReply> replyTo) {
+    return new ReplicaReader.Read(
         Optional.empty(), chunk(), wanted, from, upTo, maxEntries, maxBytes, 0, request, replyTo);
   }
 }

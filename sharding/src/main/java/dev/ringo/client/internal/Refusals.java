@@ -1,18 +1,18 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.retention.Decision;
-import dev.ringo.retention.DomainRules;
+import dev.ringo.retention.RetentionPolicy;
 import java.util.Optional;
 
-/** The failures that callers get for refusals of the catalog. */
+/** Maps catalog refusals to client failures. */
 final class Refusals {
 
   private Refusals() {}
 
   /** Returns the failure of a deletion or erasure, with the lock or held key that forbids it. */
-  static Failure of(Decision outcome, DomainRules rules, Optional<byte[]> key) {
+  static Failure of(Decision outcome, RetentionPolicy rules, Optional<byte[]> key) {
     return rules
         .reasonOf(outcome, key)
         .map(why -> new Failure(Reason.LOCKED, why))
@@ -23,17 +23,24 @@ final class Refusals {
     return switch (outcome) {
       case DONE -> throw new IllegalArgumentException("not a failure");
       case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
-      case OTHER_KIND -> new Failure(Reason.OTHER_KIND, "the name belongs to a table instead of a domain, or vice versa");
+      case OTHER_KIND ->
+          new Failure(
+              Reason.OTHER_KIND, "the name belongs to a table instead of a domain, or vice versa");
       case LOCKED, HELD ->
           new Failure(
-              Reason.LOCKED, "a lock or a legal hold forbids it: see the domain's retention policy");
+              Reason.LOCKED,
+              "a lock or a legal hold forbids it: see the domain's retention policy");
       case TOO_MANY_HOLDS ->
           new Failure(
               Reason.INVALID,
               "a domain's current and former held keys are limited to 64 KiB in total");
       case UNAVAILABLE ->
-          new Failure(Reason.UNAVAILABLE, "a majority of the nodes must be reachable; nothing was changed");
-      case UNKNOWN -> new Failure(Reason.TIMEOUT, "timed out waiting for a majority of the nodes to confirm the change");
+          new Failure(
+              Reason.UNAVAILABLE, "a majority of the nodes must be reachable; nothing was changed");
+      case UNKNOWN ->
+          new Failure(
+              Reason.TIMEOUT,
+              "timed out waiting for a majority of the nodes to confirm the change");
     };
   }
 }

@@ -1,7 +1,7 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
 import java.time.Duration;
@@ -11,39 +11,39 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ReplyBudget {
 
   /**
-   * Bytes of the longest entry that any member puts in one piece. Members without a disk put longer
-   * ones than nodes with a disk.
+   * Size in bytes of the largest inline entry that any member can put. Diskless members have a
+   * higher inline limit than nodes with a disk.
    */
-  static final int LONGEST = ValueLimits.MOST_INLINE + 2 * Frame.MAX_KEY_BYTES;
+  static final int MAX_ENTRY_BYTES = ValueLimits.MAX_INLINE + 2 * Frame.MAX_KEY_BYTES;
 
   static final Failure EXHAUSTED =
       new Failure(
           Reason.BUSY,
           "this client has reached its limit of reply bytes in flight"
-            + " (ringo.client.max-reply-bytes): try again later");
+              + " (ringo.client.max-reply-bytes): try again later");
 
-  private final AtomicLong all;
+  private final AtomicLong total;
   private final long limit;
-  private final int most;
+  private final int max;
   private final long deadlineNanos;
   private long bytes;
 
   /**
    * Creates an empty share.
    *
-   * @param all bytes that all gets of the client hold
-   * @param limit of {@code all}
-   * @param most bytes that one get can need, unless it finds an entry of {@link #LONGEST}
+   * @param total bytes that all gets of the client hold
+   * @param limit of {@code total}
+   * @param max bytes that one get can need, unless it finds an entry of {@link #MAX_ENTRY_BYTES}
    */
-  ReplyBudget(AtomicLong all, long limit, int most, Duration timeout) {
-    this.all = all;
+  ReplyBudget(AtomicLong total, long limit, int max, Duration timeout) {
+    this.total = total;
     this.limit = limit;
-    this.most = most;
+    this.max = max;
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
-  int most() {
-    return most;
+  int max() {
+    return max;
   }
 
   long deadlineNanos() {
@@ -51,14 +51,14 @@ final class ReplyBudget {
   }
 
   /**
-   * Grows the share to a size; returns false and changes nothing if there is no room. A get that is
-   * alone always has room.
+   * Grows the share to the given size. Returns false and changes nothing if that would exceed the
+   * budget. Always succeeds for the only get in flight.
    */
   synchronized boolean growTo(int newBytes) {
     long more = Math.max(0, newBytes - bytes);
-    long taken = all.addAndGet(more);
+    long taken = total.addAndGet(more);
     if (taken > limit && taken > bytes + more) {
-      all.addAndGet(-more);
+      total.addAndGet(-more);
       return false;
     }
     bytes += more;
@@ -66,7 +66,7 @@ final class ReplyBudget {
   }
 
   synchronized void release() {
-    all.addAndGet(-bytes);
+    total.addAndGet(-bytes);
     bytes = 0;
   }
 }

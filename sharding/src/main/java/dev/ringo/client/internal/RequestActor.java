@@ -15,10 +15,10 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.Owners;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnedReader;
 import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -39,19 +39,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * The actor that sends requests: batches those of a lane, resends them if no answer comes, and
- * fails them at their deadlines.
+ * The actor that sends requests: batches them, resends them if no reply arrives, and fails them at
+ * their deadlines.
  */
 final class RequestActor extends AbstractBehavior<RequestActor.Command> implements Messenger {
 
   sealed interface Command {}
 
-  /** A request for a lane, which {@code opener} creates if it does not exist. */
+  /** A request for a batcher, which {@code opener} creates if it does not exist. */
   record Add(
-      Object lane, Function<Messenger, ? extends Lane<?, ?>> opener, PendingRequest<?> pending) {}
+      Object batcher,
+      Function<Messenger, ? extends Batcher<?, ?>> opener,
+      PendingRequest<?> pending) {}
 
   /**
-   * The requests for an actor's lanes. One message wakes the actor for all that have gathered.
+   * The requests for an actor's batchers. One message wakes the actor for all that have gathered.
    * {@link RequestSender#admit} limits their number. Thread-safe.
    */
   static final class Inbox {
@@ -81,7 +83,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     INSTANCE
   }
 
-  /** The signal that the inbox has requests, or that a lane has more to send. */
+  /** The signal that the inbox has requests, or that a batcher has more to send. */
   private enum Send implements Command {
     INSTANCE
   }
@@ -89,7 +91,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private static final Duration TICK = Duration.ofMillis(50);
 
   /** Time after which the chunks of a removed member have other owners. */
-  private static final Duration LOSS = Duration.ofSeconds(2);
+  private static final Duration FAILOVER_WINDOW = Duration.ofSeconds(2);
 
   private final TimerScheduler<Command> timers;
   private final RequestSettings settings;
@@ -100,11 +102,11 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private final DataTransport transport;
   private final ActorRef<Reply> replies;
   private final Executor callbacks;
-  private final Map<Object, Lane<?, ?>> lanes = new HashMap<>();
-  private final Map<Long, Lane<?, ?>> lanesByRequest = new HashMap<>();
+  private final Map<Object, Batcher<?, ?>> batchers = new HashMap<>();
+  private final Map<Long, Batcher<?, ?>> batchersByRequest = new HashMap<>();
 
-  /** Lanes that may have something to send. */
-  private final Set<Lane<?, ?>> touched = new LinkedHashSet<>();
+  /** Batchers that may have something to send. */
+  private final Set<Batcher<?, ?>> touched = new LinkedHashSet<>();
 
   private final Map<Long, SingleRequest<?>> singles = new HashMap<>();
   private List<Runnable> completions = new ArrayList<>();
@@ -142,7 +144,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
             context ->
                 Behaviors.withTimers(
                     timers -> new RequestActor(context, timers, inbox, owners, settings)));
-    // A request that throws must not end the others.
+    // A request that throws must not abort the others.
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
 
@@ -163,8 +165,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   @Override
-  public void toCopies(NodeId node, CopyReader.Command command) {
-    view.<CopyReader.Command>actorOn(node, CopyReader.NAME)
+  public void toReplicas(NodeId node, ReplicaReader.Command command) {
+    view.<ReplicaReader.Command>actorOn(node, ReplicaReader.NAME)
         .ifPresent(reader -> transport.tell(reader, command));
   }
 
@@ -194,8 +196,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   @Override
-  public boolean isDeleted(DomainName kept) {
-    return catalog.isDeletedOrAsk(kept);
+  public boolean isDeleted(DomainName internalName) {
+    return catalog.isDeletedOrRefresh(internalName);
   }
 
   @Override
@@ -208,9 +210,9 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     completions.add(completion);
   }
 
-  /** Sends the lane's next batch after the messages in the mailbox. */
-  private void sendSoon(Lane<?, ?> lane) {
-    touched.add(lane);
+  /** Sends the batcher's next batch after the messages in the mailbox. */
+  private void sendSoon(Batcher<?, ?> batcher) {
+    touched.add(batcher);
     inbox.wake(getContext().getSelf());
   }
 
@@ -231,42 +233,42 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private void send() {
     tick();
     for (Add add = inbox.requests.poll(); add != null; add = inbox.requests.poll()) {
-      Lane<?, ?> lane = lanes.get(add.lane());
-      if (lane == null) {
-        lane = add.opener().apply(this);
-        lanes.put(add.lane(), lane);
+      Batcher<?, ?> batcher = batchers.get(add.batcher());
+      if (batcher == null) {
+        batcher = add.opener().apply(this);
+        batchers.put(add.batcher(), batcher);
       }
-      lane.take(add.pending());
-      touched.add(lane);
+      batcher.take(add.pending());
+      touched.add(batcher);
     }
-    List<Lane<?, ?>> ready = List.copyOf(touched);
+    List<Batcher<?, ?>> ready = List.copyOf(touched);
     touched.clear();
-    ready.forEach(this::pump);
+    ready.forEach(this::trySend);
     runCompletions();
   }
 
-  private void pump(Lane<?, ?> lane) {
-    if (lane.pump(lastRequest + 1, System.nanoTime())) {
+  private void trySend(Batcher<?, ?> batcher) {
+    if (batcher.trySend(lastRequest + 1, System.nanoTime())) {
       lastRequest++;
-      if (lane.isWaiting()) {
-        lanesByRequest.put(lastRequest, lane);
+      if (batcher.isWaiting()) {
+        batchersByRequest.put(lastRequest, batcher);
       } else {
-        sendSoon(lane);
+        sendSoon(batcher);
       }
     }
   }
 
   private Behavior<Command> onAnswered(Answered message) {
     Reply reply = message.reply();
-    Lane<?, ?> lane = lanesByRequest.get(reply.request());
-    if (lane == null) {
+    Batcher<?, ?> batcher = batchersByRequest.get(reply.request());
+    if (batcher == null) {
       return answer(reply);
     }
-    if (lane.request() == reply.request()) {
-      lane.received(reply);
-      if (!lane.isWaiting()) {
-        lanesByRequest.remove(reply.request());
-        touched.add(lane);
+    if (batcher.request() == reply.request()) {
+      batcher.received(reply);
+      if (!batcher.isWaiting()) {
+        batchersByRequest.remove(reply.request());
+        touched.add(batcher);
         send();
       }
     }
@@ -294,16 +296,16 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     Optional<T> outcome = request.outcomeOf(reply);
     if (outcome.isPresent()) {
       complete(request.completion(outcome.get()));
-    } else if (request.isResentAtOnce()) {
+    } else if (request.isResentImmediately()) {
       request.send(reply.request(), this, System.nanoTime());
     } else {
-      request.pause(System.nanoTime(), settings.retryAfter());
+      request.backoff(System.nanoTime(), settings.retryAfter());
     }
     return outcome.isPresent();
   }
 
   private Behavior<Command> onLost(Lost lost) {
-    lossUntilNanos = System.nanoTime() + LOSS.toNanos();
+    lossUntilNanos = System.nanoTime() + FAILOVER_WINDOW.toNanos();
     return this;
   }
 
@@ -313,18 +315,18 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     long now = System.nanoTime();
     Duration attempt =
         lossUntilNanos - now > 0 ? settings.attemptTimeoutAfterLoss() : settings.attemptTimeout();
-    for (Lane<?, ?> lane : lanes.values()) {
-      lane.tick(now, attempt);
-      pump(lane);
+    for (Batcher<?, ?> batcher : batchers.values()) {
+      batcher.tick(now, attempt);
+      trySend(batcher);
     }
-    lanes.values().removeIf(lane -> lane.isForgotten(now));
-    lanesByRequest
+    batchers.values().removeIf(batcher -> batcher.isExpired(now));
+    batchersByRequest
         .entrySet()
         .removeIf(
             entry -> entry.getValue().isIdle() || entry.getValue().request() != entry.getKey());
     singles.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue(), now, attempt));
     runCompletions();
-    if (lanes.isEmpty() && singles.isEmpty()) {
+    if (batchers.isEmpty() && singles.isEmpty()) {
       timers.cancel(Tick.INSTANCE);
     }
     return this;

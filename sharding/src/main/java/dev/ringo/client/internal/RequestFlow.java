@@ -28,20 +28,20 @@ import java.util.function.Function;
 
 /**
  * A stream stage that makes requests, and emits their outcomes in the same order. The number of
- * requests, including outcomes not yet taken downstream, and the bytes under way are limited. A
+ * requests, including outcomes not yet taken downstream, and the bytes in flight are limited. A
  * request that is refused as "busy" is retried when another one was answered; until then the stage
- * takes no further request, and so slows the stream down to the cluster's pace.
+ * takes no further request, and so applies backpressure.
  */
-public final class RequestFlow<R, C>
-    extends GraphStage<FlowShape<RequestFlow.Request<R, C>, Pair<R, C>>> {
+final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R, C>, Pair<R, C>>> {
 
+  /**
+   * Maximum bytes in flight for a stream's puts; the whole client may have {@code
+   * max-queued-bytes}.
+   */
+  private static final long MAX_PUT_BYTES = 2 * 1024 * 1024;
 
-
-  /** Most bytes of a stream's puts; the whole client may have {@code max-queued-bytes}. */
-  private static final long BYTES_OF_PUTS = 2 * 1024 * 1024;
-
-  /** Time after which a busy request is retried if no other one is under way. */
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  /** Time after which a busy request is retried if no other one is in flight. */
+  private static final Duration BUSY_BACKOFF = Duration.ofMillis(50);
 
   /**
    * A request of a stream.
@@ -64,7 +64,7 @@ public final class RequestFlow<R, C>
           0,
           Duration.ZERO,
           Optional.empty(),
-          left -> CompletableFuture.completedFuture(outcome),
+          remaining -> CompletableFuture.completedFuture(outcome),
           context);
     }
   }
@@ -78,8 +78,8 @@ public final class RequestFlow<R, C>
   /**
    * Creates a stage.
    *
-   * @param parallelism most requests under way and outcomes not yet taken downstream
-   * @param maxBytes bytes under way from which on the stage takes no further request
+   * @param parallelism maximum number of requests in flight and outcomes not yet taken downstream
+   * @param maxBytes bytes in flight at which the stage takes no further request
    */
   RequestFlow(int parallelism, long maxBytes) {
     if (parallelism < 1) {
@@ -90,7 +90,7 @@ public final class RequestFlow<R, C>
   }
 
   public static <R, C> Flow<Request<R, C>, Pair<R, C>, NotUsed> puts(int parallelism) {
-    return Flow.fromGraph(new RequestFlow<>(parallelism, BYTES_OF_PUTS));
+    return Flow.fromGraph(new RequestFlow<>(parallelism, MAX_PUT_BYTES));
   }
 
   /**
@@ -107,7 +107,7 @@ public final class RequestFlow<R, C>
                     0,
                     timeout,
                     Optional.empty(),
-                    left -> get.apply(key, left),
+                    remaining -> get.apply(key, remaining),
                     NotUsed.getInstance()))
         .via(new RequestFlow<>(parallelism, Long.MAX_VALUE))
         .map(Pair::first);
@@ -138,12 +138,12 @@ public final class RequestFlow<R, C>
       this.deadlineNanos = System.nanoTime() + request.timeout().toNanos();
     }
 
-    private Duration left() {
+    private Duration remaining() {
       return Duration.ofNanos(deadlineNanos - System.nanoTime());
     }
   }
 
-  private record Answer<R, C>(RequestFlow<R, C>.Slot slot, R outcome, Throwable bug) {}
+  private record Answer<R, C>(RequestFlow<R, C>.Slot slot, R outcome, Throwable error) {}
 
   private final class Logic extends TimerGraphStageLogic {
 
@@ -151,7 +151,7 @@ public final class RequestFlow<R, C>
     private final Deque<Slot> slots = new ArrayDeque<>();
 
     /** The last request of each group that has requests without an outcome. */
-    private final Map<Object, Slot> lasts = new HashMap<>();
+    private final Map<Object, Slot> lastByGroup = new HashMap<>();
 
     /** Requests to be sent next: refused as "busy" before, or the next ones of their group. */
     private final PriorityQueue<Slot> parked =
@@ -159,7 +159,7 @@ public final class RequestFlow<R, C>
 
     private final AsyncCallback<Answer<R, C>> answered = createAsyncCallback(this::onAnswered);
     private long requests;
-    private int underWay;
+    private int inFlight;
     private long bytes;
 
     /** The number of parked requests that may be sent now. */
@@ -174,17 +174,17 @@ public final class RequestFlow<R, C>
             @Override
             public void onPush() {
               take(grab(in));
-              goOn();
+              advance();
             }
 
             @Override
             public void onUpstreamFinish() {
-              goOn();
+              advance();
             }
 
             @Override
             public void onPull() {
-              goOn();
+              advance();
             }
           });
     }
@@ -199,7 +199,7 @@ public final class RequestFlow<R, C>
       requests++;
       slots.add(slot);
       bytes += request.bytes();
-      Optional<Slot> before = request.group().map(group -> lasts.put(group, slot));
+      Optional<Slot> before = request.group().map(group -> lastByGroup.put(group, slot));
       if (before.isPresent()) {
         before.get().next = slot;
       } else {
@@ -208,21 +208,21 @@ public final class RequestFlow<R, C>
     }
 
     private void send(Slot slot) {
-      underWay++;
+      inFlight++;
       slot.request
           .send()
-          .apply(slot.left())
-          .whenComplete((outcome, bug) -> answered.invoke(new Answer<>(slot, outcome, bug)));
+          .apply(slot.remaining())
+          .whenComplete((outcome, error) -> answered.invoke(new Answer<>(slot, outcome, error)));
     }
 
     private void onAnswered(Answer<R, C> answer) {
       Slot slot = answer.slot();
-      underWay--;
-      if (answer.bug() != null) {
-        failStage(answer.bug());
+      inFlight--;
+      if (answer.error() != null) {
+        failStage(answer.error());
         return;
       }
-      if (FailedResult.isPassing(answer.outcome()) && !slot.left().isNegative()) {
+      if (FailedResult.isRetryable(answer.outcome()) && !slot.remaining().isNegative()) {
         parked.add(slot);
         credits = 0;
       } else {
@@ -231,26 +231,26 @@ public final class RequestFlow<R, C>
         if (slot.next != null) {
           parked.add(slot.next);
         } else {
-          slot.request.group().ifPresent(lasts::remove);
+          slot.request.group().ifPresent(lastByGroup::remove);
         }
-        // The first takes the place of the answered request, the second probes for more room.
+        // One credit replaces the completed request, and the other probes for more capacity.
         credits = Math.min(credits + 2, parked.size());
       }
-      goOn();
+      advance();
     }
 
     @Override
     public void onTimer(Object key) {
       credits = 1;
-      goOn();
+      advance();
     }
 
-    private void goOn() {
+    private void advance() {
       for (; credits > 0 && !parked.isEmpty(); credits--) {
         send(parked.poll());
       }
-      if (!parked.isEmpty() && underWay == 0 && !isTimerActive(PAUSE)) {
-        scheduleOnce(PAUSE, PAUSE);
+      if (!parked.isEmpty() && inFlight == 0 && !isTimerActive(BUSY_BACKOFF)) {
+        scheduleOnce(BUSY_BACKOFF, BUSY_BACKOFF);
       }
       if (isAvailable(out) && !slots.isEmpty() && slots.peek().outcome != null) {
         Slot first = slots.poll();
@@ -260,12 +260,12 @@ public final class RequestFlow<R, C>
         if (slots.isEmpty()) {
           completeStage();
         }
-      } else if (hasRoom() && !hasBeenPulled(in)) {
+      } else if (hasCapacity() && !hasBeenPulled(in)) {
         pull(in);
       }
     }
 
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
       return parked.isEmpty() && slots.size() < parallelism && bytes < maxBytes;
     }
   }

@@ -8,13 +8,13 @@ import akka.actor.typed.Props;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CodecException;
 import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.Owners;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.EntryId;
@@ -39,21 +39,21 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * The sender of the requests of all clients of one actor system. Limits how many are under way.
+ * Sends the requests of all clients of one actor system. Limits how many are in flight.
  * Thread-safe.
  */
 public final class RequestSender implements Extension {
 
   private static final ExtensionId<RequestSender> ID = new OnePerSystem<>(RequestSender::new);
 
-  /** Actors that send requests, each with lanes of its own. */
+  /** Actors that send requests, each with batchers of its own. */
   private static final int ACTORS = 4;
 
   public static final Failure BUSY =
       new Failure(
           Reason.BUSY,
           "this client has reached its in-flight limit (max-outstanding, max-queued-bytes"
-            + " or max-reply-bytes in ringo.client): try again later");
+              + " or max-reply-bytes in ringo.client): try again later");
 
   private final ClusterView view;
   private final Catalog catalog;
@@ -65,10 +65,10 @@ public final class RequestSender implements Extension {
   private final AtomicInteger outstanding = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  /** Requests without an outcome, which must be ended when the actor system terminates. */
+  /** Requests without an outcome, which must be aborted when the actor system terminates. */
   private final Set<PendingRequest<?>> open = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean hasEnded;
+  private volatile boolean isTerminated;
 
   private RequestSender(ActorSystem<?> system) {
     view = ClusterView.get(system);
@@ -90,22 +90,22 @@ public final class RequestSender implements Extension {
         .getWhenTerminated()
         .thenRun(
             () -> {
-              hasEnded = true;
-              open.forEach(this::end);
+              isTerminated = true;
+              open.forEach(this::abort);
             });
   }
 
   private <T> CompletionStage<T> resultOf(PendingRequest<T> request) {
-    request.keepIn(open);
-    if (hasEnded) {
-      end(request);
+    request.trackIn(open);
+    if (isTerminated) {
+      abort(request);
     }
     return request.result();
   }
 
-  private void end(PendingRequest<?> request) {
+  private void abort(PendingRequest<?> request) {
     open.remove(request);
-    request.end(
+    request.abort(
         "this program's actor system has terminated, possibly because the cluster removed"
             + " it (see its log): restart the program");
   }
@@ -115,16 +115,16 @@ public final class RequestSender implements Extension {
   }
 
   /**
-   * Sends a request in a batch with others of the same lane.
+   * Sends a request in a batch with others of the same batcher.
    *
-   * @param lane the key of the lane
-   * @param opener creates the lane if it does not exist
+   * @param batcher the key of the batcher
+   * @param opener creates the batcher if it does not exist
    */
   public <T, P extends PendingRequest<T>> CompletionStage<T> add(
-      Object lane, Function<Messenger, Lane<T, P>> opener, P pending) {
+      Object batcher, Function<Messenger, Batcher<T, P>> opener, P pending) {
     CompletionStage<T> result = resultOf(pending);
-    int actor = actorFor(lane);
-    inboxes.get(actor).add(new RequestActor.Add(lane, opener, pending), actors.get(actor));
+    int actor = actorFor(batcher);
+    inboxes.get(actor).add(new RequestActor.Add(batcher, opener, pending), actors.get(actor));
     return result;
   }
 
@@ -158,14 +158,15 @@ public final class RequestSender implements Extension {
         });
   }
 
-  /** Returns the failure of a creation without an answer, with the nodes that it may wait for. */
-  public Failure notCreatedInTime() {
-    Failure late = new Failure(Reason.TIMEOUT, "timed out waiting for an owner and a majority of the nodes");
+  /** Returns the failure of a creation without a reply, with the nodes that it may wait for. */
+  public Failure createTimeout() {
+    Failure late =
+        new Failure(Reason.TIMEOUT, "timed out waiting for an owner and a majority of the nodes");
     return new Failure(Reason.TIMEOUT, late.withMissing(view.missing()).message());
   }
 
   /**
-   * Creates a chunk of a domain or a table; empty if no owner answers in time. Resending is safe:
+   * Creates a chunk of a domain or a table; empty if no owner responds in time. Resending is safe:
    * the owner recognises the creation by its number.
    */
   public CompletionStage<Optional<CreateReply>> create(ChunkInfo info, long deadlineNanos) {
@@ -178,7 +179,7 @@ public final class RequestSender implements Extension {
     return answer.thenApply(
         reply -> {
           if (reply.isPresent() && reply.get().status() == CreateStatus.CREATED) {
-            // The owner's news may reach this node only after the caller's next request.
+            // The owner's catalog update may reach this node only after the caller's next request.
             catalog.publish(info, info.chunksAtLeast());
           }
           return reply;
@@ -227,52 +228,54 @@ public final class RequestSender implements Extension {
 
   /** Makes a request that {@link LoadMeter} does not count. */
   public <T> CompletionStage<T> admit(
-      Optional<Failure> wrong, Function<Failure, T> refused, Supplier<CompletionStage<T>> request) {
-    return admit(0, wrong, refused, request, (outcome, nanos) -> {});
+      Optional<Failure> rejection,
+      Function<Failure, T> refused,
+      Supplier<CompletionStage<T>> request) {
+    return admit(0, rejection, refused, request, (outcome, nanos) -> {});
   }
 
   /**
-   * Makes a request, unless it is wrong or too many are under way.
+   * Makes a request, unless it is invalid or too many are in flight.
    *
-   * @param bytes size that counts as under way until the request has an outcome
+   * @param bytes size that counts as in flight until the request has an outcome
    * @param load receives the outcome, or null after an exception, and the duration in nanoseconds
    */
   public <T> CompletionStage<T> admit(
       long bytes,
-      Optional<Failure> wrong,
+      Optional<Failure> rejection,
       Function<Failure, T> refused,
       Supplier<CompletionStage<T>> request,
       ObjLongConsumer<T> load) {
-    if (wrong.isPresent() || !enter(bytes)) {
-      T outcome = refused.apply(wrong.orElse(BUSY));
+    if (rejection.isPresent() || !tryAcquire(bytes)) {
+      T outcome = refused.apply(rejection.orElse(BUSY));
       load.accept(outcome, 0);
       return CompletableFuture.completedFuture(outcome);
     }
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     // An exception from the supplier becomes the outcome of the request, too. With a minimal
     // stage, a caller who cancels its future does not skip the last step.
     return CompletableFuture.completedStage(request)
         .thenCompose(Supplier::get)
         .whenComplete(
-            (outcome, bug) -> {
-              leave(bytes);
-              load.accept(outcome, System.nanoTime() - began);
+            (outcome, error) -> {
+              release(bytes);
+              load.accept(outcome, System.nanoTime() - startNanos);
             });
   }
 
-  private boolean enter(long bytes) {
+  private boolean tryAcquire(long bytes) {
     int requests = outstanding.incrementAndGet();
     long allBytes = queuedBytes.addAndGet(bytes);
-    // A request that is alone has room for its bytes.
-    boolean hasRoom = allBytes <= settings.maxQueuedBytes() || allBytes == bytes;
-    boolean fits = requests <= settings.maxOutstanding() && hasRoom;
+    // The only request in flight is exempt from the byte limit.
+    boolean hasCapacity = allBytes <= settings.maxQueuedBytes() || allBytes == bytes;
+    boolean fits = requests <= settings.maxOutstanding() && hasCapacity;
     if (!fits) {
-      leave(bytes);
+      release(bytes);
     }
     return fits;
   }
 
-  private void leave(long bytes) {
+  private void release(long bytes) {
     outstanding.decrementAndGet();
     queuedBytes.addAndGet(-bytes);
   }

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /** The settings under {@code ringo.client}, which {@code reference.conf} explains. */
-public record RequestSettings(
+record RequestSettings(
     Duration attemptTimeout,
     Duration attemptTimeoutAfterLoss,
     Duration retryAfter,

@@ -10,37 +10,38 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The requests to domains under the names that users gave them. */
+/** Resolves user-visible domain names to internal names for requests. */
 record RequestsByName(Catalog catalog, KnownChunks chunks) {
 
   /**
-   * Sends a request to a domain, and resends it if this member's knowledge was outdated: the domain
-   * was deleted and now has another internal name, or its first chunks have expired.
+   * Sends a request to a domain, and resends it if this member's view was stale: the domain was
+   * deleted and now has another internal name, or its first chunks have expired.
    *
-   * @param failed makes the result if no node says in time whether the knowledge was outdated
+   * @param failed creates the result if no node confirms in time whether the view was stale
    */
   <T> CompletionStage<T> send(
-      DomainName given,
+      DomainName visibleName,
       Duration timeout,
       Function<Failure, T> failed,
       Function<DomainName, CompletionStage<T>> request) {
-    DomainName kept = catalog.current(given);
-    long first = chunks.first(kept);
+    DomainName internalName = catalog.current(visibleName);
+    long first = chunks.first(internalName);
     return request
-        .apply(kept)
+        .apply(internalName)
         .thenCompose(
             result -> {
               if (!FailedResult.isNoSuchDomain(result)) {
                 return completedFuture(result);
               }
               return catalog
-                  .askForName(given, timeout)
+                  .resolveName(visibleName, timeout)
                   .thenCompose(
                       now -> {
                         if (now.isEmpty()) {
                           return completedFuture(failed.apply(Failure.NAME_LOOKUP_TIMEOUT));
                         }
-                        boolean isSame = now.get().equals(kept) && chunks.first(kept) == first;
+                        boolean isSame =
+                            now.get().equals(internalName) && chunks.first(internalName) == first;
                         return isSame ? completedFuture(result) : request.apply(now.get());
                       });
             });

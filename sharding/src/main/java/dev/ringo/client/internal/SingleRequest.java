@@ -8,7 +8,7 @@ import java.util.Optional;
  * A request that is sent alone, and resent until a reply settles it or its deadline passes. Not
  * thread-safe.
  */
-public abstract class SingleRequest<T> extends PendingRequest<T> {
+abstract class SingleRequest<T> extends PendingRequest<T> {
 
   public interface Message {
 
@@ -38,17 +38,17 @@ public abstract class SingleRequest<T> extends PendingRequest<T> {
   /** Returns the outcome from a reply; empty if the request must be resent. */
   protected abstract Optional<T> outcomeOf(Reply reply);
 
-  /** Whether the request is resent without a pause after the last reply. */
-  protected boolean isResentAtOnce() {
+  /** Whether the request is resent without backoff after the last reply. */
+  protected boolean isResentImmediately() {
     return false;
   }
 
   /** Returns the outcome when the deadline has passed. */
   protected abstract T timedOut();
 
-  final void pause(long now, Duration pause) {
+  final void backoff(long now, Duration backoff) {
     isAnswered = true;
-    pausedUntilNanos = now + pause.toNanos();
+    pausedUntilNanos = now + backoff.toNanos();
   }
 
   final boolean isDue(long now, Duration attempt) {

@@ -7,15 +7,15 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.client.ChunkCopies;
+import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
-import dev.ringo.client.RulesResult;
+import dev.ringo.client.PolicyResult;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.GivenUp;
+import dev.ringo.cluster.ForgetNode;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.cluster.VotedDowning;
@@ -29,9 +29,9 @@ import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.monitoring.NodeHealth;
-import dev.ringo.replica.ReplicaHost.CopyList;
 import dev.ringo.replica.ReplicaHost;
-import dev.ringo.retention.RuleChange;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -50,13 +50,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The part of the client that asks nodes about themselves, their copies and the list of domains.
- * Nodes that do not answer in time have no report.
+ * The part of the client that asks nodes about themselves, their replicas and the catalog. Nodes
+ * that do not respond in time have no report.
  */
 abstract class StatusClient extends AbstractRingoClient {
 
-  /** Time before a second look at the health, in which all nodes usually notice a loss. */
-  private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(600);
+  /**
+   * Delay before health is checked again; usually long enough for all nodes to notice a failure.
+   */
+  private static final Duration RECHECK_DELAY = Duration.ofMillis(600);
 
   final ActorSystem<?> system;
   final ClusterView view;
@@ -72,7 +74,7 @@ abstract class StatusClient extends AbstractRingoClient {
   private <Q, R> CompletionStage<List<NodeReport<R>>> askAll(
       boolean onlyReachable, String name, Function<ActorRef<R>, Q> request, Duration timeout) {
     Set<NodeId> reachable = view.membership().reachable();
-    return ofEachNode(
+    return forEachNode(
         node ->
             (onlyReachable && !reachable.contains(node)
                     ? CompletableFuture.completedFuture(Optional.<R>empty())
@@ -80,7 +82,7 @@ abstract class StatusClient extends AbstractRingoClient {
                 .thenApply(report -> new NodeReport<>(view.nameOf(node), report)));
   }
 
-  private <T> CompletionStage<List<T>> ofEachNode(Function<NodeId, CompletionStage<T>> ask) {
+  private <T> CompletionStage<List<T>> forEachNode(Function<NodeId, CompletionStage<T>> ask) {
     return RequestSender.all(nodesInRingOrder().stream().map(ask).toList());
   }
 
@@ -92,14 +94,14 @@ abstract class StatusClient extends AbstractRingoClient {
     return nodes;
   }
 
-  private static <T> List<T> joined(List<Optional<List<T>>> lists) {
+  private static <T> List<T> concat(List<Optional<List<T>>> lists) {
     return lists.stream().flatMap(Optional::stream).flatMap(List::stream).toList();
   }
 
   @Override
   public final CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
-    return this.<ReplicaHost.Command, ReplicaHost.Figures>askAll(
-            false, ReplicaHost.NAME, ReplicaHost.AskForFigures::new, timeout)
+    return this.<ReplicaHost.Command, ReplicaHost.NodeStats>askAll(
+            false, ReplicaHost.NAME, ReplicaHost.GetStats::new, timeout)
         .thenApply(reports -> reports.stream().map(this::describe).toList());
   }
 
@@ -108,13 +110,13 @@ abstract class StatusClient extends AbstractRingoClient {
     return view.self()
         .map(
             self ->
-                view.<ReplicaHost.Command, ReplicaHost.Figures>ask(
-                        self.id(), ReplicaHost.NAME, ReplicaHost.AskForFigures::new, timeout)
-                    .thenApply(figures -> Optional.of(describe(new NodeReport<>(self, figures)))))
+                view.<ReplicaHost.Command, ReplicaHost.NodeStats>ask(
+                        self.id(), ReplicaHost.NAME, ReplicaHost.GetStats::new, timeout)
+                    .thenApply(stats -> Optional.of(describe(new NodeReport<>(self, stats)))))
         .orElse(CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  private NodeStatus describe(NodeReport<ReplicaHost.Figures> report) {
+  private NodeStatus describe(NodeReport<ReplicaHost.NodeStats> report) {
     NodeId node = report.node().id();
     Membership membership = view.membership();
     Ring ring = membership.ring();
@@ -134,26 +136,26 @@ abstract class StatusClient extends AbstractRingoClient {
 
   @Override
   public final void scrub() {
-    nodesInRingOrder().forEach(node -> view.tell(node, Scrubber.NAME, new Scrubber.Now()));
+    nodesInRingOrder().forEach(node -> view.tell(node, Scrubber.NAME, new Scrubber.ScrubNow()));
   }
 
-  /** Nodes without a disk do not answer. */
+  /** Nodes without a disk do not respond. */
   @Override
   public final CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
     return this.<Scrubber.Command, Scrubber.Progress>askAll(
-        false, Scrubber.NAME, Scrubber.AskForProgress::new, timeout);
+        false, Scrubber.NAME, Scrubber.GetProgress::new, timeout);
   }
 
-  /** Asks each node for the last erasure, by its version, that its copies have completed. */
+  /** Asks each node for the last erasure, by its version, that its replicas have completed. */
   final CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(Duration timeout) {
-    return this.<Eraser.AskForProgress, Eraser.Progress>askAll(
-        true, Eraser.NAME, Eraser.AskForProgress::new, timeout);
+    return this.<Eraser.GetProgress, Eraser.Progress>askAll(
+        true, Eraser.NAME, Eraser.GetProgress::new, timeout);
   }
 
   @Override
   public final CompletionStage<List<CatalogEntry>> domains(
-      Optional<DomainName> after, int most, Duration timeout) {
-    return catalog.list(after, most, timeout);
+      Optional<DomainName> after, int max, Duration timeout) {
+    return catalog.list(after, max, timeout);
   }
 
   @Override
@@ -163,24 +165,24 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   @Override
-  public final CompletionStage<RulesResult> changeRules(
-      DomainName domain, List<RuleChange> changes, Duration timeout) {
-    return new DomainChanges(this, catalog).changeRules(domain, changes, timeout);
+  public final CompletionStage<PolicyResult> changePolicy(
+      DomainName domain, List<PolicyChange> changes, Duration timeout) {
+    return new DomainChanges(this, catalog).changePolicy(domain, changes, timeout);
   }
 
   @Override
   public final LeaveStatus leaveStatus() {
     HandOver handOver = HandOver.get(system);
-    return new LeaveStatus(view.isLeaving(), handOver.reportCopies(), handOver.waitingFor());
+    return new LeaveStatus(view.isLeaving(), handOver.reportReplicas(), handOver.waitingFor());
   }
 
   @Override
   public final CompletionStage<Map<DomainName, DomainSize>> sizes(
       Optional<DomainName> after, DomainName last, Duration timeout) {
-    return this.<HealthHost.AskForSizes, HealthHost.DomainSizes>askAll(
+    return this.<HealthHost.GetSizes, HealthHost.DomainSizes>askAll(
             true,
             HealthHost.NAME,
-            replyTo -> new HealthHost.AskForSizes(after, last, replyTo),
+            replyTo -> new HealthHost.GetSizes(after, last, replyTo),
             timeout)
         .thenApply(
             reports ->
@@ -191,92 +193,94 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   @Override
-  public final CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> askForCopies(
+  public final CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
       NodeId node, Duration timeout) {
     Optional<NodeName> member = view.actorOn(node, ReplicaHost.NAME).map(host -> view.nameOf(node));
-    return copiesOn(node, Optional.empty(), Optional.empty(), timeout)
-        .thenApply(copies -> member.map(name -> new NodeReport<>(name, copies)));
+    return replicasOn(node, Optional.empty(), Optional.empty(), timeout)
+        .thenApply(replicas -> member.map(name -> new NodeReport<>(name, replicas)));
   }
 
   @Override
-  public final CompletionStage<List<ChunkStatus>> copiesOf(DomainName domain, Duration timeout) {
-    Optional<DomainName> kept = Optional.of(catalog.current(domain));
-    return ofEachNode(node -> copiesOn(node, kept, Optional.empty(), timeout))
-        .thenApply(StatusClient::joined);
+  public final CompletionStage<List<ChunkStatus>> replicasOf(DomainName domain, Duration timeout) {
+    Optional<DomainName> internalName = Optional.of(catalog.current(domain));
+    return forEachNode(node -> replicasOn(node, internalName, Optional.empty(), timeout))
+        .thenApply(StatusClient::concat);
   }
 
-  private CompletionStage<Optional<List<ChunkStatus>>> copiesOn(
+  private CompletionStage<Optional<List<ChunkStatus>>> replicasOn(
       NodeId node, Optional<DomainName> of, Optional<ChunkId> after, Duration timeout) {
-    return view.<ReplicaHost.Command, CopyList>ask(
-            node, ReplicaHost.NAME, to -> new ReplicaHost.ListCopies(of, after, to), timeout)
+    return view.<ReplicaHost.Command, ReplicaList>ask(
+            node, ReplicaHost.NAME, to -> new ReplicaHost.ListReplicas(of, after, to), timeout)
         .thenCompose(
             list -> {
-              List<ChunkStatus> copies = copiesIn(list, node);
+              List<ChunkStatus> replicas = replicasIn(list, node);
               if (list.isEmpty() || !list.get().more()) {
-                return CompletableFuture.completedFuture(list.map(answered -> copies));
+                return CompletableFuture.completedFuture(list.map(answered -> replicas));
               }
-              Optional<ChunkId> last = Optional.of(copies.get(copies.size() - 1).chunk());
-              return copiesOn(node, of, last, timeout)
-                  .thenApply(rest -> Optional.of(joined(List.of(Optional.of(copies), rest))));
+              Optional<ChunkId> last = Optional.of(replicas.get(replicas.size() - 1).chunk());
+              return replicasOn(node, of, last, timeout)
+                  .thenApply(rest -> Optional.of(concat(List.of(Optional.of(replicas), rest))));
             });
   }
 
-  private List<ChunkStatus> copiesIn(Optional<CopyList> list, NodeId node) {
+  private List<ChunkStatus> replicasIn(Optional<ReplicaList> list, NodeId node) {
     return list.stream()
-        .flatMap(some -> some.copies().stream())
-        .map(copy -> describe(node, copy))
+        .flatMap(some -> some.replicas().stream())
+        .map(replica -> describe(node, replica))
         .toList();
   }
 
-  private ChunkStatus describe(NodeId node, CopyList.Copy copy) {
+  private ChunkStatus describe(NodeId node, ReplicaList.ReplicaStatus replica) {
     Ring ring = view.membership().ring();
-    ChunkId chunk = copy.info().id();
-    List<NodeId> placement = ring.placement(chunk, copy.info().replicationFactor());
+    ChunkId chunk = replica.info().id();
+    List<NodeId> placement = ring.placement(chunk, replica.info().replicationFactor());
     return new ChunkStatus(
         view.nameOf(node),
-        copy,
+        replica,
         placement.size(),
         placement.contains(node),
         !ring.isEmpty() && ring.ownerOf(chunk.shard()).equals(node));
   }
 
   @Override
-  public final CompletionStage<ChunkCopies> copiesOf(ChunkId chunk, Duration timeout) {
+  public final CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout) {
     Optional<ChunkId> before = chunk.position().previous().map(ChunkId::new);
-    return this.<ReplicaHost.Command, CopyList>askAll(
+    return this.<ReplicaHost.Command, ReplicaList>askAll(
             false,
             ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.ListCopies(Optional.empty(), before, replyTo),
+            replyTo -> new ReplicaHost.ListReplicas(Optional.empty(), before, replyTo),
             timeout)
-        .thenApply(lists -> copiesIn(lists, chunk));
+        .thenApply(lists -> replicasIn(lists, chunk));
   }
 
-  /** Returns a chunk's copies, and the silent nodes on which the ring places one. */
-  private ChunkCopies copiesIn(List<NodeReport<CopyList>> lists, ChunkId chunk) {
-    List<ChunkStatus> copies =
+  /** Returns a chunk's replicas, and the unresponsive nodes on which the ring places one. */
+  private ChunkReplicas replicasIn(List<NodeReport<ReplicaList>> lists, ChunkId chunk) {
+    List<ChunkStatus> replicas =
         lists.stream()
-            .flatMap(list -> copiesIn(list.report(), list.node().id()).stream())
-            .filter(copy -> copy.chunk().equals(chunk))
+            .flatMap(list -> replicasIn(list.report(), list.node().id()).stream())
+            .filter(replica -> replica.chunk().equals(chunk))
             .toList();
-    int wanted = copies.stream().mapToInt(ChunkStatus::copiesWanted).max().orElse(0);
-    List<NodeName> silent =
+    int wanted = replicas.stream().mapToInt(ChunkStatus::replicasWanted).max().orElse(0);
+    List<NodeName> unresponsive =
         lists.stream().filter(list -> list.report().isEmpty()).map(NodeReport::node).toList();
-    return new ChunkCopies(
-        copies,
+    return new ChunkReplicas(
+        replicas,
         view.membership().ring().placement(chunk, wanted).stream()
             .map(view::nameOf)
-            .filter(silent::contains)
+            .filter(unresponsive::contains)
             .toList());
   }
 
   @Override
   public final CompletionStage<List<NodeReport<LoadReport>>> load(
       LoadSpan span, int spans, Duration timeout) {
-    return this.<LoadHost.AskForLoad, LoadReport>askAll(
-        true, LoadHost.NAME, replyTo -> new LoadHost.AskForLoad(span, spans, replyTo), timeout);
+    return this.<LoadHost.GetLoad, LoadReport>askAll(
+        true, LoadHost.NAME, replyTo -> new LoadHost.GetLoad(span, spans, replyTo), timeout);
   }
 
-  /** Asks again if entries seem missing: reports may stem from before and after a node's loss. */
+  /**
+   * Asks again if entries seem missing: reports may date from both before and after a node failed.
+   */
   @Override
   public final CompletionStage<ClusterHealth> health(Duration timeout) {
     return healthNow(false, timeout)
@@ -284,16 +288,13 @@ abstract class StatusClient extends AbstractRingoClient {
             health ->
                 health.missing() == 0
                     ? CompletableFuture.completedFuture(health)
-                    : view.after(LOOK_AGAIN_AFTER, () -> healthNow(true, timeout)));
+                    : view.after(RECHECK_DELAY, () -> healthNow(true, timeout)));
   }
 
   private CompletionStage<ClusterHealth> healthNow(boolean isFresh, Duration timeout) {
     Membership membership = view.membership();
-    return this.<HealthHost.AskForHealth, NodeHealth>askAll(
-            true,
-            HealthHost.NAME,
-            replyTo -> new HealthHost.AskForHealth(isFresh, replyTo),
-            timeout)
+    return this.<HealthHost.GetHealth, NodeHealth>askAll(
+            true, HealthHost.NAME, replyTo -> new HealthHost.GetHealth(isFresh, replyTo), timeout)
         .thenApply(
             reports ->
                 ClusterHealth.of(
@@ -301,9 +302,10 @@ abstract class StatusClient extends AbstractRingoClient {
                     view.missingNodes()));
   }
 
-  private static ClusterHealth.Answer answer(Membership membership, NodeReport<NodeHealth> report) {
+  private static ClusterHealth.MemberReport answer(
+      Membership membership, NodeReport<NodeHealth> report) {
     NodeId node = report.node().id();
-    return new ClusterHealth.Answer(
+    return new ClusterHealth.MemberReport(
         report.node(),
         membership.ring().hosts().containsKey(node),
         membership.joining().contains(node),
@@ -319,14 +321,14 @@ abstract class StatusClient extends AbstractRingoClient {
               Set<String> missing =
                   health.missingNodes().stream().map(MissingNode::name).collect(Collectors.toSet());
               if (missing.contains(node)) {
-                giveUp(node, missing);
+                forceRemove(node, missing);
               }
               return missing.contains(node);
             });
   }
 
   /** Starts the removal of a lost node with the vote of this node, or of another if it has none. */
-  private void giveUp(String node, Set<String> missing) {
+  private void forceRemove(String node, Set<String> missing) {
     Set<NodeId> members = view.membership().addresses().keySet();
     Optional<NodeId> voter =
         view.self()
@@ -334,7 +336,7 @@ abstract class StatusClient extends AbstractRingoClient {
             .or(() -> members.stream().filter(id -> !missing.contains(nameOf(id))).findAny());
     members.stream()
         .filter(member -> nameOf(member).equals(node))
-        .map(GivenUp::new)
+        .map(ForgetNode::new)
         .forEach(lost -> voter.ifPresent(id -> view.tell(id, VotedDowning.VOTER, lost)));
     view.forget(node);
   }

@@ -6,33 +6,33 @@ import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.Codec;
-import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.NotFetched;
 import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.ValueLimits;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.UnknownWrite;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.OwnerSettings;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
-import dev.ringo.entity.OwnerSettings;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.KeyPage;
-import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableScanRequest;
@@ -42,9 +42,9 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.log.CopyLog;
+import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
-import dev.ringo.storage.log.TablePlace;
+import dev.ringo.storage.log.WatchPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,21 +56,21 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** The client for all tables of one actor system. */
-public final class TableClient implements Extension {
+final class TableClient implements Extension {
 
   private static final ExtensionId<TableClient> ID = new OnePerSystem<>(TableClient::new);
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  /** The key of a lane, which sends requests in batches. */
-  private record LaneKey(ChunkId chunk, Class<? extends Lane<?, ?>> kind) {}
+  /** The key of a batcher, which sends requests in batches. */
+  private record BatcherKey(ChunkId chunk, Class<? extends Batcher<?, ?>> kind) {}
 
   private interface Opener<T, P extends PendingRequest<T>> {
-    Lane<T, P> open(DomainName table, ChunkId chunk, Messenger messenger);
+    Batcher<T, P> open(DomainName table, ChunkId chunk, Messenger messenger);
   }
 
   private final ClusterView view;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final RequestSender requests;
   private final int maxValue;
@@ -85,7 +85,7 @@ public final class TableClient implements Extension {
     this.system = system;
     Config ringo = system.settings().config().getConfig("ringo");
     view = ClusterView.get(system);
-    local = LocalCopies.get(system);
+    local = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     requests = RequestSender.get(system);
     tables = new KnownTables(requests, catalog, view);
@@ -107,22 +107,23 @@ public final class TableClient implements Extension {
   }
 
   CompletionStage<CreateTableResult> create(DomainName name, TableOptions options) {
-    int partitionsWanted = options.partitions().orElseGet(this::usualPartitions);
+    int partitionsWanted = options.partitions().orElseGet(this::defaultPartitions);
     int replicasWanted = options.replicas().orElse(replicas);
     long deadline = deadline(options.timeout());
     Function<DomainName, TableCreation> creation =
-        kept -> new TableCreation(requests, kept, partitionsWanted, replicasWanted, deadline);
+        internalName ->
+            new TableCreation(requests, internalName, partitionsWanted, replicasWanted, deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,
         () ->
             catalog
-                .askForName(name, options.timeout())
-                .thenCompose(kept -> creation.apply(catalog.current(name)).begin()));
+                .resolveName(name, options.timeout())
+                .thenCompose(internalName -> creation.apply(catalog.current(name)).begin()));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */
-  private int usualPartitions() {
+  private int defaultPartitions() {
     int nodes = view.membership().ring().nodes().size();
     return Math.min(TableOptions.MAX_PARTITIONS, Math.max(partitions, nodes));
   }
@@ -137,8 +138,8 @@ public final class TableClient implements Extension {
   }
 
   /**
-   * Returns a page of a partition, from its owner or from the copy that returned the page before.
-   * Fails with a {@link ReadException}.
+   * Returns a page of a partition, from its owner or from the replica that returned the page
+   * before. Fails with a {@link ReadException}.
    *
    * @param maxBytes 0 if only the number of keys is wanted
    */
@@ -152,10 +153,10 @@ public final class TableClient implements Extension {
     ChunkId chunk = table.chunks().get(partition);
     SingleRequest.Message message =
         (number, messenger) -> {
-          Optional<ReplicaId> copy = before.flatMap(TablePage::replica);
+          Optional<ReplicaId> replica = before.flatMap(TablePage::replica);
           TableScanRequest scan =
               new TableScanRequest(
-                  copy,
+                  replica,
                   chunk,
                   before.map(TablePage::scan).orElse(0L),
                   before.map(TablePage::next).orElse(0),
@@ -164,8 +165,8 @@ public final class TableClient implements Extension {
                   0,
                   number,
                   messenger.replyTo());
-          copy.ifPresentOrElse(
-              reading -> messenger.toCopies(reading.node(), scan), () -> messenger.toOwner(scan));
+          replica.ifPresentOrElse(
+              reading -> messenger.toReplicas(reading.node(), scan), () -> messenger.toOwner(scan));
         };
     return requests.admit(
         Optional.empty(),
@@ -192,39 +193,43 @@ public final class TableClient implements Extension {
     return switch (page.get().status()) {
       case OK -> page.get();
       case BUSY ->
-          throw tables.failed(
-              Reason.BUSY, "too many scans are in progress: try again later");
+          throw tables.failed(Reason.BUSY, "too many scans are in progress: try again later");
       case NO_SUCH_DOMAIN -> throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
-      case NO_COPY, UNAVAILABLE, DAMAGED, UNSORTED ->
+      case NO_REPLICA, UNAVAILABLE, DAMAGED, UNSORTED ->
           throw tables.failed(
               Reason.UNAVAILABLE,
               "the replica being read is gone, or too much of it was overwritten: restart the"
-            + " scan");
+                  + " scan");
     };
   }
 
   /** Returns keys in order, or fails with a {@link ReadException}. */
-  CompletionStage<KeyPage> keys(DomainName table, Selection wanted, int most, Duration timeout) {
+  CompletionStage<KeyPage> keys(DomainName table, Selection wanted, int max, Duration timeout) {
     return tables
         .newest(table, timeout)
         .thenCompose(
             known ->
                 RequestSender.all(
                     known.chunks().stream()
-                        .map(chunk -> keys(known, chunk, wanted, most, timeout))
+                        .map(chunk -> keys(known, chunk, wanted, max, timeout))
                         .toList()))
-        .thenApply(pages -> KeyPage.merged(pages, most));
+        .thenApply(pages -> KeyPage.merged(pages, max));
   }
 
   private CompletionStage<KeyPage> keys(
-      Partitions table, ChunkId chunk, Selection wanted, int most, Duration timeout) {
+      Partitions table, ChunkId chunk, Selection wanted, int max, Duration timeout) {
     return requests
         .<ReadReply>ask(
             deadline(timeout),
             (number, messenger) ->
                 messenger.toOwner(
-                    CopyReader.Read.first(
-                        chunk, wanted, most, table.bytesOfEach(), number, messenger.replyTo())),
+                    ReplicaReader.Read.first(
+                        chunk,
+                        wanted,
+                        max,
+                        table.bytesPerPartition(),
+                        number,
+                        messenger.replyTo())),
             reply ->
                 reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()))
         .thenApply(
@@ -239,11 +244,11 @@ public final class TableClient implements Extension {
             });
   }
 
-  /** Returns the next changes of a partition; empty if it does not answer in time. */
+  /** Returns the next changes of a partition; empty if it does not respond in time. */
   CompletionStage<Optional<TableWatchReply>> watch(
       Partitions table,
       int partition,
-      TablePlace from,
+      WatchPosition from,
       Optional<byte[]> key,
       boolean waits,
       Duration timeout) {
@@ -256,12 +261,13 @@ public final class TableClient implements Extension {
                     table.chunks().get(partition),
                     from,
                     key,
-                    key.isPresent() ? CopyLog.MAX_READ_BYTES : table.bytesOfEach(),
+                    key.isPresent() ? LocalLog.MAX_READ_BYTES : table.bytesPerPartition(),
                     waits,
                     0,
                     number,
                     messenger.replyTo())),
-        news -> news.status() == ReadStatus.OK || tables.isDeleted(news.status(), table.table()));
+        reply ->
+            reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()));
   }
 
   /** Sets or deletes a key on a condition of {@link TableWrite}. */
@@ -281,34 +287,34 @@ public final class TableClient implements Extension {
                       UnknownWrite::new,
                       requests.newId(),
                       value.isPresent() ? 0 : Frame.SKIP | Frame.TOMBSTONE,
-                      NOTHING,
+                      EMPTY,
                       key,
-                      value.orElse(NOTHING),
+                      value.orElse(EMPTY),
                       0,
                       condition,
                       deadline),
               key,
               deadline,
-              TableWriteLane.class,
-              TableWriteLane::new,
+              TableWriteBatcher.class,
+              TableWriteBatcher::new,
               NotWritten::new);
         },
         requests.puts(Written.class, bytes));
   }
 
   CompletionStage<FetchResult<byte[]>> fetch(DomainName table, byte[] key, GetOptions options) {
-    Optional<Failure> wrong = requests.check(key);
+    Optional<Failure> rejection = requests.check(key);
     boolean ofAny = options.read() == GetOptions.Read.ANY;
-    Optional<FetchResult<byte[]>> here =
-        ofAny && wrong.isEmpty() ? readHere(table, key) : Optional.empty();
-    if (here.isPresent()) {
+    Optional<FetchResult<byte[]>> localResult =
+        ofAny && rejection.isEmpty() ? readLocal(table, key) : Optional.empty();
+    if (localResult.isPresent()) {
       // Not timed, as it waits for nothing.
-      countGet.accept(here.get(), 0);
-      return CompletableFuture.completedFuture(here.get());
+      countGet.accept(localResult.get(), 0);
+      return CompletableFuture.completedFuture(localResult.get());
     }
     return requests.admit(
         key.length,
-        wrong,
+        rejection,
         NotFetched::new,
         () -> {
           long deadline = deadline(options.timeout());
@@ -317,26 +323,26 @@ public final class TableClient implements Extension {
               () -> new KeyRead<>(key, deadline),
               key,
               deadline,
-              ofAny ? AnyReadLane.class : ReadLane.class,
-              ofAny ? AnyReadLane::new : ReadLane::new,
+              ofAny ? AnyReadBatcher.class : ReadBatcher.class,
+              ofAny ? AnyReadBatcher::new : ReadBatcher::new,
               NotFetched::new);
         },
         countGet);
   }
 
-  /** Reads this node's own copy, if it has one. */
-  private Optional<FetchResult<byte[]>> readHere(DomainName table, byte[] key) {
+  /** Reads this node's own replica, if it has one. */
+  private Optional<FetchResult<byte[]>> readLocal(DomainName table, byte[] key) {
     Optional<Partitions> known = tables.known(table);
     Optional<ChunkId> chunk = known.map(partitions -> partitions.chunkOf(key));
     return chunk
         .flatMap(local::ofTable)
         .map(
-            copy ->
+            replica ->
                 new TableReadRequest(
                         Optional.empty(), chunk.get(), List.of(key), Integer.MAX_VALUE, 0, 0, null)
-                    .answer(copy))
+                    .answer(replica))
         .filter(reply -> reply.status() == ReadStatus.OK)
-        .map(reply -> ReadLane.resultOf(known.get().versions().of(reply.values().get(0))));
+        .map(reply -> ReadBatcher.resultOf(known.get().versions().of(reply.values().get(0))));
   }
 
   /** Sends a request to the partition of its key; resends it if the table was deleted meanwhile. */
@@ -345,7 +351,7 @@ public final class TableClient implements Extension {
       Supplier<P> request,
       byte[] key,
       long deadlineNanos,
-      Class<? extends Lane<T, P>> kind,
+      Class<? extends Batcher<T, P>> kind,
       Opener<T, P> opener,
       Function<Failure, T> refused) {
     return tables
@@ -355,7 +361,7 @@ public final class TableClient implements Extension {
               ChunkId chunk = found.chunkOf(key);
               return requests
                   .add(
-                      new LaneKey(chunk, kind),
+                      new BatcherKey(chunk, kind),
                       messenger -> opener.open(found.table(), chunk, messenger),
                       request.get())
                   .thenCompose(
@@ -387,7 +393,7 @@ public final class TableClient implements Extension {
                 new Failure(
                     Reason.INVALID,
                     ("a value in a table may have at most %d bytes (ringo.value.inline-max, without a"
-            + " disk ringo.value.max), not %d")
+                            + " disk ringo.value.max), not %d")
                         .formatted(maxValue, some.length)));
   }
 

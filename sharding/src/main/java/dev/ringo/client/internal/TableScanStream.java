@@ -1,22 +1,22 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.SizeResult;
-import dev.ringo.client.TableItem;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
-import dev.ringo.format.Frame;
-import dev.ringo.storage.log.CopyLog;
-import dev.ringo.replica.TablePage;
-import dev.ringo.replica.TableValue;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.internal.PageAndRest.Ask;
 import dev.ringo.client.ReadException;
-import dev.ringo.ring.DomainName;
+import dev.ringo.client.SizeResult;
 import dev.ringo.client.SizeResult.NotCounted;
 import dev.ringo.client.SizeResult.Size;
+import dev.ringo.client.TableItem;
+import dev.ringo.client.internal.Paged.PageRequest;
+import dev.ringo.format.Frame;
+import dev.ringo.replica.TablePage;
+import dev.ringo.replica.TableValue;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.LocalLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
 
   /** Returns the entries, or their keys with empty values. */
   Source<TableItem<byte[], byte[]>, NotUsed> items() {
-    return PageAndRest.all(
+    return Paged.all(
             () ->
                 client
                     .tables()
@@ -37,20 +37,19 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
         .mapConcat(values -> values.stream().map(TableScanStream::item).toList());
   }
 
-  private CompletionStage<PageAndRest<List<TableValue>>> page(
+  private CompletionStage<Paged<List<TableValue>>> page(
       Partitions known, int partition, Optional<TablePage> before) {
     return client
-        .page(known, partition, keysOnly, CopyLog.MAX_READ_BYTES, before, timeout)
+        .page(known, partition, keysOnly, LocalLog.MAX_READ_BYTES, before, timeout)
         .thenApply(
             page -> {
-              Optional<Ask<List<TableValue>>> rest = Optional.empty();
+              Optional<PageRequest<List<TableValue>>> rest = Optional.empty();
               if (page.next() > 0) {
                 rest = Optional.of(() -> page(known, partition, Optional.of(page)));
               } else if (partition + 1 < known.chunks().size()) {
                 rest = Optional.of(() -> page(known, partition + 1, Optional.empty()));
               }
-              return new PageAndRest<>(
-                  page.values().stream().map(known.versions()::of).toList(), rest);
+              return new Paged<>(page.values().stream().map(known.versions()::of).toList(), rest);
             });
   }
 

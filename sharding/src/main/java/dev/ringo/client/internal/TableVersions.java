@@ -9,7 +9,7 @@ import dev.ringo.ring.DomainName;
  *
  * @param before a number that no version of the deleted tables exceeds
  */
-public record TableVersions(long before) {
+record TableVersions(long before) {
 
   /** No partition has 2 to the power of this many entries. */
   private static final int BITS = 40;
@@ -19,7 +19,7 @@ public record TableVersions(long before) {
     return new TableVersions((long) table.deletions() << BITS);
   }
 
-  /** Returns the version of the entry at an index; 0, for no value, stays. */
+  /** Returns the version of the entry at an index; 0 (no value) maps to 0. */
   long of(long index) {
     return index == 0 ? 0 : before + index;
   }

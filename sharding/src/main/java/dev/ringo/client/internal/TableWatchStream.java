@@ -4,21 +4,21 @@ import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
+import dev.ringo.client.TableChange;
 import dev.ringo.client.TableChange.CaughtUp;
 import dev.ringo.client.TableChange.Deleted;
 import dev.ringo.client.TableChange.Put;
 import dev.ringo.client.TableChange.Reset;
-import dev.ringo.client.TableChange;
 import dev.ringo.client.TableCursor;
 import dev.ringo.format.Frame;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableWatchReply;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.log.TablePlace;
+import dev.ringo.storage.log.WatchPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * A watch of a table. One request is under way to each partition; the next one follows when its
+ * A watch of a table. One request is in flight to each partition; the next one follows when its
  * answer was taken downstream.
  *
  * <pre>
@@ -45,22 +45,22 @@ import java.util.stream.IntStream;
 record TableWatchStream(Partitions partitions, TableClient client, Duration timeout) {
 
   /** Time for which a request may wait for changes. */
-  private static final Duration WAIT = Duration.ofSeconds(10);
+  private static final Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Pause of an up-to-date watch, so that a busy partition answers with many changes at once. */
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  /** Delay before an up-to-date watch polls again, so that a busy partition batches its changes. */
+  private static final Duration LINGER = Duration.ofMillis(20);
 
-  private record Step(TablePlace from, boolean waits) {}
+  private record Step(WatchPosition from, boolean waits) {}
 
-  /** The answer of a partition for a place; without news if nothing changed for a while. */
-  private record Answer(int partition, TablePlace from, Optional<TableWatchReply> news) {
+  /** A partition's reply for a position; empty if nothing changed before the timeout. */
+  private record Answer(int partition, WatchPosition from, Optional<TableWatchReply> reply) {
 
-    TablePlace place() {
-      return news.map(TableWatchReply::place).orElse(from);
+    WatchPosition position() {
+      return reply.map(TableWatchReply::position).orElse(from);
     }
   }
 
-  /** The conversion of the partitions' answers to changes. */
+  /** Converts the partitions' replies to changes. */
   private static final class Changes {
     private final Partitions partitions;
 
@@ -72,24 +72,24 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
 
     private TableCursor cursor;
 
-    private Changes(Partitions partitions, List<TablePlace> start) {
+    private Changes(Partitions partitions, List<WatchPosition> start) {
       this.partitions = partitions;
       behind.set(0, start.size());
       cursor = new TableCursor(start, partitions.table().deletions());
     }
 
     private List<TableChange<byte[], byte[]>> of(Answer answer) {
-      if (answer.news().isEmpty()) {
+      if (answer.reply().isEmpty()) {
         return List.of();
       }
       List<TableChange<byte[], byte[]>> changes = new ArrayList<>();
-      TableWatchReply news = answer.news().get();
+      TableWatchReply reply = answer.reply().get();
       int partition = answer.partition();
       // At the start of a watch, its reader has no keys to drop.
-      if (news.isReset() && !answer.from().equals(TablePlace.START)) {
+      if (reply.isReset() && !answer.from().equals(WatchPosition.START)) {
         resetting.set(partition);
       }
-      if (news.isReset() && news.place().next() == TablePlace.START.next()) {
+      if (reply.isReset() && reply.position().next() == WatchPosition.START.next()) {
         return List.of();
       }
       if (resetting.get(partition)) {
@@ -98,19 +98,19 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
             new Reset<>(
                 partition,
                 key -> partitions.numberOf(key) == partition,
-                cursor.with(partition, TablePlace.START)));
+                cursor.with(partition, WatchPosition.START)));
       }
-      for (TableValue change : news.changes()) {
+      for (TableValue change : reply.changes()) {
         Frame frame = change.frame();
-        TableCursor next = cursor.with(partition, news.placeAfter(answer.from(), change));
+        TableCursor next = cursor.with(partition, reply.positionAfter(answer.from(), change));
         long version = partitions.versions().of(change.version());
         changes.add(
             frame.has(Frame.TOMBSTONE)
                 ? new Deleted<>(frame.key(), version, next)
                 : new Put<>(frame.key(), version, frame.value(), next));
       }
-      cursor = cursor.with(partition, news.place());
-      if (news.isWhole() && behind.get(partition)) {
+      cursor = cursor.with(partition, reply.position());
+      if (reply.isCaughtUp() && behind.get(partition)) {
         behind.clear(partition);
         if (behind.isEmpty()) {
           changes.add(new CaughtUp<>(cursor));
@@ -132,54 +132,56 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
 
   Source<TableChange<byte[], byte[]>, NotUsed> from(TableCursor from) {
     int number = partitions.chunks().size();
-    List<TablePlace> places = from.places();
-    if (!places.isEmpty() && places.size() != number) {
+    List<WatchPosition> positions = from.positions();
+    if (!positions.isEmpty() && positions.size() != number) {
       throw new ReadException(
           new Failure(
               Reason.INVALID,
-              "the table has " + number + " partitions, and the cursor " + places.size()));
+              "the table has " + number + " partitions, and the cursor " + positions.size()));
     }
-    if (!places.isEmpty() && from.deletions() != partitions.table().deletions()) {
+    if (!positions.isEmpty() && from.deletions() != partitions.table().deletions()) {
       throw new ReadException(
           new Failure(
               Reason.INVALID,
               "the cursor belongs to an earlier table of this name, which was deleted: watch"
-            + " from the start"));
+                  + " from the start"));
     }
-    return changes(places.isEmpty() ? Collections.nCopies(number, TablePlace.START) : places);
+    return changes(
+        positions.isEmpty() ? Collections.nCopies(number, WatchPosition.START) : positions);
   }
 
   Source<TableChange<byte[], byte[]>, NotUsed> fromNow() {
-    Step now = new Step(TablePlace.NOW, false);
+    Step now = new Step(WatchPosition.NOW, false);
     return Source.completionStage(
             RequestSender.all(
                 IntStream.range(0, partitions.chunks().size())
                     .mapToObj(partition -> ask(partition, now, Optional.empty()))
                     .toList()))
-        .flatMapConcat(ends -> changes(ends.stream().map(end -> end.second().place()).toList()));
+        .flatMapConcat(ends -> changes(ends.stream().map(end -> end.second().position()).toList()));
   }
 
-  private Source<TableChange<byte[], byte[]>, NotUsed> changes(List<TablePlace> places) {
-    return Source.range(0, places.size() - 1)
+  private Source<TableChange<byte[], byte[]>, NotUsed> changes(List<WatchPosition> positions) {
+    return Source.range(0, positions.size() - 1)
         .flatMapMerge(
-            places.size(), partition -> answers(partition, places.get(partition), Optional.empty()))
-        .statefulMapConcat(() -> new Changes(partitions, places)::of);
+            positions.size(),
+            partition -> answers(partition, positions.get(partition), Optional.empty()))
+        .statefulMapConcat(() -> new Changes(partitions, positions)::of);
   }
 
-  /** Returns the place of a watcher that has the change of a key with this version. */
-  TablePlace behind(long version) {
+  /** Returns the position of a watcher that has the change of a key with this version. */
+  WatchPosition behind(long version) {
     long index = partitions.versions().indexOf(version);
     if (index == Long.MAX_VALUE) {
       throw new ReadException(
           new Failure(
               Reason.INVALID,
               "the version belongs to an earlier table of this name, which was deleted: watch"
-            + " from version 0"));
+                  + " from version 0"));
     }
-    return index == 0 ? TablePlace.START : TablePlace.behind(index);
+    return index == 0 ? WatchPosition.START : WatchPosition.after(index);
   }
 
-  Source<TableValue, NotUsed> ofKey(byte[] key, TablePlace from) {
+  Source<TableValue, NotUsed> ofKey(byte[] key, WatchPosition from) {
     RequestSender.get(client.system())
         .check(key)
         .ifPresent(
@@ -187,26 +189,26 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
               throw new ReadException(wrong);
             });
     return answers(partitions.numberOf(key), from, Optional.of(key))
-        .mapConcat(answer -> answer.news().map(TableWatchReply::changes).orElse(List.of()))
+        .mapConcat(answer -> answer.reply().map(TableWatchReply::changes).orElse(List.of()))
         .map(partitions.versions()::of);
   }
 
-  private Source<Answer, NotUsed> answers(int partition, TablePlace from, Optional<byte[]> key) {
+  private Source<Answer, NotUsed> answers(int partition, WatchPosition from, Optional<byte[]> key) {
     return Source.unfoldAsync(
         new Step(from, false), step -> ask(partition, step, key).thenApply(Optional::of));
   }
 
   private CompletionStage<Pair<Step, Answer>> ask(int partition, Step step, Optional<byte[]> key) {
-    Duration replyTimeout = step.waits() ? WAIT : timeout;
-    long pause = step.waits() ? PAUSE.toMillis() : 0;
+    Duration replyTimeout = step.waits() ? LONG_POLL_TIMEOUT : timeout;
+    long pause = step.waits() ? LINGER.toMillis() : 0;
     return CompletableFuture.supplyAsync(
             () -> client.watch(partitions, partition, step.from(), key, step.waits(), replyTimeout),
             CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, client.executor()))
         .thenCompose(asked -> asked)
         .thenApply(
-            news ->
+            reply ->
                 Pair.create(
-                    after(partition, step, news), new Answer(partition, step.from(), news)));
+                    after(partition, step, reply), new Answer(partition, step.from(), reply)));
   }
 
   private Step after(int partition, Step step, Optional<TableWatchReply> answer) {
@@ -218,11 +220,11 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     if (answer.isEmpty()) {
       return new Step(step.from(), false);
     }
-    TableWatchReply news = answer.get();
-    if (news.status() != ReadStatus.OK) {
+    TableWatchReply reply = answer.get();
+    if (reply.status() != ReadStatus.OK) {
       throw client.tables().failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
     }
-    if (!news.isReset() && news.place().known() < step.from().known()) {
+    if (!reply.isReset() && reply.position().known() < step.from().known()) {
       throw new ReadException(
           new Failure(
               Reason.INVALID,
@@ -230,7 +232,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
                   + partition
                   + " ends before the watch position: does the cursor belong to another table?"));
     }
-    return new Step(news.place(), news.isWhole());
+    return new Step(reply.position(), reply.isCaughtUp());
   }
 
   static <K, V> TableChange<K, V> decode(

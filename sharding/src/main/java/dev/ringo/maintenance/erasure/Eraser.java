@@ -19,7 +19,7 @@ import dev.ringo.client.Table;
 import dev.ringo.client.TableChange;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
-import dev.ringo.extension.LastingActor;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ErasedKeys;
@@ -37,11 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a node that follows the erasures of the cluster, and carries them out in the node's
- * copies. After a start it completes the erasures that the node left unfinished or missed.
+ * Watches the cluster's erasures and applies them to the node's replicas. After a restart it
+ * completes the erasures that the node left unfinished or missed.
  *
  * <pre>
- *   table of erasures ──> {@link ErasedKeys} ──> {@link ErasurePass} over all copies ──> done
+ *   table of erasures ──> {@link ErasedKeys} ──> {@link ErasurePass} over all replicas ──> done
  * </pre>
  */
 public final class Eraser {
@@ -50,29 +50,30 @@ public final class Eraser {
   public static final String NAME = "ringo-eraser";
 
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** The pause after the first failed pass. It doubles, as each pass reads all copies. */
-  private static final Duration REST = Duration.ofSeconds(10);
+  /** Backoff after the first failed pass. It doubles, as each pass reads all replicas. */
+  private static final Duration MIN_BACKOFF = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST_REST = Duration.ofHours(1);
+  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
-  /** The number of erasures that are repeated at the same time. */
-  private static final int AT_ONCE = 16;
+  /** Number of erasures that are resubmitted concurrently. */
+  private static final int PARALLELISM = 16;
 
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The time after which the table is read from its start again, and what each erasure adds to it.
-   * A watch does not notice that the table of another part of the cluster has replaced its own.
+   * Interval at which the table is re-read from the start, and the extra time per erasure. A watch
+   * does not notice when its table is replaced by the one from the other side of a network
+   * partition.
    */
-  private static final Duration WATCH = Duration.ofMinutes(1);
+  private static final Duration REWATCH_INTERVAL = Duration.ofMinutes(1);
 
-  private static final Duration WATCH_EACH = Duration.ofMillis(10);
+  private static final Duration REWATCH_DELAY_PER_ERASURE = Duration.ofMillis(10);
 
-  public record AskForProgress(ActorRef<Progress> replyTo) implements ControlMessage {}
+  public record GetProgress(ActorRef<Progress> replyTo) implements ControlMessage {}
 
-  /** The version up to which the erasures are complete in all copies of the node. */
+  /** The version up to which the erasures are complete in all replicas of the node. */
   public record Progress(long done) implements ControlMessage {}
 
   private final ActorSystem<?> system;
@@ -80,13 +81,13 @@ public final class Eraser {
   private final ActorRef<ReplicaHost.Command> host;
   private boolean isFollowing;
 
-  /** {@link ErasedKeys#learned} at the last pass, and the pause after it if it failed. */
+  /** {@link ErasedKeys#learned} at the last pass, and the backoff after it if it failed. */
   private long tried;
 
-  private Duration rest = REST;
-  private long restUntil;
+  private Duration backoff = MIN_BACKOFF;
+  private long backoffUntil;
 
-  /** Whether all erasures are known that were decided before this node began to follow them. */
+  /** Whether this node knows all erasures that were committed before it started watching. */
   private volatile boolean hasCaughtUp;
 
   private Eraser(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
@@ -95,19 +96,19 @@ public final class Eraser {
     this.erased = ErasedKeys.get(system);
   }
 
-  /** Starts the eraser of a node that stores copies. */
+  /** Starts the eraser of a node that stores replicas. */
   public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
     Eraser eraser = new Eraser(system, host);
-    LastingActor.start(
+    PermanentActor.start(
         system,
-        Behaviors.<AskForProgress>receiveMessage(
+        Behaviors.<GetProgress>receiveMessage(
             ask -> {
               ask.replyTo().tell(new Progress(eraser.erased.done()));
               return Behaviors.same();
             }),
         NAME,
         Props.empty());
-    BackgroundTask.repeat(system, NAME, LOOK, eraser::look);
+    BackgroundTask.repeat(system, NAME, CHECK_INTERVAL, eraser::check);
   }
 
   /** Returns the table of erasures, which exists only after the first one. */
@@ -120,7 +121,7 @@ public final class Eraser {
     return TableOptions.within(timeout).withPartitions(1).onAllNodes();
   }
 
-  private void look() {
+  private void check() {
     Catalog catalog = Catalog.get(system);
     if (!isFollowing
         && (catalog.find(BuiltInTables.ERASURES).isPresent()
@@ -130,16 +131,16 @@ public final class Eraser {
     }
     long learned = erased.learned();
     boolean isNew = learned != tried;
-    boolean isDue = isNew || System.nanoTime() - restUntil >= 0;
+    boolean isDue = isNew || System.nanoTime() - backoffUntil >= 0;
     if (hasCaughtUp && isDue && !erased.unfinished().isEmpty()) {
-      rest = isNew ? REST : rest.multipliedBy(2);
+      backoff = isNew ? MIN_BACKOFF : backoff.multipliedBy(2);
       tried = learned;
       try {
         new ErasurePass(system, host, erased).run();
       } catch (IOException | RuntimeException e) {
-        rest = rest.compareTo(LONGEST_REST) < 0 ? rest : LONGEST_REST;
-        restUntil = System.nanoTime() + rest.toNanos();
-        LOG.warn("An erasure is incomplete and will be retried in {}: {}", rest, e.toString());
+        backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff : MAX_BACKOFF;
+        backoffUntil = System.nanoTime() + backoff.toNanos();
+        LOG.warn("An erasure is incomplete and will be retried in {}: {}", backoff, e.toString());
       }
     }
   }
@@ -156,7 +157,8 @@ public final class Eraser {
     Set<Erasure> listed = new HashSet<>();
     return Source.completionStage(table.create(options(CREATE_TIMEOUT)))
         .flatMapConcat(created -> table.watch(TableCursor.START))
-        .takeWithin(WATCH.plus(WATCH_EACH.multipliedBy(erased.all().count())))
+        .takeWithin(
+            REWATCH_INTERVAL.plus(REWATCH_DELAY_PER_ERASURE.multipliedBy(erased.all().count())))
         .mapAsync(1, change -> learn(change, table, listed));
   }
 
@@ -172,14 +174,14 @@ public final class Eraser {
       hasCaughtUp = true;
       return Source.fromJavaStream(erased::all)
           .filterNot(listed::contains)
-          .mapAsync(AT_ONCE, erasure -> repeat(erasure, table))
+          .mapAsync(PARALLELISM, erasure -> resubmit(erasure, table))
           .runWith(Sink.ignore(), system);
     }
     return CompletableFuture.completedFuture(Done.getInstance());
   }
 
-  /** Adds an erasure of a deleted table, or of the table of another part of the cluster. */
-  private static CompletionStage<Done> repeat(Erasure erasure, Table<String, ErasedKey> table) {
+  /** Resubmits an erasure from a deleted table, or from the other side of a network partition. */
+  private static CompletionStage<Done> resubmit(Erasure erasure, Table<String, ErasedKey> table) {
     ErasedKey known = new ErasedKey(erasure.domain().latin1(), erasure.upTo(), erasure.upTo());
     return table
         .fetch(erasure.key())
@@ -188,8 +190,8 @@ public final class Eraser {
                 found instanceof Present<ErasedKey> other && other.value().upTo() >= known.upTo()
                     ? CompletableFuture.completedFuture(Done.getInstance())
                     : table
-                        .update(erasure.key(), known, known::with)
-                        .thenApply(FailedResult::succeeded)
+                        .update(erasure.key(), known, known::merge)
+                        .thenApply(FailedResult::orThrow)
                         .thenApply(updated -> Done.getInstance()));
   }
 }

@@ -10,20 +10,20 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.EventReader;
-import dev.ringo.journal.ErasedPlace;
+import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.blob.ValueFiles;
-import dev.ringo.storage.log.IndexKeeper;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -43,21 +43,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pass over the copies of one node, on disk or in memory, which erases all entries that {@link
+ * A pass over the replicas of one node, on disk or in memory, which erases all entries that {@link
  * ErasedKeys} covers. Blocks its thread.
  *
  * <pre>
  *   wait for appends that began before ──> clear the commit log ──> erase in each file
  * </pre>
  *
- * <p>After that, nothing on the node can bring the entries back: copies store only their remains,
- * and the commit log has no such entry to replay after a crash.
+ * <p>After that, nothing on the node can bring the entries back: replicas store only their
+ * tombstones, and the commit log has no such entry to replay after a crash.
  */
 final class ErasurePass {
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasurePass.class);
 
-  /** Time after which a replica is asked again, as it may have ended without an answer. */
+  /** Time after which a replica is asked again, as it may have stopped without replying. */
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
   private static final long DISK_MINUTES = 5;
@@ -66,11 +66,11 @@ final class ErasurePass {
   private final ErasedKeys erased;
   private final List<Erasure> known;
   private final Set<Erasure> unfinished;
-  private final LocalCopies local;
+  private final LocalReplicaInventory local;
   private final ActorRef<ReplicaHost.Command> host;
   private final Set<DomainName> domains;
 
-  /** The failure of the first copy that could not be read or written. */
+  /** The failure of the first replica that could not be read or written. */
   private Optional<IOException> failure = Optional.empty();
 
   /** Creates a pass for all erasures that are known now. */
@@ -79,18 +79,21 @@ final class ErasurePass {
     this.erased = erased;
     this.known = erased.all().toList();
     this.unfinished = erased.unfinished();
-    this.local = LocalCopies.get(system);
+    this.local = LocalReplicaInventory.get(system);
     this.host = host;
     this.domains = unfinished.stream().map(Erasure::domain).collect(Collectors.toSet());
   }
 
-  /** Runs the pass. Ends early if the actor system ends; the next start then repeats the pass. */
+  /**
+   * Runs the pass. Stops early if the actor system terminates; the next start then repeats the
+   * pass.
+   */
   void run() throws IOException {
     local.ofDomains().values().stream()
-        .filter(copy -> isSearched(copy.info()))
-        .forEach(copy -> awaitAppends(copy.info().id()));
+        .filter(replica -> isSearched(replica.info()))
+        .forEach(replica -> awaitAppends(replica.info().id()));
     if (local.areInMemory()) {
-      // Includes the copies that are not published, as they are reading their events.
+      // Includes the replicas that are not published, as they are reading their events.
       NodeMemory.get(system).chunks().stream()
           .filter(this::isSearched)
           .forEach(this::eraseInMemory);
@@ -104,7 +107,7 @@ final class ErasurePass {
       eraseOnDisk();
     }
     if (!isStopped()) {
-      erased.finished(known, unfinished);
+      erased.markFinished(known, unfinished);
     }
   }
 
@@ -121,12 +124,13 @@ final class ErasurePass {
   }
 
   /**
-   * Waits until a replica has persisted the appends that it took before it knew of the erasures,
-   * and has no file with erased keys. If the replica ends meanwhile, its successor answers.
+   * Waits until a replica has persisted the appends that it accepted before it knew of the
+   * erasures, and has no file with erased keys. If the replica stops in the meantime, its successor
+   * replies.
    */
   private void awaitAppends(ChunkId chunk) {
     boolean hasAnswered = false;
-    while (!hasAnswered && !isStopped() && local.copyOf(chunk).isPresent()) {
+    while (!hasAnswered && !isStopped() && local.replicaOf(chunk).isPresent()) {
       hasAnswered =
           AskPattern.<ReplicaHost.Command, Done>ask(
                   host,
@@ -156,17 +160,19 @@ final class ErasurePass {
       ChunkId chunk = ChunkId.ofDirectory(directory.getFileName().toString()).orElseThrow();
       attempt(directory, chunk, info -> erase(chunk, info, directory));
     }
-    try (DirectoryStream<Path> aside = Files.newDirectoryStream(node, ErasurePass::isAside)) {
-      for (Path directory : aside) {
+    try (DirectoryStream<Path> quarantined =
+        Files.newDirectoryStream(node, ErasurePass::isQuarantined)) {
+      for (Path directory : quarantined) {
         String name = directory.getFileName().toString();
         ChunkId chunk =
-            ChunkId.parse(name.substring(FileJournal.ASIDE.length(), name.lastIndexOf('.')));
+            ChunkId.parse(
+                name.substring(FileJournal.QUARANTINE_PREFIX.length(), name.lastIndexOf('.')));
         attempt(
             directory,
             chunk,
             info ->
-                FileJournal.eraseAside(
-                    directory, isErased(info), deletesOthersOf(chunk, directory)));
+                FileJournal.eraseQuarantined(
+                    directory, isErased(info), derivedFileDeleter(chunk, directory)));
       }
     }
     if (failure.isPresent()) {
@@ -178,7 +184,7 @@ final class ErasurePass {
     void run(ChunkInfo info) throws IOException;
   }
 
-  /** Runs a step for a copy if the pass has to search it. A failure does not end the pass. */
+  /** Runs a step for a replica if the pass has to search it. A failure does not end the pass. */
   private void attempt(Path directory, ChunkId chunk, Step step) {
     try {
       Optional<ChunkInfo> info = infoOf(directory, chunk);
@@ -190,13 +196,15 @@ final class ErasurePass {
     }
   }
 
-  /** Whether a directory has the file of an unreadable copy. */
-  private static boolean isAside(Path directory) {
-    return directory.getFileName().toString().startsWith(FileJournal.ASIDE)
-        && EventReader.isIn(directory);
+  /** Whether a directory holds a quarantined replica. */
+  private static boolean isQuarantined(Path directory) {
+    return directory.getFileName().toString().startsWith(FileJournal.QUARANTINE_PREFIX)
+        && EventReader.existsIn(directory);
   }
 
-  /** Returns the chunk of a copy, by its file or by the catalog, if the pass has to search it. */
+  /**
+   * Returns the chunk of a replica, by its file or by the catalog, if the pass has to search it.
+   */
   private Optional<ChunkInfo> infoOf(Path directory, ChunkId chunk) throws IOException {
     return ChunkFile.infoOf(directory)
         .or(() -> Catalog.get(system).findByChunk(chunk).map(CatalogEntry::firstChunk))
@@ -208,59 +216,58 @@ final class ErasurePass {
   }
 
   /**
-   * Returns a step that deletes derived files and large values of erased entries. It comes before
-   * the erasure: after a crash, the next pass would not find these files by the erased entries.
+   * Returns a step that deletes derived files and blobs of erased entries. It comes before the
+   * erasure: after a crash, the next pass would not find these files by the erased entries.
    */
-  private Consumer<List<ErasedPlace>> deletesOthersOf(ChunkId chunk, Path directory) {
-    ValueFiles values = local.values().orElseThrow().files();
-    return places -> {
+  private Consumer<List<ErasedRange>> derivedFileDeleter(ChunkId chunk, Path directory) {
+    BlobFiles values = local.values().orElseThrow().files();
+    return ranges -> {
       try {
-        for (String name : IndexKeeper.FILES) {
+        for (String name : SealedIndexStore.FILES) {
           Files.deleteIfExists(directory.resolve(name));
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      places.forEach(
-          place -> place.external().ifPresent(value -> values.delete(chunk, value.name())));
+      ranges.forEach(range -> range.blob().ifPresent(value -> values.delete(chunk, value.name())));
     };
   }
 
   private void erase(ChunkId chunk, ChunkInfo info, Path directory) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
-    long began = System.nanoTime();
-    List<ErasedPlace> places = new ArrayList<>();
-    Consumer<List<ErasedPlace>> deletesOthers = deletesOthersOf(chunk, directory);
-    Replica.Erased news = Replica.Erased.UNKNOWN;
+    long startNanos = System.nanoTime();
+    List<ErasedRange> ranges = new ArrayList<>();
+    Consumer<List<ErasedRange>> deleteDerived = derivedFileDeleter(chunk, directory);
+    Replica.Erased notification = Replica.Erased.UNKNOWN;
     try {
       FileJournal.erase(
           system,
           id,
           isErased(info),
-          deletesOthers.andThen(found -> deleteSnapshots(id)).andThen(places::addAll));
-      if (!places.isEmpty()) {
-        news = new Replica.Erased(sizesOf(places), began);
+          deleteDerived.andThen(found -> deleteSnapshots(id)).andThen(ranges::addAll));
+      if (!ranges.isEmpty()) {
+        notification = new Replica.Erased(sizesOf(ranges), startNanos);
         // The replica may have written another one meanwhile.
         deleteSnapshots(id);
       }
     } finally {
-      // Also after a failure: another pass does not find the places that were overwritten.
-      if (!places.isEmpty()) {
-        tellReplica(chunk, news);
+      // Even after a failure, because another pass would not find the overwritten ranges.
+      if (!ranges.isEmpty()) {
+        tellReplica(chunk, notification);
         // The replica may be writing the erased keys to a file.
         awaitAppends(chunk);
       }
     }
-    if (local.copyOf(chunk).filter(PublishedCopy::isClosed).isPresent()) {
-      deleteLeftovers(chunk);
+    if (local.replicaOf(chunk).filter(PublishedReplica::isClosed).isPresent()) {
+      deleteOrphans(chunk);
     }
   }
 
-  private static Map<Long, Long> sizesOf(List<ErasedPlace> places) {
-    return places.stream().collect(Collectors.toMap(ErasedPlace::place, ErasedPlace::storedBytes));
+  private static Map<Long, Long> sizesOf(List<ErasedRange> ranges) {
+    return ranges.stream().collect(Collectors.toMap(ErasedRange::offset, ErasedRange::storedBytes));
   }
 
-  /** Deletes the snapshots of a copy, which have the old number of entries. */
+  /** Deletes the snapshots of a replica, which have the old number of entries. */
   private void deleteSnapshots(String persistenceId) {
     FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE)
         .toCompletableFuture()
@@ -270,11 +277,15 @@ final class ErasurePass {
   }
 
   /** Deletes the values of puts that found the chunk full, and went to the next chunk. */
-  private void deleteLeftovers(ChunkId chunk) {
+  private void deleteOrphans(ChunkId chunk) {
     try {
-      local.values().orElseThrow().files().keepNeeded(chunk, LocalCopies::namesIn);
+      local
+          .values()
+          .orElseThrow()
+          .files()
+          .deleteUnreferenced(chunk, LocalReplicaInventory::blobNamesIn);
     } catch (IOException e) {
-      // The cleaner of leftovers deletes them later, as all values that no entry needs.
+      // The orphan cleaner deletes them later, like all unreferenced blobs.
       LOG.info("Orphaned values may remain in {}: {}", chunk, e.toString());
     }
   }

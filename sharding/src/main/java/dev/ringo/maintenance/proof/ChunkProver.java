@@ -9,17 +9,17 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.replica.ErasedKeys;
-import dev.ringo.storage.log.HashTree;
-import dev.ringo.storage.log.LeafHashes;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.MerkleTree;
 import dev.ringo.proof.ProvenEntry;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.LocalCopies;
 import dev.ringo.rpc.ControlMessage;
+import dev.ringo.storage.log.HashTree;
+import dev.ringo.storage.log.LeafHashes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,42 +27,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The actor that proves the contents of one node's copies. The first proof of a chunk reads all of
- * it, later ones only the new entries. Keeps 32 bytes for 1,024 entries.
+ * The actor that proves the contents of one node's replicas. The first proof of a chunk reads all
+ * of it, later ones only the new entries. Keeps 32 bytes for 1,024 entries.
  */
 final class ChunkProver {
 
   /** The name of the actor, the same on every node. */
   static final String NAME = "ringo-prover";
 
-  /** The largest number of values of a key that are proven. */
-  static final int MOST = 1000;
+  /** Maximum number of values proven per key. */
+  static final int MAX_VALUES = 1000;
 
-  /** The bytes of a message besides its proven entries: roots, addresses. */
-  private static final int AROUND_ENTRIES = 16 * 1024;
+  /** Message overhead in bytes in addition to the proven entries: roots and addresses. */
+  private static final int MESSAGE_OVERHEAD = 16 * 1024;
 
-  /**
-   * The bytes of a message that a proven entry takes besides its texts, and a text besides its own.
-   */
-  private static final int AROUND_ENTRY = 48;
+  /** Serialization overhead in bytes per proven entry, and per string. */
+  private static final int ENTRY_OVERHEAD = 48;
 
-  private static final int AROUND_TEXT = 4;
+  private static final int STRING_OVERHEAD = 4;
 
-  /** The bytes to read before another request has its turn. */
-  private static final int AT_ONCE = 32 * 1024 * 1024;
+  /** Bytes to read before yielding to another request. */
+  private static final int BYTES_PER_STEP = 32 * 1024 * 1024;
 
   /**
    * A request for the root of a chunk.
    *
-   * @param least index up to which the copy must know its log to be committed
-   * @param isClosed whether only a closed copy may answer
-   * @param earlier an earlier number of entries, since when the log is to be proven to have only
-   *     grown; 0 for none
+   * @param minCommitted index up to which the replica must know its log to be committed
+   * @param isClosed whether only a closed replica may answer
+   * @param earlier the earlier log size for a consistency proof; 0 for none
    * @param key the key whose values are to be proven; empty for none
    */
   record Prove(
       ChunkId chunk,
-      long least,
+      long minCommitted,
       boolean isClosed,
       long earlier,
       byte[] key,
@@ -72,10 +69,10 @@ final class ChunkProver {
   /**
    * A proof.
    *
-   * @param created the random number of the domain's creation
+   * @param created the domain's creation id
    * @param entries in the chunk, up to its seal; 0 if the node cannot answer now
    * @param earlierRoot the root over the earlier entries; empty for none
-   * @param mayLack whether a copy that was given up may come back with more entries
+   * @param mayBeIncomplete whether an abandoned replica may come back with more entries
    */
   record Proven(
       long created,
@@ -84,12 +81,11 @@ final class ChunkProver {
       byte[] earlierRoot,
       List<byte[]> consistency,
       List<ProvenEntry> values,
-      boolean mayLack)
+      boolean mayBeIncomplete)
       implements ControlMessage {
 
-    private static final byte[] NOTHING = {};
-    private static final Proven NONE =
-        new Proven(0, 0, NOTHING, NOTHING, List.of(), List.of(), false);
+    private static final byte[] EMPTY = {};
+    private static final Proven NONE = new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), false);
 
     ChunkRoot root(long chunk, String before) {
       return ChunkRoot.of(chunk, entries, root, before);
@@ -99,20 +95,20 @@ final class ChunkProver {
   private record Read(ReplicaId replica, LeafHashes leaves) {}
 
   private final ActorRef<Prove> self;
-  private final LocalCopies copies;
+  private final LocalReplicaInventory replicas;
   private final ErasedKeys erased;
 
-  /** The bytes of proven entries in an answer, which has to fit into one message. */
-  private final long mostBytes;
+  /** Maximum bytes of proven entries in a reply, which must fit into one message. */
+  private final long maxBytes;
 
   private final Map<ChunkId, Read> read = new HashMap<>();
 
   private ChunkProver(ActorContext<Prove> context) {
     self = context.getSelf();
-    copies = LocalCopies.get(context.getSystem());
+    replicas = LocalReplicaInventory.get(context.getSystem());
     erased = ErasedKeys.get(context.getSystem());
     Config config = context.getSystem().settings().config();
-    mostBytes = config.getBytes("akka.remote.artery.advanced.maximum-frame-size") - AROUND_ENTRIES;
+    maxBytes = config.getBytes("akka.remote.artery.advanced.maximum-frame-size") - MESSAGE_OVERHEAD;
   }
 
   static void start(ActorSystem<?> system) {
@@ -126,86 +122,88 @@ final class ChunkProver {
   }
 
   private Behavior<Prove> onProve(Prove ask) {
-    read.keySet().removeIf(chunk -> copies.copyOf(chunk).isEmpty());
-    Optional<PublishedCopy> found =
-        copies
-            .copyOf(ask.chunk())
-            .filter(copy -> !copy.info().isTable() && copy.answersAlone())
-            .filter(copy -> copy.isClosed() || !ask.isClosed())
-            .filter(copy -> copy.committed() >= ask.least())
-            // Until its damage is repaired, each attempt would read the whole copy in vain.
-            .filter(copy -> !copy.stored().isDamaged());
+    read.keySet().removeIf(chunk -> replicas.replicaOf(chunk).isEmpty());
+    Optional<PublishedReplica> found =
+        replicas
+            .replicaOf(ask.chunk())
+            .filter(replica -> !replica.info().isTable() && replica.canServeWithoutOwner())
+            .filter(replica -> replica.isClosed() || !ask.isClosed())
+            .filter(replica -> replica.committed() >= ask.minCommitted())
+            // Until its damage is repaired, each attempt would read the whole replica in vain.
+            .filter(replica -> !replica.stored().isDamaged());
     if (found.isEmpty()) {
       ask.replyTo().tell(Proven.NONE);
       return Behaviors.same();
     }
-    PublishedCopy copy = found.get();
-    long entries = copy.lastingEntries();
+    PublishedReplica replica = found.get();
+    long entries = replica.permanentEntries();
     try {
-      if (ask.key().length > 0 && copy.stored().entriesOf(ask.key(), entries, 1).isEmpty()) {
-        // Most chunks lack the key, and need not be hashed.
+      if (ask.key().length > 0 && replica.stored().entriesOf(ask.key(), entries, 1).isEmpty()) {
+        // Most chunks do not contain the key, and need not be hashed.
         ask.replyTo()
             .tell(
                 new Proven(
-                    copy.info().creation(),
+                    replica.info().creation(),
                     entries,
-                    Proven.NOTHING,
-                    Proven.NOTHING,
+                    Proven.EMPTY,
+                    Proven.EMPTY,
                     List.of(),
                     List.of(),
-                    copy.mayLack()));
+                    replica.mayBeIncomplete()));
         return Behaviors.same();
       }
-      LeafHashes leaves = leavesOf(copy);
+      LeafHashes leaves = leavesOf(replica);
       long last = entries / HashTree.LEAF * HashTree.LEAF;
       if (leaves.next() <= last) {
-        leaves.read(copy.stored(), last, AT_ONCE, batch -> {});
+        leaves.read(replica.stored(), last, BYTES_PER_STEP, batch -> {});
       }
       if (leaves.next() <= last) {
         self.tell(ask);
       } else {
-        ask.replyTo().tell(prove(ask, copy, entries, leaves.hashes(copy.stored(), entries)));
+        ask.replyTo().tell(prove(ask, replica, entries, leaves.hashes(replica.stored(), entries)));
       }
     } catch (DamagedEntryException e) {
-      // The mender repairs the entry, and then the copy is read again.
+      // The repairer repairs the entry, and then the replica is read again.
       read.remove(ask.chunk());
       ask.replyTo().tell(Proven.NONE);
     }
     return Behaviors.same();
   }
 
-  private LeafHashes leavesOf(PublishedCopy copy) {
+  private LeafHashes leavesOf(PublishedReplica replica) {
     return read.compute(
-            copy.info().id(),
+            replica.info().id(),
             (chunk, known) ->
-                known != null && known.replica().equals(copy.replica())
+                known != null && known.replica().equals(replica.replica())
                     ? known
-                    : new Read(copy.replica(), new LeafHashes()))
+                    : new Read(replica.replica(), new LeafHashes()))
         .leaves();
   }
 
-  private Proven prove(Prove ask, PublishedCopy copy, long entries, MerkleTree.Hashes hashes) {
+  private Proven prove(
+      Prove ask, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
     boolean hasGrown = ask.earlier() > 0 && ask.earlier() <= entries;
     return new Proven(
-        copy.info().creation(),
+        replica.info().creation(),
         entries,
         hashes.over(0, entries),
-        hasGrown ? hashes.over(0, ask.earlier()) : Proven.NOTHING,
+        hasGrown ? hashes.over(0, ask.earlier()) : Proven.EMPTY,
         hasGrown ? MerkleTree.consistency(hashes, ask.earlier(), entries) : List.of(),
-        ask.key().length == 0 ? List.of() : valuesOf(ask.key(), copy, entries, hashes),
-        copy.mayLack());
+        ask.key().length == 0 ? List.of() : valuesOf(ask.key(), replica, entries, hashes),
+        replica.mayBeIncomplete());
   }
 
   private List<ProvenEntry> valuesOf(
-      byte[] key, PublishedCopy copy, long entries, MerkleTree.Hashes hashes) {
+      byte[] key, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
     List<ProvenEntry> values = new ArrayList<>();
     long bytes = 0;
-    for (Map.Entry<Long, byte[]> found : copy.stored().entriesOf(key, entries, MOST).entrySet()) {
-      if (!erased.without(copy.info(), List.of(found.getValue()), false).isEmpty()) {
+    for (Map.Entry<Long, byte[]> found :
+        replica.stored().entriesOf(key, entries, MAX_VALUES).entrySet()) {
+      if (!erased.without(replica.info(), List.of(found.getValue()), false).isEmpty()) {
         List<byte[]> path = MerkleTree.inclusion(hashes, found.getKey() - 1, entries);
         ProvenEntry value = ProvenEntry.of(found.getKey(), found.getValue(), path);
         bytes += bytesOf(value);
-        if (bytes > mostBytes) {
+        if (bytes > maxBytes) {
           break;
         }
         values.add(value);
@@ -216,7 +214,7 @@ final class ChunkProver {
 
   /** Returns about how many bytes a value has as JSON. */
   static int bytesOf(ProvenEntry value) {
-    int path = value.path().stream().mapToInt(hash -> hash.length() + AROUND_TEXT).sum();
-    return AROUND_ENTRY + value.entry().length() + path;
+    int path = value.path().stream().mapToInt(hash -> hash.length() + STRING_OVERHEAD).sum();
+    return ENTRY_OVERHEAD + value.entry().length() + path;
   }
 }

@@ -2,18 +2,18 @@ package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.Codec;
-import dev.ringo.proof.ChunkRoot;
 import dev.ringo.client.FailedResult;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ReadException;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.Table;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Conflict;
+import dev.ringo.proof.ChunkRoot;
+import dev.ringo.ring.BuiltInTables;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  * The roots of closed chunks, in an internal table. The root of an expired chunk stays while the
  * next chunk exists, which is chained to it.
  */
-public final class ClosedRoots {
+final class ClosedRoots {
 
   private final Table<String, ChunkRoot> table;
 

@@ -8,11 +8,11 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
-import dev.ringo.client.internal.NodesWithMore;
 import dev.ringo.client.internal.RequestSender;
+import dev.ringo.client.internal.UnmergedNodes;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.TimeSpan;
@@ -23,9 +23,9 @@ import dev.ringo.proof.DomainState;
 import dev.ringo.proof.GrowthProof;
 import dev.ringo.proof.SignedState;
 import dev.ringo.proof.ValuesProof;
-import dev.ringo.replica.CopyReader.Read;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replica.CopyReader.ReadStatus;
+import dev.ringo.replica.ReplicaReader.Read;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -46,29 +46,32 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
- * The proofs of what a domain contains, and that entries were only added to it. All stages fail
- * with a {@link ReadException} if a proof is not possible in time.
+ * Creates Merkle inclusion proofs for a domain's values, and consistency proofs that it is
+ * append-only. All stages fail with a {@link ReadException} if a proof is not possible in time.
  */
 public final class Proofs implements Extension {
 
   private static final ExtensionId<Proofs> ID = new OnePerSystem<>(Proofs::new);
 
-  private static final Duration ATTEMPT = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
   /** The number of chunks that are searched for a key at the same time. */
-  private static final int AT_ONCE = 16;
+  private static final int PARALLELISM = 16;
 
-  /** Bytes after which the proof of a key takes no more chunks, as it is in memory as a whole. */
-  private static final long MOST_BYTES = 32 * 1024 * 1024;
+  /**
+   * Size in bytes after which no more chunks are added to a key's proof, which is held entirely in
+   * memory.
+   */
+  private static final long MAX_BYTES = 32 * 1024 * 1024;
 
   private static final byte[] NO_KEY = {};
 
-  private static final Failure NOT_IN_TIME =
+  private static final Failure TIMED_OUT =
       new Failure(
           Reason.TIMEOUT,
           "no replica could prove it in time: the first proof of a chunk reads all of it,"
-            + " and damaged replicas are repaired first, so try again");
+              + " and damaged replicas are repaired first, so try again");
 
   private static final String EXPIRED =
       "the values of the earlier proof have expired, so nothing can be compared with it: prove the"
@@ -78,14 +81,14 @@ public final class Proofs implements Extension {
       "the root of a chunk that was just closed is not recorded yet: try again in a minute";
 
   /** The end of a domain's log. */
-  private record Newest(DomainName domain, long chunk, long index) {
+  private record LogEnd(DomainName domain, long chunk, long index) {
     private ChunkId id() {
       return ChunkId.of(chunk, domain);
     }
   }
 
   /** The proof of a key's values in one chunk; empty if the chunk has none. */
-  private record OfChunk(Optional<ValuesProof> proof, boolean mayLack) {
+  private record ChunkProof(Optional<ValuesProof> proof, boolean mayBeIncomplete) {
     private long bytes() {
       return proof.stream()
           .flatMap(some -> some.values().stream())
@@ -116,7 +119,7 @@ public final class Proofs implements Extension {
 
   /**
    * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message, up to
-   * about 32 MiB in all. Empty if the key has no values.
+   * about 32 MiB in total. Empty if the key has no values.
    */
   public CompletionStage<List<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -125,8 +128,8 @@ public final class Proofs implements Extension {
         .thenCompose(
             newest ->
                 Source.from(chunksUpTo(newest))
-                    .mapAsync(AT_ONCE, chunk -> ofKey(newest, chunk, key, deadline))
-                    .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MOST_BYTES, true)
+                    .mapAsync(PARALLELISM, chunk -> ofKey(newest, chunk, key, deadline))
+                    .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MAX_BYTES, true)
                     .runWith(Sink.seq(), system)
                     .thenCompose(chunks -> proofsIn(chunks, newest.domain(), deadline)));
   }
@@ -135,36 +138,37 @@ public final class Proofs implements Extension {
    * Returns the proofs of all chunks, or fails if there are none and other nodes may have values.
    */
   private CompletionStage<List<ValuesProof>> proofsIn(
-      List<OfChunk> chunks, DomainName kept, long deadline) {
+      List<ChunkProof> chunks, DomainName internalName, long deadline) {
     List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
-    if (!proofs.isEmpty() || chunks.stream().noneMatch(OfChunk::mayLack)) {
+    if (!proofs.isEmpty() || chunks.stream().noneMatch(ChunkProof::mayBeIncomplete)) {
       return CompletableFuture.completedFuture(proofs);
     }
-    return new NodesWithMore(view)
-        .of(kept, left(deadline).plusMillis(1))
+    return new UnmergedNodes(view)
+        .of(internalName, remaining(deadline).plusMillis(1))
         .thenApply(
             nodes -> {
               if (!nodes.isEmpty()) {
-                throw new ReadException(NodesWithMore.NOT_SURE.withMissing(nodes));
+                throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(nodes));
               }
               return proofs;
             });
   }
 
-  private List<Long> chunksUpTo(Newest newest) {
-    return catalog.rules(newest.domain()).live(0, newest.chunk() + 1).boxed().toList();
+  private List<Long> chunksUpTo(LogEnd newest) {
+    return catalog.policy(newest.domain()).live(0, newest.chunk() + 1).boxed().toList();
   }
 
-  private CompletionStage<OfChunk> ofKey(Newest newest, long chunk, byte[] key, long deadline) {
+  private CompletionStage<ChunkProof> ofKey(LogEnd newest, long chunk, byte[] key, long deadline) {
     return prove(newest, chunk, 0, key, deadline)
         .thenCompose(
             proven ->
                 proven.values().isEmpty()
                     ? CompletableFuture.completedFuture(
-                        new OfChunk(Optional.empty(), proven.mayLack()))
+                        new ChunkProof(Optional.empty(), proven.mayBeIncomplete()))
                     : sign(newest, chunk, proven, deadline)
                         .thenApply(signed -> new ValuesProof(signed, proven.values()))
-                        .thenApply(proof -> new OfChunk(Optional.of(proof), proven.mayLack())));
+                        .thenApply(
+                            proof -> new ChunkProof(Optional.of(proof), proven.mayBeIncomplete())));
   }
 
   /** Returns the present state of a domain, from which a later proof can start. */
@@ -192,13 +196,13 @@ public final class Proofs implements Extension {
             newest ->
                 chunk > newest.chunk()
                     ? failed(Reason.INVALID, "the domain has no chunk " + chunk + " yet")
-                    : catalog.rules(newest.domain()).isExpired(chunk)
+                    : catalog.policy(newest.domain()).isExpired(chunk)
                         ? failed(Reason.INVALID, EXPIRED)
                         : since(newest, chunk, entries, deadline));
   }
 
   private CompletionStage<GrowthProof> since(
-      Newest newest, long chunk, long entries, long deadline) {
+      LogEnd newest, long chunk, long entries, long deadline) {
     return prove(newest, chunk, entries, NO_KEY, deadline)
         .thenCompose(
             grown -> {
@@ -221,7 +225,7 @@ public final class Proofs implements Extension {
   }
 
   private CompletionStage<GrowthProof> since(
-      Newest newest, ChunkRoot earlier, Proven grown, long deadline) {
+      LogEnd newest, ChunkRoot earlier, Proven grown, long deadline) {
     if (earlier.chunk() == newest.chunk()) {
       return sign(newest, newest.chunk(), grown, deadline)
           .thenApply(signed -> GrowthProof.of(signed, earlier, grown.consistency(), List.of()));
@@ -234,22 +238,24 @@ public final class Proofs implements Extension {
   }
 
   private CompletionStage<List<ChunkRoot>> closed(
-      Newest newest, long from, String created, long deadline) {
+      LogEnd newest, long from, String created, long deadline) {
     return Source.from(LongStream.range(from, newest.chunk()).boxed().toList())
-        .mapAsync(AT_ONCE, chunk -> recorded(left -> roots.find(created, chunk, left), deadline))
+        .mapAsync(
+            PARALLELISM,
+            chunk -> awaitRecorded(remaining -> roots.find(created, chunk, remaining), deadline))
         .runWith(Sink.seq(), system);
   }
 
-  /** Waits until {@link RootRecorder} has recorded a root, or no time is left for another look. */
-  private <T> CompletionStage<T> recorded(
+  /** Waits until {@link RootRecorder} has recorded a root, or no time is left for another poll. */
+  private <T> CompletionStage<T> awaitRecorded(
       Function<Duration, CompletionStage<Optional<T>>> find, long deadline) {
-    return find.apply(left(deadline))
+    return find.apply(remaining(deadline))
         .thenCompose(
             root ->
                 root.isPresent()
                     ? CompletableFuture.completedFuture(root.get())
-                    : left(deadline).compareTo(PAUSE.multipliedBy(2)) > 0
-                        ? view.after(PAUSE, () -> recorded(find, deadline))
+                    : remaining(deadline).compareTo(RETRY_BACKOFF.multipliedBy(2)) > 0
+                        ? view.after(RETRY_BACKOFF, () -> awaitRecorded(find, deadline))
                         : failed(Reason.BUSY, NOT_RECORDED));
   }
 
@@ -258,26 +264,26 @@ public final class Proofs implements Extension {
   }
 
   /** Asks the owner of the newest chunk for its last committed entry. */
-  private CompletionStage<Newest> newest(DomainName domain, long deadline) {
+  private CompletionStage<LogEnd> newest(DomainName domain, long deadline) {
     return catalog
-        .askForName(domain, left(deadline))
+        .resolveName(domain, remaining(deadline))
         .thenApply(ReadException::nameOrThrow)
         .thenCompose(
-            kept -> {
-              Optional<CatalogEntry> listed = catalog.find(kept);
+            internalName -> {
+              Optional<CatalogEntry> listed = catalog.find(internalName);
               return listed.filter(CatalogEntry::table).isPresent()
                   ? failed(Reason.OTHER_KIND, "this is the name of a table, not of a domain")
                   : newest(
-                      kept,
+                      internalName,
                       Math.max(
                           listed.map(CatalogEntry::chunks).orElse(1L),
-                          catalog.rules(kept).first() + 1),
+                          catalog.policy(internalName).first() + 1),
                       deadline);
             });
   }
 
-  private CompletionStage<Newest> newest(DomainName kept, long chunks, long deadline) {
-    Newest guess = new Newest(kept, chunks - 1, 0);
+  private CompletionStage<LogEnd> newest(DomainName internalName, long chunks, long deadline) {
+    LogEnd guess = new LogEnd(internalName, chunks - 1, 0);
     Selection any = Selection.ofKey(new byte[1], TimeSpan.ALWAYS);
     return requests
         .<ReadReply>ask(
@@ -289,21 +295,22 @@ public final class Proofs implements Extension {
         .thenCompose(
             answer -> {
               if (answer.isEmpty()) {
-                return CompletableFuture.failedFuture(new ReadException(NOT_IN_TIME));
+                return CompletableFuture.failedFuture(new ReadException(TIMED_OUT));
               }
               ReadReply reply = answer.get();
               if (reply.status() == ReadStatus.NO_SUCH_DOMAIN) {
                 return CompletableFuture.failedFuture(new ReadException(Failure.NO_SUCH_DOMAIN));
               }
               return reply.chunks() > chunks
-                  ? newest(kept, reply.chunks(), deadline)
-                  : CompletableFuture.completedFuture(new Newest(kept, chunks - 1, reply.upTo()));
+                  ? newest(internalName, reply.chunks(), deadline)
+                  : CompletableFuture.completedFuture(
+                      new LogEnd(internalName, chunks - 1, reply.upTo()));
             });
   }
 
-  /** Asks the nodes in turn, first those that the ring assigns to the copies. */
+  /** Asks the nodes one by one, first those that the ring assigns to the replicas. */
   private CompletionStage<Proven> prove(
-      Newest newest, long number, long earlier, byte[] key, long deadline) {
+      LogEnd newest, long number, long earlier, byte[] key, long deadline) {
     ChunkId chunk = ChunkId.of(number, newest.domain());
     boolean isNewest = number == newest.chunk();
     return prove(
@@ -316,13 +323,14 @@ public final class Proofs implements Extension {
 
   private CompletionStage<Proven> prove(
       List<NodeId> nodes, int attempt, Function<ActorRef<Proven>, Prove> request, long deadline) {
-    Duration left = left(deadline);
-    if (left.isZero() || nodes.isEmpty()) {
-      return CompletableFuture.failedFuture(new ReadException(NOT_IN_TIME));
+    Duration remaining = remaining(deadline);
+    if (remaining.isZero() || nodes.isEmpty()) {
+      return CompletableFuture.failedFuture(new ReadException(TIMED_OUT));
     }
     NodeId node = nodes.get(attempt % nodes.size());
-    // A silent node must not use up the time of the others.
-    Duration attemptTimeout = Duration.ofNanos(Math.min(ATTEMPT.toNanos(), left.toNanos() / 2));
+    // An unresponsive node must not use up the time of the others.
+    Duration attemptTimeout =
+        Duration.ofNanos(Math.min(ATTEMPT_TIMEOUT.toNanos(), remaining.toNanos() / 2));
     return view.ask(node, ChunkProver.NAME, request, attemptTimeout)
         .thenCompose(
             proven ->
@@ -331,10 +339,12 @@ public final class Proofs implements Extension {
                     .<CompletionStage<Proven>>map(CompletableFuture::completedFuture)
                     .orElseGet(
                         () ->
-                            view.after(PAUSE, () -> prove(nodes, attempt + 1, request, deadline))));
+                            view.after(
+                                RETRY_BACKOFF,
+                                () -> prove(nodes, attempt + 1, request, deadline))));
   }
 
-  private static Duration left(long deadline) {
+  private static Duration remaining(long deadline) {
     return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
   }
 
@@ -342,9 +352,9 @@ public final class Proofs implements Extension {
     return HexFormat.of().toHexDigits(creation);
   }
 
-  private CompletionStage<String> before(Newest newest, String created, long chunk, long deadline) {
-    return recorded(
-        left -> before(roots, catalog, newest.domain(), created, chunk, left), deadline);
+  private CompletionStage<String> before(LogEnd newest, String created, long chunk, long deadline) {
+    return awaitRecorded(
+        remaining -> before(roots, catalog, newest.domain(), created, chunk, remaining), deadline);
   }
 
   /** Finds the hash to which a chunk is chained; empty if it is not recorded yet. */
@@ -364,13 +374,13 @@ public final class Proofs implements Extension {
                     root.map(ChunkRoot::chained)
                         .or(
                             () ->
-                                catalog.rules(domain).isExpired(chunk - 1)
+                                catalog.policy(domain).isExpired(chunk - 1)
                                     ? Optional.of(ChunkRoot.NONE)
                                     : Optional.empty()));
   }
 
   private CompletionStage<SignedState> sign(
-      Newest newest, long chunk, Proven proven, long deadline) {
+      LogEnd newest, long chunk, Proven proven, long deadline) {
     String created = createdOf(proven.created());
     return before(newest, created, chunk, deadline)
         .thenApply(before -> sign(newest.domain(), created, proven.root(chunk, before)));

@@ -4,8 +4,8 @@ import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.BackgroundTask;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
@@ -30,60 +30,64 @@ import org.slf4j.LoggerFactory;
 public final class RootRecorder {
 
   private static final Logger LOG = LoggerFactory.getLogger(RootRecorder.class);
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final LocalCopies copies;
+  private final LocalReplicaInventory replicas;
   private final Catalog catalog;
   private final ClusterView view;
   private final ClosedRoots roots;
   private final NodeId self;
 
-  /** The chunks whose roots are recorded, as long as this node has a copy. */
+  /** The chunks whose roots are recorded, as long as this node has a replica. */
   private final Map<ChunkId, ChunkInfo> recorded = new HashMap<>();
 
   /** The table that has these roots. */
   private DomainName table = BuiltInTables.ROOTS;
 
   private RootRecorder(ActorSystem<?> system) {
-    copies = LocalCopies.get(system);
+    replicas = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     view = ClusterView.get(system);
     roots = new ClosedRoots(system);
     self = view.self().orElseThrow().id();
   }
 
-  /** Starts the notary of a node that holds copies. */
+  /** Starts the prover and the root recorder of a storage node. */
   public static void start(ActorSystem<?> system) {
     ChunkProver.start(system);
-    BackgroundTask.repeat(system, "ringo-root-recorder", LOOK, new RootRecorder(system)::look);
+    BackgroundTask.repeat(
+        system, "ringo-root-recorder", CHECK_INTERVAL, new RootRecorder(system)::check);
   }
 
   /** Records the roots that can be recorded now. Blocks its thread. */
-  private void look() {
+  private void check() {
     if (!catalog.current(BuiltInTables.ROOTS).equals(table)) {
       table = catalog.current(BuiltInTables.ROOTS);
       recorded.clear();
     }
     recorded.values().removeIf(this::isDropped);
     Ring ring = view.membership().ring();
-    copies.after(Optional.empty()).stream()
-        .filter(copy -> copy.isClosed() && !copy.info().isTable())
-        .map(PublishedCopy::info)
+    replicas.after(Optional.empty()).stream()
+        .filter(replica -> replica.isClosed() && !replica.info().isTable())
+        .map(PublishedReplica::info)
         .filter(chunk -> !recorded.containsKey(chunk.id()) && !ring.isEmpty())
         .filter(chunk -> ring.ownerOf(chunk.id().shard()).equals(self))
         .sorted(Comparator.comparingLong(ChunkInfo::number))
-        .filter(this::isRecorded)
+        .filter(this::tryRecord)
         .forEach(chunk -> recorded.put(chunk.id(), chunk));
   }
 
-  /** Whether the copy of a chunk is gone here, after the removal of roots that it needed. */
+  /**
+   * Whether the local replica of a chunk is gone. If so, first removes the roots that are no longer
+   * needed.
+   */
   private boolean isDropped(ChunkInfo chunk) {
-    if (copies.copyOf(chunk.id()).isPresent()) {
+    if (replicas.replicaOf(chunk.id()).isPresent()) {
       return false;
     }
     try {
-      if (catalog.isGone(chunk)) {
+      if (catalog.isRemoved(chunk)) {
         removeRootsBefore(chunk);
       }
       return true;
@@ -94,7 +98,7 @@ public final class RootRecorder {
   }
 
   /** Records the root of a chunk; returns false if that is not possible yet. */
-  private boolean isRecorded(ChunkInfo chunk) {
+  private boolean tryRecord(ChunkInfo chunk) {
     String created = Proofs.createdOf(chunk.creation());
     try {
       if (await(roots.find(created, chunk.number(), TIMEOUT)).isPresent()) {
@@ -118,7 +122,7 @@ public final class RootRecorder {
   private void removeRootsBefore(ChunkInfo gone) {
     String created = Proofs.createdOf(gone.creation());
     long oldest =
-        catalog.rules(gone.domain()).live(0, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
+        catalog.policy(gone.domain()).live(0, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
     long to =
         catalog.isDeleted(gone.domain()) ? gone.number() + 1 : Math.min(gone.number(), oldest - 1);
     // The oldest goes first, so that the next removal finds what an interrupted one left.
@@ -140,7 +144,7 @@ public final class RootRecorder {
   }
 
   private static <T> T await(CompletionStage<T> result) {
-    // The timers may have ended with the actor system.
+    // The actor system may have terminated, which cancels its timers.
     return result.toCompletableFuture().orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

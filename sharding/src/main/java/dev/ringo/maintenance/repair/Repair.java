@@ -2,7 +2,7 @@ package dev.ringo.maintenance.repair;
 
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.storage.log.Damage;
 import dev.ringo.storage.log.StoredLog;
@@ -11,47 +11,47 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The repair of consecutive damaged entries in a copy's file, with the entries fetched so far. For
- * one thread.
+ * The repair of consecutive damaged entries in a replica's file, with the entries fetched so far.
+ * Not thread-safe.
  */
 final class Repair {
 
-  private final PublishedCopy copy;
+  private final PublishedReplica replica;
 
-  /** The entries, and their place in the file. */
+  /** The entries, and their location in the file. */
   private final Damage.Gap damage;
 
   private final boolean isGap;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private long next;
 
-  private Repair(PublishedCopy copy, Damage.Gap damage, boolean isGap) {
-    this.copy = copy;
+  private Repair(PublishedReplica replica, Damage.Gap damage, boolean isGap) {
+    this.replica = replica;
     this.damage = damage;
     this.isGap = isGap;
     this.next = damage.first();
   }
 
-  static Repair entry(PublishedCopy copy, long index) {
-    StoredLog log = copy.stored();
-    long place = log.placeOf(index);
-    long behind = index < copy.log().last() ? log.placeOf(index + 1) : -1;
-    int room = behind < 0 ? Integer.MAX_VALUE : (int) (behind - place);
-    return new Repair(copy, new Damage.Gap(index, index, place, room, true), false);
+  static Repair entry(PublishedReplica replica, long index) {
+    StoredLog log = replica.stored();
+    long offset = log.offsetOf(index);
+    long nextOffset = index < replica.log().last() ? log.offsetOf(index + 1) : -1;
+    int maxBytes = nextOffset < 0 ? Integer.MAX_VALUE : (int) (nextOffset - offset);
+    return new Repair(replica, new Damage.Gap(index, index, offset, maxBytes, true), false);
   }
 
-  static Repair gap(PublishedCopy copy, Damage.Gap gap) {
-    return new Repair(copy, gap, true);
+  static Repair gap(PublishedReplica replica, Damage.Gap gap) {
+    return new Repair(replica, gap, true);
   }
 
-  /** Takes fetched entries; returns false if they do not belong here. */
-  boolean take(List<Batch> batches) {
+  /** Accepts fetched entries; returns false if they do not belong here. */
+  boolean accept(List<Batch> batches) {
     boolean isFirst = true;
     for (Batch batch : batches) {
       if (next > damage.last()) {
         break;
       }
-      if (batch.first() != next || !copy.log().epochAt(next).equals(batch.epoch())) {
+      if (batch.first() != next || !replica.log().epochAt(next).equals(batch.epoch())) {
         return false;
       }
       Batch wanted = batch.between(next, Math.min(damage.last(), batch.last()));
@@ -64,14 +64,14 @@ final class Repair {
     return !isFirst && fits;
   }
 
-  /** Discards the fetched entries, as another copy is asked now. */
+  /** Discards the fetched entries, as another replica is asked now. */
   void begin() {
     bytes.reset();
     next = damage.first();
   }
 
-  PublishedCopy copy() {
-    return copy;
+  PublishedReplica replica() {
+    return replica;
   }
 
   Damage.Gap damage() {
@@ -88,26 +88,27 @@ final class Repair {
 
   /**
    * Whether the fetched entries may be written: they end where the next frame begins or, if its
-   * head is damaged too, cover no head of another frame.
+   * header is damaged too, cover no header of another frame.
    *
-   * @param there the bytes at their place, and {@link Frame#OVERHEAD} more if the file has them
+   * @param existing the bytes at their offset, and {@link Frame#OVERHEAD} more if the file has them
    */
-  boolean mayOverwrite(byte[] there) {
+  boolean mayOverwrite(byte[] existing) {
     int end = bytes.size();
-    if (there.length < end) {
+    if (existing.length < end) {
       return false;
-    } else if (end == damage.bytes() || there.length == end || hasHead(there, end)) {
+    } else if (end == damage.bytes() || existing.length == end || hasHeader(existing, end)) {
       return true;
     }
     byte[] fetched = bytes();
-    return IntStream.range(0, end).allMatch(at -> !hasHead(there, at) || hasHead(fetched, at));
+    return IntStream.range(0, end)
+        .allMatch(at -> !hasHeader(existing, at) || hasHeader(fetched, at));
   }
 
-  private static boolean hasHead(byte[] bytes, int at) {
+  private static boolean hasHeader(byte[] bytes, int at) {
     return bytes.length - at >= Frame.OVERHEAD && Frame.lengthAt(bytes, at) > 0;
   }
 
-  /** Whether the remains of an erased entry are among the fetched entries. */
+  /** Whether the fetched entries include the placeholder of an erased entry. */
   boolean hasErasedEntry() {
     for (EntryScan scan = new EntryScan(bytes(), 0); scan.next(); ) {
       if (scan.frame().has(Frame.ERASED)) {
@@ -127,6 +128,6 @@ final class Repair {
     long last = damage.last();
     String entries = first == last ? "entry " + first : "entries " + first + " to " + last;
     return "the replica of %s chunk %d, %s"
-        .formatted(copy.info().domain(), copy.info().number(), entries);
+        .formatted(replica.info().domain(), replica.info().number(), entries);
   }
 }

@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time when each copy of a node was last read completely, in the file {@code scrubbed} of its
- * directory. Missing times are chosen at random, to spread the work over the period.
+ * The time when each replica of a node was last read completely, in the file {@code scrubbed} of
+ * its directory. Missing times are chosen at random, to spread the work over the period.
  */
 final class ScrubLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScrubLog.class);
 
-  /** A copy that could not be read is tried again after the period divided by this number. */
-  private static final int AGAIN = 7;
+  /** A replica that could not be read is tried again after the period divided by this number. */
+  private static final int RETRY_DIVISOR = 7;
 
   private final Path file;
   private final Duration period;
@@ -49,47 +49,47 @@ final class ScrubLog {
     seconds.put(ChunkId.parse(line.substring(0, space)), Long.parseLong(line.substring(space + 1)));
   }
 
-  /** Returns the copy that is due; empty if all were read within the period. */
-  Optional<ChunkId> due(Set<ChunkId> copies, long now) {
-    // The set of copies may change meanwhile.
-    Set<ChunkId> present = Set.copyOf(copies);
-    present.forEach(copy -> seconds.computeIfAbsent(copy, fresh -> now - any()));
+  /** Returns the replica that is due; empty if all were read within the period. */
+  Optional<ChunkId> due(Set<ChunkId> replicas, long now) {
+    // The set of replicas may change meanwhile.
+    Set<ChunkId> present = Set.copyOf(replicas);
+    present.forEach(replica -> seconds.computeIfAbsent(replica, fresh -> now - randomAge()));
     return present.stream()
-        .filter(copy -> now - seconds.get(copy) >= period.toSeconds())
+        .filter(replica -> now - seconds.get(replica) >= period.toSeconds())
         .min(Comparator.comparing(seconds::get));
   }
 
-  private long any() {
+  private long randomAge() {
     return ThreadLocalRandom.current().nextLong(period.toSeconds());
   }
 
-  void done(ChunkId copy, long now) {
-    seconds.put(copy, now);
+  void done(ChunkId replica, long now) {
+    seconds.put(replica, now);
   }
 
-  /** Records that a copy could not be read completely; it is due after a part of the period. */
-  void failed(ChunkId copy, long now) {
-    seconds.put(copy, now - period.toSeconds() + period.dividedBy(AGAIN).toSeconds());
+  /** Records that a replica could not be read completely; it is due after a part of the period. */
+  void failed(ChunkId replica, long now) {
+    seconds.put(replica, now - period.toSeconds() + period.dividedBy(RETRY_DIVISOR).toSeconds());
   }
 
-  /** Returns all copies with a time, some of which may still be loading. */
-  Set<ChunkId> copies() {
+  /** Returns all replicas with a time, some of which may still be loading. */
+  Set<ChunkId> replicas() {
     return Set.copyOf(seconds.keySet());
   }
 
-  void forget(ChunkId copy) {
-    seconds.remove(copy);
+  void forget(ChunkId replica) {
+    seconds.remove(replica);
   }
 
-  /** Writes the file, in which {@code damaged} copies are due: a restart forgets their damage. */
+  /** Writes the file, in which {@code damaged} replicas are due: a restart forgets their damage. */
   void save(Set<ChunkId> damaged) {
     String lines =
         seconds.entrySet().stream()
             .map(
-                copy ->
-                    copy.getKey()
+                replica ->
+                    replica.getKey()
                         + " "
-                        + (damaged.contains(copy.getKey()) ? 0 : copy.getValue())
+                        + (damaged.contains(replica.getKey()) ? 0 : replica.getValue())
                         + "\n")
             .collect(Collectors.joining());
     try {

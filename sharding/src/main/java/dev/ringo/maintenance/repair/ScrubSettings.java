@@ -7,7 +7,7 @@ import java.time.Duration;
 /** The settings of {@code ringo.scrub}. */
 public record ScrubSettings(Duration period, long bytesPerSecond) {
 
-  private static final long LEAST_BYTES = 64 * 1024;
+  private static final long MIN_BYTES = 64 * 1024;
 
   static ScrubSettings from(Config ringo) {
     Config scrub = ringo.getConfig("scrub");
@@ -15,7 +15,7 @@ public record ScrubSettings(Duration period, long bytesPerSecond) {
     Duration period = scrub.getDuration("period");
     section.require(period.toMinutes() >= 1, "period", "1 minute or more");
     long bytes = scrub.getBytes("bytes-per-second");
-    section.require(bytes >= LEAST_BYTES, "bytes-per-second", "64 KiB or more");
+    section.require(bytes >= MIN_BYTES, "bytes-per-second", "64 KiB or more");
     return new ScrubSettings(period, bytes);
   }
 }

@@ -5,21 +5,21 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
-import dev.ringo.extension.LastingActor;
-import dev.ringo.journal.FileCheck.Span;
+import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.FileCheck;
+import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.BackgroundTask;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.LocalValues;
+import dev.ringo.replica.BlobHost;
+import dev.ringo.replica.LocalBlobs;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PromiseLedger;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.replica.TableReplica;
-import dev.ringo.replica.ValueHost;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
@@ -43,9 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scrubber of a node: reads all copies completely, one {@link CopyScrub} after the other, in
- * its own thread, and answers requests about them. It only finds damage: the {@link Mender} repairs
- * entries, and the journal, if it can, repairs frames that no other copy has.
+ * The scrubber of a node: reads all replicas completely, one {@link ReplicaScrub} after the other,
+ * in its own thread, and answers requests about them. It only finds damage: the {@link Repairer}
+ * repairs entries, and the journal, if it can, repairs frames that no other replica has.
  */
 public final class Scrubber {
 
@@ -53,30 +53,30 @@ public final class Scrubber {
   public static final String NAME = "ringo-scrubber";
 
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
-  private static final Duration SOON = Duration.ofMillis(100);
-  private static final Duration REST = Duration.ofSeconds(1);
-  private static final Duration SAVE = Duration.ofMinutes(1);
-  private static final int RECHECKED_AT_ONCE = 20;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration IDLE_DELAY = Duration.ofSeconds(1);
+  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
+  private static final int RECHECK_BATCH_SIZE = 20;
   private static final int MAX_DAMAGED = 10_000;
   private static final Duration CHECK_MEMORY = Duration.ofDays(1);
 
-  public sealed interface Command permits Now, AskForProgress, AskForHashes {}
+  public sealed interface Command permits ScrubNow, GetProgress, GetHashes {}
 
-  /** A request to read all copies of the node as soon as possible. */
-  public record Now() implements Command, ControlMessage {}
+  /** A request to read all replicas of the node as soon as possible. */
+  public record ScrubNow() implements Command, ControlMessage {}
 
-  public record AskForProgress(ActorRef<Progress> replyTo) implements Command, ControlMessage {}
+  public record GetProgress(ActorRef<Progress> replyTo) implements Command, ControlMessage {}
 
   /**
    * The progress since the start.
    *
-   * @param left number of requested copies that are not completely read yet
+   * @param left number of requested replicas that are not completely read yet
    */
-  public record Progress(int copies, int left, long bytes, StoreHealth.Report disk)
+  public record Progress(int replicas, int left, long bytes, StoreHealth.Report disk)
       implements ControlMessage {}
 
-  /** A request for the hashes below a node of the tree over a copy's log up to a position. */
-  record AskForHashes(
+  /** A request for the hashes below a node of the tree over a replica's log up to a position. */
+  record GetHashes(
       ReplicaId replica,
       ChunkId chunk,
       LogPosition upTo,
@@ -85,29 +85,29 @@ public final class Scrubber {
       ActorRef<Hashes> replyTo)
       implements Command, ControlMessage {}
 
-  /** The hashes; empty if the copy was not read that far, or has another log. */
+  /** The hashes; empty if the replica was not read that far, or has another log. */
   record Hashes(List<byte[]> hashes, long covered, EpochRuns log) implements ControlMessage {}
 
   /**
-   * A copy that was read completely.
+   * A replica that was read completely.
    *
    * @param damaged parts of its file that may belong to no entry, to be checked again
    */
   record Read(ReplicaId replica, LeafHashes leaves, List<Span> damaged) {}
 
-  private record DamagedValue(ChunkId chunk, String name) {}
+  private record DamagedBlob(ChunkId chunk, String name) {}
 
   private final ActorSystem<?> system;
-  private final Map<ChunkId, PublishedCopy> published;
+  private final Map<ChunkId, PublishedReplica> published;
   private final ActorRef<ReplicaHost.Command> host;
   private final StoreHealth health;
   private final ScrubLog log;
-  private final CopyScrub.Resources resources;
-  private final Set<ChunkId> wanted = ConcurrentHashMap.newKeySet();
+  private final ReplicaScrub.Resources resources;
+  private final Set<ChunkId> requested = ConcurrentHashMap.newKeySet();
   private final Map<ChunkId, Read> read = new ConcurrentHashMap<>();
 
   /** Values that could not be repaired when they were checked. */
-  private final Set<DamagedValue> damagedValues = ConcurrentHashMap.newKeySet();
+  private final Set<DamagedBlob> damagedBlobs = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isReading;
 
@@ -119,8 +119,8 @@ public final class Scrubber {
 
   private Scrubber(
       ActorSystem<?> system,
-      Map<ChunkId, PublishedCopy> published,
-      Optional<LocalValues> values,
+      Map<ChunkId, PublishedReplica> published,
+      Optional<LocalBlobs> values,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
     this.system = system;
@@ -129,7 +129,7 @@ public final class Scrubber {
     this.health = StoreHealth.get(system);
     this.log = new ScrubLog(FileJournal.directory(system), settings.period());
     this.resources =
-        new CopyScrub.Resources(
+        new ReplicaScrub.Resources(
             system,
             published,
             values,
@@ -141,38 +141,38 @@ public final class Scrubber {
 
   public static void start(
       ActorSystem<?> system,
-      Map<ChunkId, PublishedCopy> published,
-      Optional<LocalValues> values,
+      Map<ChunkId, PublishedReplica> published,
+      Optional<LocalBlobs> values,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
     Scrubber scrubber = new Scrubber(system, published, values, settings, host);
-    LastingActor.start(
+    PermanentActor.start(
         system,
-        Behaviors.<Command>receiveMessage(scrubber::answer),
+        Behaviors.<Command>receiveMessage(scrubber::handle),
         NAME,
         DispatcherSelector.fromConfig("ringo.store.dispatcher"));
-    BackgroundTask.repeat(system, NAME, SOON, scrubber::look);
+    BackgroundTask.repeat(system, NAME, POLL_INTERVAL, scrubber::scrubNext);
   }
 
-  private Behavior<Command> answer(Command command) {
-    if (command instanceof AskForProgress ask) {
-      int left = wanted.size() + (isReading ? 1 : 0);
+  private Behavior<Command> handle(Command command) {
+    if (command instanceof GetProgress ask) {
+      int left = requested.size() + (isReading ? 1 : 0);
       StoreHealth.Report disk = health.report(published.values());
       ask.replyTo().tell(new Progress(published.size(), left, resources.bytes().sum(), disk));
-    } else if (command instanceof AskForHashes ask) {
-      answer(ask);
+    } else if (command instanceof GetHashes ask) {
+      handle(ask);
     } else {
-      wanted.addAll(published.keySet());
-      // Copies that are still loading have their turn once they are loaded.
-      wanted.addAll(log.copies());
+      requested.addAll(published.keySet());
+      // Replicas that are still loading are scrubbed once they are loaded.
+      requested.addAll(log.replicas());
       memoryChecked = 0;
     }
     return Behaviors.same();
   }
 
-  private void answer(AskForHashes ask) {
-    PublishedCopy copy = published.get(ask.chunk());
-    if (copy == null || !copy.replica().equals(ask.replica())) {
+  private void handle(GetHashes ask) {
+    PublishedReplica replica = published.get(ask.chunk());
+    if (replica == null || !replica.replica().equals(ask.replica())) {
       return;
     }
     Optional<LeafHashes> leaves =
@@ -181,98 +181,98 @@ public final class Scrubber {
             .map(Read::leaves);
     List<byte[]> hashes =
         leaves
-            .filter(known -> copy.log().holds(ask.upTo()))
-            .flatMap(known -> known.tree(copy.stored(), ask.upTo().index()))
-            .map(tree -> tree.below(new HashTree.Node(ask.level(), ask.number())))
+            .filter(known -> replica.log().holds(ask.upTo()))
+            .flatMap(known -> known.tree(replica.stored(), ask.upTo().index()))
+            .map(tree -> tree.childrenOf(new HashTree.Node(ask.level(), ask.number())))
             .orElse(List.of());
     long covered = leaves.map(LeafHashes::covered).orElse(0L);
-    ask.replyTo().tell(new Hashes(hashes, covered, copy.log()));
+    ask.replyTo().tell(new Hashes(hashes, covered, replica.log()));
   }
 
-  /** Whether the node has a copy, which may still be loading. */
-  private boolean isThere(ChunkId chunk) {
+  /** Whether the node has a replica, which may still be loading. */
+  private boolean hasReplica(ChunkId chunk) {
     String id = Replica.persistenceIdOf(chunk).id();
     return published.containsKey(chunk) || FileJournal.mayHaveEvents(system, id);
   }
 
-  /** Takes the result of the check of a value in a separate file. */
-  private void checked(ValueHost.Checked checked) {
-    DamagedValue value = new DamagedValue(checked.chunk(), checked.name());
+  /** Handles the result of a blob check. */
+  private void checked(BlobHost.Checked checked) {
+    DamagedBlob value = new DamagedBlob(checked.chunk(), checked.name());
     switch (checked.state()) {
       case DAMAGED -> {
-        if (damagedValues.size() < MAX_DAMAGED) {
-          damagedValues.add(value);
+        if (damagedBlobs.size() < MAX_DAMAGED) {
+          damagedBlobs.add(value);
         }
       }
-      case MENDED -> {
-        damagedValues.remove(value);
-        health.mended();
+      case REPAIRED -> {
+        damagedBlobs.remove(value);
+        health.repaired();
       }
-      case INTACT -> damagedValues.remove(value);
+      case INTACT -> damagedBlobs.remove(value);
       case BUSY -> {}
     }
   }
 
-  /** Reads the next copy, if one is due. */
-  private void look() {
+  /** Reads the next replica, if one is due. */
+  private void scrubNext() {
     recheck();
-    checkFilesOfMemory();
-    Set<ChunkId> damaged = damagedCopies();
-    if (now() - saved > SAVE.toSeconds() || !savedAsDamaged.containsAll(damaged)) {
+    checkMemoryBackedFiles();
+    Set<ChunkId> damaged = damagedReplicas();
+    if (now() - saved > SAVE_INTERVAL.toSeconds() || !savedAsDamaged.containsAll(damaged)) {
       saved = now();
       savedAsDamaged = damaged;
-      log.copies().stream().filter(copy -> !isThere(copy)).forEach(log::forget);
+      log.replicas().stream().filter(replica -> !hasReplica(replica)).forEach(log::forget);
       log.save(damaged);
     }
-    wanted.removeIf(chunk -> !isThere(chunk));
-    wanted.stream()
+    requested.removeIf(chunk -> !hasReplica(chunk));
+    requested.stream()
         .filter(published::containsKey)
         .findFirst()
         .or(() -> log.due(published.keySet(), now()))
         .map(published::get)
-        .ifPresentOrElse(this::scrub, () -> LockSupport.parkNanos(REST.toNanos()));
+        .ifPresentOrElse(this::scrub, () -> LockSupport.parkNanos(IDLE_DELAY.toNanos()));
   }
 
-  private Set<ChunkId> damagedCopies() {
+  private Set<ChunkId> damagedReplicas() {
     Set<ChunkId> damaged = new HashSet<>();
-    damagedValues.forEach(value -> damaged.add(value.chunk()));
+    damagedBlobs.forEach(value -> damaged.add(value.chunk()));
     published.forEach(
-        (chunk, copy) -> {
+        (chunk, replica) -> {
           Read last = read.get(chunk);
-          if (copy.entries().damagedPlaces() > 0 || (last != null && !last.damaged().isEmpty())) {
+          if (replica.entries().damageCount() > 0 || (last != null && !last.damaged().isEmpty())) {
             damaged.add(chunk);
           }
         });
     return damaged;
   }
 
-  private void scrub(PublishedCopy copy) {
-    ChunkId chunk = copy.info().id();
+  private void scrub(PublishedReplica replica) {
+    ChunkId chunk = replica.info().id();
     isReading = true;
-    wanted.remove(chunk);
-    switch (new CopyScrub(copy, resources).run()) {
+    requested.remove(chunk);
+    switch (new ReplicaScrub(replica, resources).run()) {
       case DONE -> log.done(chunk, now());
       case FAILED -> log.failed(chunk, now());
-      case POSTPONED -> wanted.add(chunk);
+      case POSTPONED -> requested.add(chunk);
     }
     isReading = false;
   }
 
-  /** Checks the files whose whole contents are in memory, too. Damaged ones are written again. */
-  private void checkFilesOfMemory() {
+  /** Checks the files whose contents are also held in memory, and rewrites damaged ones. */
+  private void checkMemoryBackedFiles() {
     if (now() - memoryChecked < CHECK_MEMORY.toSeconds()) {
       return;
     }
     memoryChecked = now();
     check(PromiseLedger.ID, ReplicaHost.PromisesDamaged.INSTANCE, () -> true);
-    LocalCopies copies = LocalCopies.get(system);
-    for (PublishedCopy copy : copies.after(Optional.empty())) {
-      ChunkId chunk = copy.info().id();
-      if (copy.info().isTable()) {
+    LocalReplicaInventory replicas = LocalReplicaInventory.get(system);
+    for (PublishedReplica replica : replicas.after(Optional.empty())) {
+      ChunkId chunk = replica.info().id();
+      if (replica.info().isTable()) {
         check(
             TableReplica.persistenceIdOf(chunk).id(),
             new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE),
-            () -> copies.copyOf(chunk).isPresent());
+            () -> replicas.replicaOf(chunk).isPresent());
       }
     }
   }
@@ -281,13 +281,13 @@ public final class Scrubber {
     String damage = "";
     try {
       FileCheck.Part events = FileCheck.part(system, id, 0, Integer.MAX_VALUE);
-      events.patches().forEach(patch -> CopyScrub.mend(system, id, id, patch));
+      events.patches().forEach(patch -> ReplicaScrub.repair(system, id, id, patch));
       FileCheck.Part snapshot = FileSnapshots.check(system, id);
       if (!events.damaged().isEmpty() || !snapshot.damaged().isEmpty()) {
         damage = "a part is damaged";
       }
       long bytes = events.next() + snapshot.next();
-      LockSupport.parkNanos(bytes * REST.toNanos() / resources.bytesPerSecond());
+      LockSupport.parkNanos(bytes * IDLE_DELAY.toNanos() / resources.bytesPerSecond());
     } catch (IOException e) {
       damage = e.toString();
     }
@@ -305,28 +305,28 @@ public final class Scrubber {
   private void recheck() {
     read.keySet().retainAll(published.keySet());
     health.keepRootsOf(published.keySet());
-    damagedValues.removeIf(value -> !isThere(value.chunk()) || isErased(value));
-    long broken = damagedValues.size();
-    for (Map.Entry<ChunkId, Read> copy : read.entrySet()) {
-      List<Span> damaged = copy.getValue().damaged();
+    damagedBlobs.removeIf(value -> !hasReplica(value.chunk()) || isErased(value));
+    long broken = damagedBlobs.size();
+    for (Map.Entry<ChunkId, Read> replica : read.entrySet()) {
+      List<Span> damaged = replica.getValue().damaged();
       damaged
-          .subList(0, Math.min(RECHECKED_AT_ONCE, damaged.size()))
-          .removeIf(span -> !isDamaged(copy.getKey(), span));
-      PublishedCopy now = published.get(copy.getKey());
+          .subList(0, Math.min(RECHECK_BATCH_SIZE, damaged.size()))
+          .removeIf(span -> !isDamaged(replica.getKey(), span));
+      PublishedReplica now = published.get(replica.getKey());
       broken +=
           damaged.stream().filter(span -> now != null && !now.stored().explains(span)).count();
     }
     health.broken(broken);
   }
 
-  private boolean isErased(DamagedValue value) {
+  private boolean isErased(DamagedBlob value) {
     return resources.values().orElseThrow().files().isErased(value.chunk(), value.name());
   }
 
   private boolean isDamaged(ChunkId chunk, Span span) {
     try {
       String id = Replica.persistenceIdOf(chunk).id();
-      return !FileCheck.again(system, id, span).damaged().isEmpty();
+      return !FileCheck.recheck(system, id, span).damaged().isEmpty();
     } catch (IOException e) {
       return true;
     }

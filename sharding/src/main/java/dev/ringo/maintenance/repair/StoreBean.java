@@ -2,7 +2,7 @@ package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.NodeId;
 import java.lang.management.ManagementFactory;
@@ -20,14 +20,14 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreBean.class);
 
-  /** Registers the bean of a node until its actor system ends. */
-  static void register(ActorSystem<?> system, NodeId node, Iterable<PublishedCopy> copies) {
+  /** Registers the bean of a node until its actor system terminates. */
+  static void register(ActorSystem<?> system, NodeId node, Iterable<PublishedReplica> replicas) {
     StoreHealth health = StoreHealth.get(system);
     MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     try {
       ObjectName name = new ObjectName("dev.ringo:type=Store,node=" + node);
       StoreBean bean =
-          new StoreBean(() -> health.report(copies), () -> StoreHealth.blocked(copies));
+          new StoreBean(() -> health.report(replicas), () -> StoreHealth.blocked(replicas));
       server.registerMBean(bean, name);
       Adapter.toClassic(system).registerOnTermination(() -> unregister(server, name));
     } catch (JMException e) {
@@ -60,7 +60,7 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
 
   @Override
   public long getMended() {
-    return report.get().mended();
+    return report.get().repaired();
   }
 
   @Override

@@ -12,15 +12,15 @@ public interface StoreMXBean {
 
   long getTotalBytes();
 
-  /** Returns the number of damaged places that were repaired since the start. */
+  /** Returns the number of damaged locations that were repaired since the start. */
   long getMended();
 
-  /** Returns the number of known damaged places that are not repaired yet. */
+  /** Returns the number of known damaged locations that are not repaired yet. */
   long getDamaged();
 
-  /** Returns a sentence on each copy with a damaged entry that another copy needs. */
+  /** Returns a message for each replica with a damaged entry that another replica needs. */
   List<String> getBlocked();
 
-  /** Returns the number of entries that are intact here and in another copy, but differ. */
+  /** Returns the number of entries that are intact here and in another replica, but differ. */
   long getDiffering();
 }

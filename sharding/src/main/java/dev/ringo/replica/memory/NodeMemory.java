@@ -8,11 +8,11 @@ import akka.actor.setup.Setup;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
-import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
+import dev.ringo.storage.log.PersistedEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -23,9 +23,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The memory in which a node without a disk stores its copies. If the process gives the same memory
- * and store id to its next actor system, a node that was removed from the cluster comes back with
- * its copies. Otherwise the copies end with their actor system.
+ * The memory in which a node without a disk stores its replicas. If the process gives the same
+ * memory and store id to its next actor system, a node that was removed from the cluster comes back
+ * with its replicas. Otherwise the replicas are lost with their actor system.
  */
 public final class NodeMemory extends Setup implements Extension {
 
@@ -40,7 +40,7 @@ public final class NodeMemory extends Setup implements Extension {
   public static final class Events {
     private Deque<PersistentRepr> kept = new ArrayDeque<>();
 
-    /** The highest sequence number, also of deleted events, as no number is used twice. */
+    /** The highest sequence number, including deleted events, since numbers are never reused. */
     private long highest;
 
     synchronized void add(PersistentRepr event) {
@@ -60,26 +60,26 @@ public final class NodeMemory extends Setup implements Extension {
     /** Replaces the batches that a function changes; returns whether it changed any. */
     synchronized boolean replaceBatches(UnaryOperator<List<Batch>> change) {
       Deque<PersistentRepr> after = new ArrayDeque<>();
-      boolean isAnyOther = false;
+      boolean anyChanged = false;
       for (PersistentRepr event : kept) {
         PersistentRepr changed = event;
         if (((PersistedEvent) event.payload()).event() instanceof Appended appended) {
           List<Batch> batches = change.apply(appended.batches());
           if (!batches.equals(appended.batches())) {
             changed = event.withPayload(new PersistedEvent(new Appended(appended.keep(), batches)));
-            isAnyOther = true;
+            anyChanged = true;
           }
         }
         after.addLast(changed);
       }
       kept = after;
-      return isAnyOther;
+      return anyChanged;
     }
 
-    synchronized List<PersistentRepr> between(long from, long to, long most) {
+    synchronized List<PersistentRepr> between(long from, long to, long max) {
       return kept.stream()
           .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to)
-          .limit(most)
+          .limit(max)
           .toList();
     }
 
@@ -116,9 +116,9 @@ public final class NodeMemory extends Setup implements Extension {
     return Stream.concat(withEvents, snapshots.keySet().stream()).distinct().toList();
   }
 
-  /** Returns the chunks of all copies of domains, and of some copies of tables. */
+  /** Returns the chunks of all replicas of domains, and of some replicas of tables. */
   public List<ChunkInfo> chunks() {
-    return events.values().stream().flatMap(copy -> copy.chunk().stream()).toList();
+    return events.values().stream().flatMap(replica -> replica.chunk().stream()).toList();
   }
 
   public void erase(String persistenceId) {
@@ -127,8 +127,8 @@ public final class NodeMemory extends Setup implements Extension {
   }
 
   /**
-   * Replaces the batches of a copy that a function changes; returns whether it changed any. If so,
-   * the replica has to read its events again.
+   * Replaces the batches of a replica that a function changes; returns whether it changed any. If
+   * so, the replica has to read its events again.
    */
   public boolean replaceBatches(String persistenceId, UnaryOperator<List<Batch>> change) {
     return eventsOf(persistenceId).replaceBatches(change);
@@ -143,12 +143,15 @@ public final class NodeMemory extends Setup implements Extension {
     return snapshots;
   }
 
-  /** Returns the deletions and rules that apply to the copies, by their keys in the catalog. */
+  /**
+   * Returns the deletions and retention policies that apply to the replicas, by their keys in the
+   * catalog.
+   */
   public Map<String, DurableDataEnvelope> catalog() {
     return catalog;
   }
 
-  /** Returns the promises of this store, which are for one thread at a time. */
+  /** Returns this store's reservations and epoch grants, which are not thread-safe. */
   public Promises promises() {
     return promises;
   }

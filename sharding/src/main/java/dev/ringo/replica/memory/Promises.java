@@ -4,7 +4,7 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.Protocol.ClaimReply;
-import dev.ringo.replication.Protocol.CopyGone;
+import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The promises of a store for chunks of which it has no copy, or no longer. For one thread. */
+/**
+ * A store's reservations and epoch grants for chunks of which it currently has no replica. Not
+ * thread-safe.
+ */
 public final class Promises {
 
   /** A fact that must survive a restart. */
@@ -30,7 +33,10 @@ public final class Promises {
   /** A replica is about to be created. If it is missing later, its files were lost. */
   public record Made(ChunkId chunk, ReplicaId replica) implements Fact {}
 
-  /** A replica was dropped, or lost. It may never be created again, and its promise stands. */
+  /**
+   * A replica was dropped, or lost. It may never be created again, and its epoch grant remains in
+   * force.
+   */
   public record Gone(ChunkId chunk, ReplicaId replica, Epoch promised) implements Fact {
 
     private static final ReplicaId NOBODY =
@@ -49,14 +55,14 @@ public final class Promises {
     }
   }
 
-  /** Largest number of reservations. A creation ends long before so many others begin. */
+  /** Maximum number of reservations. A creation finishes long before this many others start. */
   private static final int MAX_RESERVATIONS = 10_000;
 
   private final Map<ChunkId, Set<ReplicaId>> gone = new HashMap<>();
 
   private final Map<ChunkId, ReplicaId> made = new HashMap<>();
 
-  /** The highest epochs that the dropped replicas had promised. */
+  /** The highest epochs that the dropped replicas had granted. */
   private final Map<ChunkId, Epoch> floors = new HashMap<>();
 
   private final Map<ChunkId, Epoch> reservations =
@@ -90,7 +96,7 @@ public final class Promises {
     return one.compareTo(other) > 0 ? one : other;
   }
 
-  /** Returns the lowest epoch that may create a copy of the chunk here. */
+  /** Returns the lowest epoch that may create a replica of the chunk here. */
   public Epoch floorOf(ChunkId chunk) {
     return higher(
         reservations.getOrDefault(chunk, Epoch.NONE), floors.getOrDefault(chunk, Epoch.NONE));
@@ -100,21 +106,22 @@ public final class Promises {
    * Returns the refusal of a claim; empty if there is no reason to refuse it.
    *
    * @param store id of this store
-   * @param hasCopy whether the store has a copy of the chunk, whose own promises count
+   * @param hasReplica whether the store has a replica of the chunk, whose own epoch grants take
+   *     precedence
    */
-  public Optional<ClaimReply> refusal(Claim claim, long store, boolean hasCopy) {
+  public Optional<ClaimReply> refusal(Claim claim, long store, boolean hasReplica) {
     ChunkId chunk = claim.info().id();
     Epoch floor = floorOf(chunk);
-    if (claim.copy().store() != store || isGone(chunk, claim.copy())) {
-      return Optional.of(new CopyGone(claim.epoch()));
+    if (claim.replica().store() != store || isGone(chunk, claim.replica())) {
+      return Optional.of(new ReplicaGone(claim.epoch()));
     }
-    return hasCopy || claim.epoch().compareTo(floor) >= 0
+    return hasReplica || claim.epoch().compareTo(floor) >= 0
         ? Optional.empty()
         : Optional.of(new ClaimRefused(claim.epoch(), floor));
   }
 
-  /** Whether copies of a chunk were dropped or lost here, as far as it is remembered. */
-  public boolean hadCopy(ChunkId chunk) {
+  /** Whether replicas of a chunk were dropped or lost here, as far as it is remembered. */
+  public boolean hadReplica(ChunkId chunk) {
     return gone.containsKey(chunk);
   }
 
@@ -132,12 +139,15 @@ public final class Promises {
   }
 
   /** Returns the replica of a chunk that was created here and not dropped since. */
-  public Optional<ReplicaId> madeFor(ChunkId chunk) {
+  public Optional<ReplicaId> createdFor(ChunkId chunk) {
     return Optional.ofNullable(made.get(chunk));
   }
 
-  /** Drops the reservation of a chunk that has a copy here now, whose own promises count. */
-  public void hasCopy(ChunkId chunk) {
+  /**
+   * Drops the reservation of a chunk that has a replica here now, whose own epoch grants take
+   * precedence.
+   */
+  public void hasReplica(ChunkId chunk) {
     reservations.remove(chunk);
   }
 

@@ -5,18 +5,19 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 import akka.actor.ExtendedActorSystem;
 import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
-import dev.ringo.replica.Replica;
-import dev.ringo.format.codec.Form;
-import dev.ringo.format.codec.References;
-import dev.ringo.format.codec.WireReader;
-import dev.ringo.format.codec.WireWriter;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.entity.TableWritten;
-import dev.ringo.replica.CopyReader;
+import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.format.codec.References;
+import dev.ringo.format.codec.WireReader;
+import dev.ringo.format.codec.WireWriter;
+import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.OwnedReadRequest;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableScanRequest;
@@ -24,14 +25,13 @@ import dev.ringo.replica.TableValues;
 import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.rpc.ActorReferences;
-import dev.ringo.replica.ValueHost;
 import dev.ringo.rpc.DataMessage;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
  * The serializer of data messages. Writes directly into the transport's buffer, and copies entries
- * unchanged. {@link Form} derives the format of a message from its record.
+ * unchanged. {@link BinaryCodec} derives the format of a message from its record.
  */
 public final class DataSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
@@ -42,12 +42,12 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("L", Replica.ClaimReply.class),
           Map.entry("a", Replica.Append.class),
           Map.entry("A", Replica.AppendReply.class),
-          Map.entry("c", CopyReader.ConfirmEpoch.class),
-          Map.entry("C", CopyReader.EpochConfirmed.class),
-          Map.entry("r", CopyReader.Read.class),
-          Map.entry("R", CopyReader.ReadReply.class),
-          Map.entry("f", CopyReader.Fetch.class),
-          Map.entry("F", CopyReader.Fetched.class),
+          Map.entry("c", ReplicaReader.ConfirmEpoch.class),
+          Map.entry("C", ReplicaReader.EpochConfirmed.class),
+          Map.entry("r", ReplicaReader.Read.class),
+          Map.entry("R", ReplicaReader.ReadReply.class),
+          Map.entry("f", ReplicaReader.Fetch.class),
+          Map.entry("F", ReplicaReader.Fetched.class),
           Map.entry("i", IdentitiesRequest.class),
           Map.entry("I", IdentitiesRequest.Identified.class),
           Map.entry("p", PutBatch.class),
@@ -63,18 +63,18 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("o", OwnedReadRequest.class),
           Map.entry("O", OwnedReadRequest.OwnedValues.class),
           Map.entry("e", OwnedReadRequest.OwnedEntries.class),
-          Map.entry("b", ValueHost.ReadBlock.class),
-          Map.entry("B", ValueHost.BlockRead.class),
-          Map.entry("k", ValueHost.Check.class),
-          Map.entry("K", ValueHost.Checked.class),
-          Map.entry("v", ValueHost.Pull.class),
-          Map.entry("V", ValueHost.Pulled.class));
+          Map.entry("b", BlobHost.ReadBlock.class),
+          Map.entry("B", BlobHost.BlockRead.class),
+          Map.entry("k", BlobHost.Check.class),
+          Map.entry("K", BlobHost.Checked.class),
+          Map.entry("v", BlobHost.Pull.class),
+          Map.entry("V", BlobHost.Pulled.class));
 
   private static final Map<Class<?>, String> MANIFESTS =
       TYPES.entrySet().stream().collect(toUnmodifiableMap(Map.Entry::getValue, Map.Entry::getKey));
 
   /** A buffer for each thread that most messages fit into, so that they are copied only once. */
-  private static final ThreadLocal<ByteBuffer> ROOM =
+  private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocate(16 * 1024));
 
   private final References references;
@@ -102,8 +102,8 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public byte[] toBinary(Object message) {
-    return WireWriter.written(
-        buffer -> new WireWriter(buffer, references), out -> write(message, out), ROOM.get());
+    return WireWriter.encode(
+        buffer -> new WireWriter(buffer, references), out -> write(message, out), BUFFER.get());
   }
 
   @Override
@@ -113,7 +113,7 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @SuppressWarnings("unchecked")
   private static void write(Object message, WireWriter out) {
-    Form.of((Class<Object>) message.getClass()).write(out, message);
+    BinaryCodec.of((Class<Object>) message.getClass()).write(out, message);
   }
 
   @Override
@@ -123,6 +123,7 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public Object fromBinary(ByteBuffer buffer, String manifest) {
-    return Form.of(known(TYPES.get(manifest), manifest)).read(new WireReader(buffer, references));
+    return BinaryCodec.of(known(TYPES.get(manifest), manifest))
+        .read(new WireReader(buffer, references));
   }
 }

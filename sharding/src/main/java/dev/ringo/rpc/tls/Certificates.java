@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The key and the certificates of a directory, for all ports of a node. New connections use changed
- * files; open ones continue. Invalid files are refused, and the last valid ones stay in force.
+ * files; open ones continue. Invalid files are refused, and the last valid ones stay in use.
  * Thread-safe.
  */
 public final class Certificates {
 
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
-  private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long RELOAD_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** The instances by directory, shared by all ports of a process. */
   private static final Map<Path, Certificates> BY_DIRECTORY = new ConcurrentHashMap<>();
@@ -46,9 +46,11 @@ public final class Certificates {
 
   private final Path directory;
   private volatile KeyFiles.Loaded loaded;
-  private volatile long lookedNanos = System.nanoTime();
+  private volatile long checkedNanos = System.nanoTime();
 
-  /** The problem at the last check. Logged only if it lasts: a file may have been half written. */
+  /**
+   * The problem at the last check. Logged only if it persists: a file may have been half written.
+   */
   private String problem = "";
 
   private String loggedProblem = "";
@@ -98,7 +100,7 @@ public final class Certificates {
     return engine;
   }
 
-  /** Returns the certificate in force. */
+  /** Returns the current certificate. */
   public X509Certificate certificate() {
     return current().certificate();
   }
@@ -108,20 +110,20 @@ public final class Certificates {
     return new Signer(now.files().certificate(), now.key());
   }
 
-  /** Returns the key and the trusted authorities in force. */
+  /** Returns a context with the current key and trusted CAs. */
   public SSLContext context() {
     return current().context();
   }
 
   private KeyFiles.Loaded current() {
-    if (System.nanoTime() - lookedNanos > LOOK_NANOS) {
-      look();
+    if (System.nanoTime() - checkedNanos > RELOAD_INTERVAL_NANOS) {
+      reload();
     }
     return loaded;
   }
 
-  private synchronized void look() {
-    lookedNanos = System.nanoTime();
+  private synchronized void reload() {
+    checkedNanos = System.nanoTime();
     try {
       KeyFiles files = KeyFiles.read(directory);
       if (!files.equals(loaded.files())) {
@@ -134,9 +136,9 @@ public final class Certificates {
       problem = "";
       loggedProblem = "";
     } catch (IOException e) {
-      boolean lasts = e.getMessage().equals(problem);
+      boolean persists = e.getMessage().equals(problem);
       problem = e.getMessage();
-      if (lasts && !problem.equals(loggedProblem)) {
+      if (persists && !problem.equals(loggedProblem)) {
         loggedProblem = problem;
         LOG.error("Rejected the new certificates; still using the previous ones: {}", problem);
       }

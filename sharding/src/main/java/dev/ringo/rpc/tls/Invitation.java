@@ -8,33 +8,34 @@ import java.time.Instant;
 import java.util.Base64;
 
 /**
- * An invitation to a cluster whose nodes make their own certificates. A new node asks the gateway
- * of the inviting one for the authority, and sends the pass only after that gateway has proven to
- * have a certificate of it.
+ * An invitation to a cluster whose nodes issue their own certificates. A new node requests the CA
+ * from the inviting node's gateway, and sends the join token only after that gateway has presented
+ * a certificate issued by the CA.
  *
- * @param port for other nodes
- * @param pass a secret until it expires
- * @param fingerprint of the authority's certificate
+ * @param port the cluster port
+ * @param joinToken the join token, which is secret until it expires
+ * @param fingerprint fingerprint of the CA certificate
  */
-public record Invitation(String host, int port, int httpPort, String pass, String fingerprint) {
+public record Invitation(
+    String host, int port, int httpPort, String joinToken, String fingerprint) {
 
-  public static final Duration VALID = Duration.ofHours(1);
+  public static final Duration VALIDITY = Duration.ofHours(1);
 
-  /** The header of the request for the authority. */
+  /** The header of the request for the CA. */
   public static final String HEADER = "Ringo-Invitation";
 
   private static final int FIELDS = 5;
 
-  /** Makes an invitation that is valid for an hour. */
-  public static Invitation by(Authority authority, String host, int port, int httpPort)
-      throws IOException {
+  /** Creates an invitation that is valid for an hour. */
+  public static Invitation issue(
+      CertificateAuthority authority, String host, int port, int httpPort) throws IOException {
     try {
       return new Invitation(
           host,
           port,
           httpPort,
-          authority.pass(Instant.now().plus(VALID)),
-          Authority.fingerprint(authority.certificate()));
+          authority.joinToken(Instant.now().plus(VALIDITY)),
+          CertificateAuthority.fingerprint(authority.certificate()));
     } catch (CertificateException e) {
       throw new IOException(e);
     }
@@ -51,10 +52,10 @@ public record Invitation(String host, int port, int httpPort, String pass, Strin
         fields[0], Integer.parseInt(fields[1]), Integer.parseInt(fields[2]), fields[3], fields[4]);
   }
 
-  /** Returns the invitation as one word. */
+  /** Encodes the invitation as a single Base64 token. */
   @Override
   public String toString() {
-    String fields = String.join(" ", host, "" + port, "" + httpPort, pass, fingerprint);
+    String fields = String.join(" ", host, "" + port, "" + httpPort, joinToken, fingerprint);
     return Base64.getUrlEncoder()
         .withoutPadding()
         .encodeToString(fields.getBytes(StandardCharsets.UTF_8));

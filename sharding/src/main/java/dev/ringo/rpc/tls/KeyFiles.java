@@ -48,7 +48,7 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
    * The contents as objects.
    *
    * @param certificate of the node itself, which comes first
-   * @param context with the key and the authorities
+   * @param context with the key and the trusted CAs
    */
   record Loaded(KeyFiles files, X509Certificate certificate, PrivateKey key, SSLContext context) {}
 
@@ -88,7 +88,7 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
         throw new IOException(
             file
                 + ": nodes connect to each other, so its extended key usage must include both"
-            + " serverAuth and clientAuth, or be absent");
+                + " serverAuth and clientAuth, or be absent");
       }
     } catch (CertificateExpiredException e) {
       throw new IOException(

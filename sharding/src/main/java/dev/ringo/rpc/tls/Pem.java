@@ -48,7 +48,7 @@ public final class Pem {
   static boolean fits(PrivateKey key, X509Certificate certificate) {
     byte[] text = {1};
     try {
-      return Signatures.isBy(certificate, text, Signatures.sign(key, text));
+      return Signatures.verify(certificate, text, Signatures.sign(key, text));
     } catch (GeneralSecurityException e) {
       return false;
     }

@@ -7,8 +7,8 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * The encryption of Akka's remoting with the certificates of {@code ringo.tls.directory}. Created
- * by Akka. Any certificate of a trusted authority identifies a node; host names are not checked.
+ * Encrypts Akka's remoting with the certificates of {@code ringo.tls.directory}. Created by Akka.
+ * Any certificate from a trusted CA identifies a node; host names are not checked.
  */
 public final class RemotingEngines implements SSLEngineProvider {
 
@@ -21,7 +21,7 @@ public final class RemotingEngines implements SSLEngineProvider {
                 () ->
                     new IllegalArgumentException(
                         "akka.remote.artery.transport = tls-tcp requires certificates: set"
-            + " ringo.tls.directory"));
+                            + " ringo.tls.directory"));
   }
 
   @Override

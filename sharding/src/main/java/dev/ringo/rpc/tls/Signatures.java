@@ -14,7 +14,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Signatures of texts by nodes, which can be checked with the nodes' certificates. */
+/** Signs data with a node's key, and verifies signatures with its certificate. */
 public final class Signatures {
 
   private Signatures() {}
@@ -36,7 +36,7 @@ public final class Signatures {
   }
 
   /** Whether the owner of a certificate has signed a text. */
-  public static boolean isBy(X509Certificate signer, byte[] text, byte[] signature)
+  public static boolean verify(X509Certificate signer, byte[] text, byte[] signature)
       throws GeneralSecurityException {
     Signature check = of(signer.getPublicKey().getAlgorithm());
     check.initVerify(signer.getPublicKey());
@@ -45,7 +45,7 @@ public final class Signatures {
   }
 
   /**
-   * Fails unless one of the authorities issued a certificate.
+   * Fails unless one of the CAs issued a certificate.
    *
    * @param chain the certificate, and the intermediate ones
    * @param at the time at which all of them must be valid

@@ -11,18 +11,18 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** The authorities whose certificates are trusted. */
+/** Creates TLS contexts that trust given certificate authorities (CAs). */
 public final class Trust {
 
   private Trust() {}
 
-  /** Returns a context for clients that trust some authorities. */
+  /** Returns a context for clients that trust the given CAs. */
   public static SSLContext in(List<X509Certificate> authorities)
       throws IOException, GeneralSecurityException {
     return context(managers(authorities));
   }
 
-  /** Returns a context for clients that trust one authority, which they know by fingerprint. */
+  /** Returns a context for clients that trust one CA, pinned by fingerprint. */
   public static SSLContext inFingerprint(String fingerprint) throws GeneralSecurityException {
     return context(new Pinned(fingerprint));
   }
@@ -50,14 +50,14 @@ public final class Trust {
     return store;
   }
 
-  /** Trust in servers whose chain ends with the authority that has the fingerprint. */
+  /** Trusts servers whose chain ends with the CA that has the fingerprint. */
   private record Pinned(String fingerprint) implements X509TrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
       X509Certificate last = chain[chain.length - 1];
-      if (!Authority.fingerprint(last).equals(fingerprint)) {
+      if (!CertificateAuthority.fingerprint(last).equals(fingerprint)) {
         throw new CertificateException(
             "another authority issued this certificate: " + last.getSubjectX500Principal());
       }

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,8 +15,8 @@ import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult;
+import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Failed;
@@ -33,22 +33,22 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The list of domains, which includes domains whose copies are all lost. */
+/** The catalog, which includes domains whose replicas are all lost. */
 @Tag("system")
 final class CatalogTest {
 
   private static final Duration BRIEF = Duration.ofSeconds(2);
-  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE);
+  private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT);
   private static final DomainName DOMAIN = DomainName.of("events");
 
   private static List<String> names(RingoClient client) throws Exception {
-    return await(client.domains(Optional.empty(), 100, PATIENCE)).stream()
+    return await(client.domains(Optional.empty(), 100, AWAIT_TIMEOUT)).stream()
         .map(domain -> domain.domain().toString())
         .toList();
   }
 
   private static void awaitList(RingoClient client, String... names) {
-    Awaitility.await().atMost(PATIENCE).until(() -> names(client).equals(List.of(names)));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> names(client).equals(List.of(names)));
   }
 
   @Test
@@ -62,7 +62,7 @@ final class CatalogTest {
       int late = cluster.join();
       awaitList(cluster.client(late), "a", "b");
       CatalogEntry first =
-          await(cluster.client(late).domains(Optional.empty(), 1, PATIENCE)).get(0);
+          await(cluster.client(late).domains(Optional.empty(), 1, AWAIT_TIMEOUT)).get(0);
       assertThat(first)
           .isEqualTo(
               new CatalogEntry(DomainName.of("a"), 0, false, false, first.creation(), 1, false));
@@ -71,44 +71,44 @@ final class CatalogTest {
       Optional<DomainName> after = Optional.of(DomainName.of("b"));
       // The list on a node may be out of date for a moment.
       Awaitility.await()
-          .atMost(PATIENCE)
-          .until(() -> await(cluster.client(late).domains(after, 100, PATIENCE)).size() == 1);
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(cluster.client(late).domains(after, 100, AWAIT_TIMEOUT)).size() == 1);
     }
   }
 
   @Test
-  void aDomainWithoutCopiesIsUnavailableAndNeverCreatedAnew() throws Exception {
+  void aDomainWithoutReplicasIsUnavailableAndNeverRecreated() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 1, Map.of())) {
       await(cluster.client(0).create(DOMAIN, CREATE.withReplicas(1)));
       for (int i = 0; i < 4; i++) {
         Catalog catalog = Catalog.get(cluster.system(i));
-        Awaitility.await().atMost(PATIENCE).until(() -> catalog.find(DOMAIN).isPresent());
+        Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.find(DOMAIN).isPresent());
       }
-      ChunkStatus copy = await(cluster.client(0).copiesOf(DOMAIN, PATIENCE)).get(0);
-      cluster.crash(cluster.indexOf(copy.node().id()));
+      ChunkStatus replica = await(cluster.client(0).replicasOf(DOMAIN, AWAIT_TIMEOUT)).get(0);
+      cluster.crash(cluster.indexOf(replica.node().id()));
       for (int member : new int[] {0, 3}) {
         RingoClient client = cluster.client(member);
         assertThat(await(client.create(DOMAIN, CREATE))).isInstanceOf(AlreadyExists.class);
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> reasonOfPut(client).equals(Optional.of(Reason.UNAVAILABLE)));
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> reasonOfGet(client, GetOptions.within(BRIEF)) == Reason.UNAVAILABLE);
-        GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+        GetOptions any = GetOptions.within(AWAIT_TIMEOUT).withRead(GetOptions.Read.ANY);
         assertThat(reasonOfGet(client, any)).isEqualTo(Reason.UNAVAILABLE);
         assertThat(await(client.create(DOMAIN, CREATE))).isInstanceOf(AlreadyExists.class);
         assertThat(names(client)).containsExactly("events");
-        assertThat(await(client.copiesOf(DOMAIN, PATIENCE))).isEmpty();
+        assertThat(await(client.replicasOf(DOMAIN, AWAIT_TIMEOUT))).isEmpty();
       }
-      GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+      GetOptions any = GetOptions.within(AWAIT_TIMEOUT).withRead(GetOptions.Read.ANY);
       DomainName missing = DomainName.of("missing");
       Failed<Value> get = (Failed<Value>) await(cluster.client(3).get(missing, bytes("k"), any));
       assertThat(get.failure().reason()).isEqualTo(Reason.NO_SUCH_DOMAIN);
     }
   }
 
-  /** Returns empty if the put was under way when its time was up. */
+  /** Returns empty if the put was in flight when its time was up. */
   private static Optional<Reason> reasonOfPut(RingoClient client) throws Exception {
     PutResult result = await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(BRIEF)));
     return result instanceof NotStored not ? Optional.of(not.failure().reason()) : Optional.empty();
@@ -127,8 +127,8 @@ final class CatalogTest {
         assertThat(await(cluster.client(i).create(DOMAIN, CREATE)))
             .isInstanceOf(AlreadyExists.class);
       }
-      // The owner may have been on a node without a copy, and a lost copy is soon replaced.
-      assertThat(await(cluster.client(0).copiesOf(DOMAIN, PATIENCE))).hasSizeBetween(2, 3);
+      // The owner may have been on a node without a replica, and a lost replica is soon replaced.
+      assertThat(await(cluster.client(0).replicasOf(DOMAIN, AWAIT_TIMEOUT))).hasSizeBetween(2, 3);
     }
   }
 
@@ -141,11 +141,11 @@ final class CatalogTest {
         node.tell(node.self().orElseThrow().id(), actor, "no request");
       }
       RingoClient member = cluster.client(1);
-      assertThat(await(member.health(PATIENCE)).away()).isEmpty();
-      assertThat(await(member.load(LoadSpan.SHORT, 1, PATIENCE)).get(0).report()).isPresent();
+      assertThat(await(member.health(AWAIT_TIMEOUT)).unreachable()).isEmpty();
+      assertThat(await(member.load(LoadSpan.SHORT, 1, AWAIT_TIMEOUT)).get(0).report()).isPresent();
       assertThat(names(member)).containsExactly("events");
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> member.domains(Optional.empty(), -1, PATIENCE));
+          .isThrownBy(() -> member.domains(Optional.empty(), -1, AWAIT_TIMEOUT));
     }
   }
 }

@@ -1,48 +1,48 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ChunkCopies;
-import dev.ringo.client.ChunkStatus;
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.ErasureReport;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.ChunkReplicas;
+import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.ErasureReport;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.format.EntryId;
-import dev.ringo.format.Frame;
-import dev.ringo.format.IdempotencyKey;
+import dev.ringo.client.WriteResult.Written;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.client.CreateTableResult.TableCreated;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.Table;
-import dev.ringo.client.TableOptions;
-import dev.ringo.client.WriteResult.Written;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,12 +58,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The owners of many small chunks. The last member of the cluster holds no copies. */
+/** The owners of many small chunks. The last member of the cluster holds no replicas. */
 final class ChunksTest {
 
-  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE);
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
-  private static final GetOptions GET = GetOptions.within(PATIENCE);
+  private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
   private static final int MEMBERS = 4;
 
   @AutoClose private static LocalCluster cluster;
@@ -118,7 +118,8 @@ final class ChunksTest {
     }
     EntryId ahead = EntryId.at(Instant.now().getEpochSecond() + 3_600);
     await(cluster.client(0).put(domain, bytes("k"), value(60, 10), PUT.withId(ahead)));
-    Erased erased = (Erased) await(cluster.client(MEMBERS - 1).erase(domain, bytes("k"), PATIENCE));
+    Erased erased =
+        (Erased) await(cluster.client(MEMBERS - 1).erase(domain, bytes("k"), AWAIT_TIMEOUT));
     assertThat(erased.values()).isEqualTo(61);
     assertThat(erased.report().upTo().getEpochSecond()).isEqualTo(ahead.seconds());
     assertThat(erased.report().done()).hasSize(MEMBERS - 1);
@@ -127,7 +128,7 @@ final class ChunksTest {
       assertThat(numbers(member, domain, "k", GET)).containsExactly(7);
       assertThat(numbers(member, domain, "other", GET)).hasSize(60);
     }
-    assertThat(await(cluster.client(0).erasures(PATIENCE)))
+    assertThat(await(cluster.client(0).erasures(AWAIT_TIMEOUT)))
         .filteredOn(report -> report.domain().equals(domain))
         .extracting(ErasureReport::id)
         .containsExactly(erased.report().id());
@@ -135,7 +136,7 @@ final class ChunksTest {
 
   /** The catalog may then name the creation that is not the one of the domain's chunks. */
   @Test
-  void aDomainThatWasCreatedTwiceGoesOnWithTheNextChunk() throws Exception {
+  void aDomainThatWasCreatedTwiceContinuesWithTheNextChunk() throws Exception {
     DomainName domain = cluster.create("twice", CREATE);
     ChunkInfo other = new ChunkInfo(domain, 0, 2, false, false, Long.MIN_VALUE);
     for (int store = 0; store < MEMBERS - 1; store++) {
@@ -154,10 +155,10 @@ final class ChunksTest {
     TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
     Owners.get(cluster.system(0))
         .tell(new PutBatch(1, chunk, false, Origin.WRITER, entry, probe.ref()));
-    return probe.receiveMessage(PATIENCE);
+    return probe.receiveMessage(AWAIT_TIMEOUT);
   }
 
-  /** The hash of an erased key depends on the creation that the copy of a chunk knows. */
+  /** The hash of an erased key depends on the creation that the replica of a chunk knows. */
   @Test
   void aKeyIsErasedFromAllChunksOfADomainThatWasCreatedTwice() throws Exception {
     DomainName domain = cluster.create("mixed", CREATE);
@@ -165,12 +166,12 @@ final class ChunksTest {
     put(0, domain, "k", value(0, 10));
     TestProbe<CreateReply> made = TestProbe.create(cluster.system(0));
     Owners.get(cluster.system(0)).tell(new CreateChunk(1, next, made.ref()));
-    assertThat(made.receiveMessage(PATIENCE).status()).isEqualTo(CreateStatus.CREATED);
+    assertThat(made.receiveMessage(AWAIT_TIMEOUT).status()).isEqualTo(CreateStatus.CREATED);
     Awaitility.await("the end of the first chunk")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> putInto(ChunkId.of(0, domain), "k").chunks() > 1);
     put(0, domain, "k", value(1, 10));
-    assertThat(await(cluster.client(0).erase(domain, bytes("k"), PATIENCE)))
+    assertThat(await(cluster.client(0).erase(domain, bytes("k"), AWAIT_TIMEOUT)))
         .isInstanceOf(Erased.class);
     ValuesResult<Value> left = await(cluster.client(0).get(domain, bytes("k"), GET));
     assertThat(left).isInstanceOf(Found.class);
@@ -178,7 +179,7 @@ final class ChunksTest {
   }
 
   @Test
-  void aDomainGoesOnWithTheNextChunkAndGetsFindAllChunksInTheirOrder() throws Exception {
+  void aDomainContinuesWithTheNextChunkAndGetsFindAllChunksInTheirOrder() throws Exception {
     DomainName domain = cluster.create("long", CREATE);
     List<Integer> expected = new ArrayList<>();
     ChunkId last = null;
@@ -201,11 +202,13 @@ final class ChunksTest {
       assertThat(single.values()).extracting(ChunksTest::numberOf).containsExactly(119);
     }
     GetOptions any = GET.withRead(GetOptions.Read.ANY);
-    Awaitility.await().atMost(PATIENCE).until(() -> numbers(1, domain, "k", any).equals(expected));
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> numbers(1, domain, "k", any).equals(expected));
   }
 
   @Test
-  void noPutFailsAndNoneIsDoubledWhileChunksFillUp() throws Exception {
+  void noPutFailsAndNoneIsDuplicatedWhileChunksFillUp() throws Exception {
     DomainName domain = cluster.create("busy", CREATE);
     List<CompletionStage<PutResult>> puts = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
@@ -221,11 +224,11 @@ final class ChunksTest {
     assertThat(found).hasSize(1_000).doesNotHaveDuplicates();
     // A chunk can exceed its size by a batch of puts. This node may hear of the next one late.
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> Catalog.get(cluster.system(0)).find(domain),
             listed -> listed.filter(entry -> entry.chunks() > 1).isPresent());
-    assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
+    assertThat(await(cluster.client(0).domains(Optional.empty(), 100, AWAIT_TIMEOUT)))
         .filteredOn(status -> status.domain().equals(domain))
         .allSatisfy(status -> assertThat(status.chunks()).isGreaterThan(1));
   }
@@ -270,9 +273,9 @@ final class ChunksTest {
     assertThat(again.entry()).isEqualTo(first.entry());
   }
 
-  /** The idempotency key may be known only from the copy whose entry is handed in. */
+  /** The idempotency key may be known only from the replica whose entry is merged. */
   @Test
-  void whatACopyCameBackWithIsStoredThoughAnEarlierChunkHasItsKey() throws Exception {
+  void aMergedEntryIsStoredThoughAnEarlierChunkHasItsKey() throws Exception {
     DomainName domain = cluster.create("handed", CREATE);
     PutOptions keyed = PUT.withIdempotencyKey("handed");
     Stored first =
@@ -282,21 +285,21 @@ final class ChunksTest {
     Stored again =
         (Stored) await(cluster.client(2).put(domain, bytes("k"), value(0, 25_000), keyed));
     assertThat(again.entry()).isEqualTo(first.entry());
-    byte[] note = IdempotencyKey.of(bytes("handed")).note();
+    byte[] note = IdempotencyKey.of(bytes("handed")).metadataFrame();
     byte[] frame = Frame.encode(first.entry(), 0, bytes("k"), value(3, 10));
     byte[] entry = Arrays.copyOf(note, note.length + frame.length);
     System.arraycopy(frame, 0, entry, note.length, frame.length);
     TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
     Owners.get(cluster.system(0))
-        .tell(new PutBatch(1, ChunkId.of(2, domain), false, Origin.COPY, entry, probe.ref()));
-    assertThat(probe.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.STORED);
+        .tell(new PutBatch(1, ChunkId.of(2, domain), false, Origin.REPLICA, entry, probe.ref()));
+    assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
     assertThat(numbers(3, domain, "k", GET)).containsExactly(0, 1, 2, 3);
   }
 
   @Test
   void aDomainWithoutAnIndexTakesPutsAndFindsNothing() throws Exception {
     DomainName domain = DomainName.of("unindexed");
-    CreateOptions options = new CreateOptions(OptionalInt.empty(), false, true, PATIENCE);
+    CreateOptions options = new CreateOptions(OptionalInt.empty(), false, true, AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).create(domain, options))).isInstanceOf(Created.class);
     PutOptions keyed = PUT.withIdempotencyKey("unindexed");
     Stored first = (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 10), keyed));
@@ -314,10 +317,10 @@ final class ChunksTest {
     for (int i = 0; i < 5; i++) {
       put(i % MEMBERS, domain, "k", value(i, 15_000));
     }
-    // A member without the list of domains asks an owner for the number of chunks.
+    // A member without the catalog asks an owner for the number of chunks.
     assertThat(numbers(3, domain, "k", GET)).hasSize(5);
     List<ChunkId> sealed = List.of(ChunkId.of(0, domain), ChunkId.of(1, domain));
-    Awaitility.await().atMost(PATIENCE).until(() -> !isAnyOwned(sealed));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !isAnyOwned(sealed));
     for (int member = 0; member < MEMBERS; member++) {
       assertThat(numbers(member, domain, "k", GET)).containsExactly(0, 1, 2, 3, 4);
     }
@@ -326,7 +329,7 @@ final class ChunksTest {
 
   private static ChunkId tableWithOneKey(String name) throws Exception {
     DomainName domain = DomainName.of(name);
-    TableOptions options = TableOptions.within(PATIENCE).withPartitions(1);
+    TableOptions options = TableOptions.within(AWAIT_TIMEOUT).withPartitions(1);
     assertThat(await(cluster.client(0).table(domain).create(options)))
         .isInstanceOf(TableCreated.class);
     assertThat(await(cluster.table(0, domain).put(bytes("k"), bytes("v"))))
@@ -335,54 +338,56 @@ final class ChunksTest {
   }
 
   @Test
-  void theOwnerOfATableRestsWhenNobodyReadsItAnyMore() throws Exception {
+  void anIdleTableOwnerIsPassivated() throws Exception {
     ChunkId read = tableWithOneKey("only-read");
     ChunkId other = tableWithOneKey("not-read");
     Table<byte[], byte[]> table = cluster.table(3, DomainName.of("only-read"));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               assertThat(await(table.fetch(bytes("k")))).isInstanceOf(Present.class);
               return !isAnyOwned(List.of(other));
             });
     assertThat(isAnyOwned(List.of(read))).isTrue();
-    Awaitility.await().atMost(PATIENCE).until(() -> !isAnyOwned(List.of(read)));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !isAnyOwned(List.of(read)));
   }
 
   private static boolean isAnyOwned(List<ChunkId> chunks) {
     return IntStream.range(0, MEMBERS - 1)
-        .mapToObj(member -> LocalCopies.get(cluster.system(member)).owned().chunks())
+        .mapToObj(member -> LocalReplicaInventory.get(cluster.system(member)).owned().chunks())
         .anyMatch(owned -> chunks.stream().anyMatch(owned::contains));
   }
 
   @Test
-  void theCopiesOfAChunkAreFoundByItsId() throws Exception {
+  void theReplicasOfAChunkAreFoundByItsId() throws Exception {
     DomainName domain = cluster.create("described", CREATE);
     ChunkId chunk = put(0, domain, "k", value(0, 10)).chunk();
     for (int member = 0; member < MEMBERS; member++) {
       RingoClient client = cluster.client(member);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () -> {
                 // Wakes the owner, which stops after a second without requests.
                 assertThat(numbers(0, domain, "k", GET)).containsExactly(0);
-                ChunkCopies copies = await(client.copiesOf(chunk, PATIENCE));
-                assertThat(copies.copies()).hasSize(3).allMatch(copy -> copy.chunk().equals(chunk));
-                assertThat(copies.copies()).filteredOn(ChunkStatus::owner).hasSize(1);
-                assertThat(copies.copies()).allMatch(copy -> copy.entries() == 1);
-                assertThat(copies.silent()).isEmpty();
+                ChunkReplicas replicas = await(client.replicasOf(chunk, AWAIT_TIMEOUT));
+                assertThat(replicas.replicas())
+                    .hasSize(3)
+                    .allMatch(replica -> replica.chunk().equals(chunk));
+                assertThat(replicas.replicas()).filteredOn(ChunkStatus::owner).hasSize(1);
+                assertThat(replicas.replicas()).allMatch(replica -> replica.entries() == 1);
+                assertThat(replicas.unresponsive()).isEmpty();
               });
     }
     ChunkId other = ChunkId.of(99, domain);
-    assertThat(await(cluster.client(3).copiesOf(other, PATIENCE)).copies()).isEmpty();
+    assertThat(await(cluster.client(3).replicasOf(other, AWAIT_TIMEOUT)).replicas()).isEmpty();
   }
 
   @Test
   void aCachedKeyIsFoundInAllChunksAlsoInThoseThatFollow() throws Exception {
     DomainName domain = DomainName.of("cached");
-    CreateOptions options = new CreateOptions(OptionalInt.empty(), true, false, PATIENCE);
+    CreateOptions options = new CreateOptions(OptionalInt.empty(), true, false, AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).create(domain, options))).isInstanceOf(Created.class);
     List<Integer> expected = new ArrayList<>();
     for (int i = 0; i < 12; i++) {

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -13,7 +13,7 @@ import dev.ringo.client.EraseResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.format.file.ChunkFile;
-import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaOnDisk;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A sealed chunk with two copies on disk, one of which loses a block of its file. */
+/** A sealed chunk with two replicas on disk, one of which loses a block of its file. */
 @Tag("system")
 final class DamagedDomainTest {
 
@@ -58,8 +58,8 @@ final class DamagedDomainTest {
     otherData = ChunkFile.of(other.path(), NAME, 0).resolve("data");
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     member = cluster.join(node);
-    cluster.create(NAME.toString(), CreateOptions.within(PATIENCE).withReplicas(2));
-    PutOptions options = PutOptions.within(PATIENCE);
+    cluster.create(NAME.toString(), CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2));
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).put(NAME, bytes("secret"), bytes("v"), options)))
         .isInstanceOf(Stored.class);
     for (int i = 0; i < 40; i++) {
@@ -68,7 +68,9 @@ final class DamagedDomainTest {
           .isInstanceOf(Stored.class);
     }
     data = ChunkFile.of(node.path(), NAME, 0).resolve("data");
-    Awaitility.await().atMost(PATIENCE).until(() -> Files.exists(data.resolveSibling("index")));
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> Files.exists(data.resolveSibling("index")));
     values = valuesInFile();
     assertThat(values).hasSizeGreaterThan(15);
   }
@@ -84,17 +86,18 @@ final class DamagedDomainTest {
   }
 
   private StoreHealth.Report health() {
-    return StoreHealth.get(cluster.system(member)).report(LocalCopies.get(cluster.system(member)));
+    return StoreHealth.get(cluster.system(member))
+        .report(LocalReplicaInventory.get(cluster.system(member)));
   }
 
   private void awaitAllValues() {
     Awaitility.await("the file to have all values")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> valuesInFile().equals(values));
   }
 
-  /** Lets a member's copy read its events, as at a start. */
+  /** Lets a member's replica read its events, as at a start. */
   private void reload(int i) {
     cluster
         .system(i)
@@ -105,18 +108,20 @@ final class DamagedDomainTest {
 
   private void awaitReplacement() {
     reload(member);
-    Awaitility.await("the quarantine").atMost(PATIENCE).until(() -> health().quarantined() == 1);
+    Awaitility.await("the quarantine")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> health().quarantined() == 1);
     awaitAllValues();
   }
 
   @Test
-  void aCopyThatLostItsListOfCopiesIsReplaced() throws IOException {
+  void aReplicaThatLostItsListOfReplicasIsReplaced() throws IOException {
     ReplicaOnDisk.zero(data, 0, BLOCK);
     awaitReplacement();
   }
 
   @Test
-  void entriesAreMendedThoughTheirTrailersAreLost() throws IOException {
+  void entriesAreRepairedThoughTheirTrailersAreLost() throws IOException {
     ReplicaOnDisk.zero(data, BLOCK, 2 * BLOCK);
     cluster.client(0).scrub();
     awaitAllValues();
@@ -129,31 +134,31 @@ final class DamagedDomainTest {
 
   /** The erasure does not find the entry, and leaves the files that are derived from it. */
   @Test
-  void theKeyOfADamagedEntryIsErasedWhenTheEntryIsMended() throws Exception {
+  void theKeyOfADamagedEntryIsErasedWhenTheEntryIsRepaired() throws Exception {
     Path keys = data.resolveSibling("keys");
     await(cluster.client(member).domain(NAME).keys().run(cluster.system(member)));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> Files.readString(keys, ISO_8859_1).contains("secret"));
     int place = Files.readString(data, ISO_8859_1).indexOf("secret");
     ReplicaOnDisk.zero(data, place, place + 3);
-    assertThat(await(cluster.client(0).erase(NAME, bytes("secret"), PATIENCE)))
+    assertThat(await(cluster.client(0).erase(NAME, bytes("secret"), AWAIT_TIMEOUT)))
         .isInstanceOf(EraseResult.Erased.class);
 
     cluster.client(0).scrub();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> Files.notExists(keys) || !Files.readString(keys, ISO_8859_1).contains("secret"));
   }
 
-  /** Neither copy can vouch for the other, and one file no longer names its domain. */
+  /** Neither replica can vouch for the other, and one file no longer names its domain. */
   @Test
-  void unreadableCopiesOfADeletedDomainArePutAside() throws Exception {
+  void unreadableReplicasOfADeletedDomainAreQuarantined() throws Exception {
     Path index = otherData.resolveSibling("index");
-    Awaitility.await().atMost(PATIENCE).until(() -> Files.deleteIfExists(index));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.deleteIfExists(index));
     ReplicaOnDisk.zero(otherData, BLOCK, 2 * BLOCK);
     ReplicaOnDisk.zero(data, 0, BLOCK);
     reload(member - 1);
@@ -161,13 +166,13 @@ final class DamagedDomainTest {
     String check = "/system/" + ReplicaHost.NAME + "/quarantine-" + CHUNK;
     ActorSelection quarantine = cluster.system(member).classicSystem().actorSelection(check);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(() -> await(quarantine.resolveOne(PATIENCE)));
+        .untilAsserted(() -> await(quarantine.resolveOne(AWAIT_TIMEOUT)));
 
-    await(cluster.client(0).delete(NAME, PATIENCE));
+    await(cluster.client(0).delete(NAME, AWAIT_TIMEOUT));
     Awaitility.await("both files to be put aside")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> Files.notExists(data) && Files.notExists(otherData));
     for (int i : List.of(member - 1, member)) {
       assertThat(StoreHealth.get(cluster.system(i)).unread(chunk -> false)).isEmpty();

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,26 +24,26 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of a table whose only copy is whole in memory. */
+/** The files of a table whose only replica is whole in memory. */
 final class DamagedTableTest {
 
   private static final String VALUE = "a value of a table";
 
   @Test
-  void theyAreWrittenAnewBeforeTheNextStartNeedsThem(@TempDir Path root) throws Exception {
+  void theyAreRewrittenBeforeTheNextStartNeedsThem(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      TableOptions options = TableOptions.within(PATIENCE).withReplicas(1).withPartitions(1);
+      TableOptions options = TableOptions.within(AWAIT_TIMEOUT).withReplicas(1).withPartitions(1);
       Table<String, String> table =
           client
               .table("t", Codec.utf8(), Codec.utf8())
-              .withWriteTimeout(PATIENCE)
-              .withGets(GetOptions.within(PATIENCE));
+              .withWriteTimeout(AWAIT_TIMEOUT)
+              .withGets(GetOptions.within(AWAIT_TIMEOUT));
       await(table.create(options));
       await(table.put("k", VALUE));
-      // A start would mend the files from the commit log.
+      // A start would repair the files from the commit log.
       await(FileJournal.clearCommitLog(cluster.system(1)));
       for (int times = 0; times < 2; times++) {
         // The value is in the events at first, and then in a snapshot.
@@ -51,7 +51,7 @@ final class DamagedTableTest {
         damage(file);
         client.scrub();
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(() -> fileWithValue(node.path()) != null);
       }

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,25 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
-import dev.ringo.client.DeleteResult;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.PolicyResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.RulesResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.WriteResult.Written;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.retention.RuleChange;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -48,7 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Deleted domains and tables. The first member has no copies, and three others have theirs on disk.
+ * Deleted domains and tables. The first member has no replicas, and three others have theirs on
+ * disk.
  */
 @Tag("system")
 final class DeletedTest {
@@ -58,7 +59,7 @@ final class DeletedTest {
 
   private static final DomainName NAME = DomainName.of("letters");
   private static final DomainName TABLE = DomainName.of("pairs");
-  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE).withReplicas(3);
+  private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3);
   private static final String OLD = "an old and secret value";
 
   @TempDir private Path root;
@@ -75,13 +76,14 @@ final class DeletedTest {
         awaitFilesWithOld(3);
         cluster.crash(cluster.indexOf(away.node()));
 
-        assertRefused(member.deleteTable(NAME, PATIENCE), Reason.OTHER_KIND);
-        assertThat(await(member.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+        assertRefused(member.deleteTable(NAME, AWAIT_TIMEOUT), Reason.OTHER_KIND);
+        assertThat(await(member.delete(NAME, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
         for (int i = 0; i < 3; i++) {
           assertReason(get(cluster.client(i)), Reason.NO_SUCH_DOMAIN);
-          assertThat(await(cluster.client(i).domains(Optional.empty(), 10, PATIENCE))).isEmpty();
+          assertThat(await(cluster.client(i).domains(Optional.empty(), 10, AWAIT_TIMEOUT)))
+              .isEmpty();
         }
-        assertRefused(member.delete(NAME, PATIENCE), Reason.NO_SUCH_DOMAIN);
+        assertRefused(member.delete(NAME, AWAIT_TIMEOUT), Reason.NO_SUCH_DOMAIN);
         // Only the node that is away still has files with the old value.
         awaitFilesWithOld(1);
 
@@ -91,11 +93,12 @@ final class DeletedTest {
         awaitFilesWithOld(0);
         for (int i = 0; i < 4; i++) {
           assertOnlyValue(get(cluster.client(i)), "new");
-          assertThat(await(cluster.client(i).domains(Optional.empty(), 10, PATIENCE)))
+          assertThat(await(cluster.client(i).domains(Optional.empty(), 10, AWAIT_TIMEOUT)))
               .singleElement()
               .satisfies(domain -> assertThat(domain.domain().given()).isEqualTo(NAME));
         }
-        assertThat(await(cluster.client(3).delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
+        assertThat(await(cluster.client(3).delete(NAME, AWAIT_TIMEOUT)))
+            .isInstanceOf(Deleted.class);
       }
     }
   }
@@ -109,7 +112,7 @@ final class DeletedTest {
         String value = OLD + round;
         assertThat(await(cluster.client(round % 4).create(NAME, CREATE)))
             .isInstanceOf(Created.class);
-        await(cluster.table(round % 4, TABLE).create(TableOptions.within(PATIENCE)));
+        await(cluster.table(round % 4, TABLE).create(TableOptions.within(AWAIT_TIMEOUT)));
         for (int i = 1; i < 5; i++) {
           int member = (round + i) % 4;
           Table<byte[], byte[]> table = cluster.table(member, TABLE);
@@ -125,21 +128,21 @@ final class DeletedTest {
                   found -> assertThat(found.value()).isEqualTo(bytes(value)));
         }
         RingoClient last = cluster.client((round + 2) % 4);
-        assertThat(await(last.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
-        assertThat(await(last.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
+        assertThat(await(last.delete(NAME, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
+        assertThat(await(last.deleteTable(TABLE, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
       }
       awaitFilesWithOld(0);
     }
   }
 
   @Test
-  void aNameThatWasTakenAgainIsNotSaidToBeFreeWhileNoNodeTellsOfIt() throws Exception {
+  void aReusedNameIsNotReportedFreeWhenTheLookupFails() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 1, Map.of())) {
       RingoClient node = cluster.client(0);
       await(node.create(NAME, CREATE));
       await(cluster.table(0, TABLE).create());
-      assertThat(await(node.delete(NAME, PATIENCE))).isInstanceOf(Deleted.class);
-      assertThat(await(node.deleteTable(TABLE, PATIENCE))).isInstanceOf(Deleted.class);
+      assertThat(await(node.delete(NAME, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
+      assertThat(await(node.deleteTable(TABLE, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
       await(node.create(NAME, CREATE));
       await(cluster.table(0, TABLE).create());
       put(node, "new");
@@ -161,21 +164,24 @@ final class DeletedTest {
     }
   }
 
-  /** The end of a lock depends on the clocks of most nodes, which are read anew after a join. */
+  /**
+   * The end of a lock depends on the clocks of a majority of the nodes, which are read again after
+   * a join.
+   */
   @Test
   void aLockIsGivenAsTheReasonAlsoRightAfterAJoin() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient member = cluster.client(0);
       assertThat(await(member.create(NAME, CREATE))).isInstanceOf(Created.class);
-      RuleChange lock = RuleChange.lock(Instant.now().plus(Duration.ofDays(1)));
-      await(member.changeRules(NAME, List.of(lock), PATIENCE));
+      PolicyChange lock = PolicyChange.lock(Instant.now().plus(Duration.ofDays(1)));
+      await(member.changePolicy(NAME, List.of(lock), AWAIT_TIMEOUT));
 
       RingoClient second = cluster.client(cluster.join());
-      assertThat(await(second.changeRules(NAME, List.of(), PATIENCE)))
+      assertThat(await(second.changePolicy(NAME, List.of(), AWAIT_TIMEOUT)))
           .isInstanceOfSatisfying(
-              RulesResult.Found.class, found -> assertThat(found.now()).isPresent());
+              PolicyResult.Found.class, found -> assertThat(found.now()).isPresent());
       cluster.join();
-      assertRefused(member.delete(NAME, PATIENCE), Reason.LOCKED);
+      assertRefused(member.delete(NAME, AWAIT_TIMEOUT), Reason.LOCKED);
     }
   }
 
@@ -190,12 +196,12 @@ final class DeletedTest {
   }
 
   private static void put(RingoClient client, String value) throws Exception {
-    assertThat(await(client.put(NAME, bytes("k"), bytes(value), PutOptions.within(PATIENCE))))
+    assertThat(await(client.put(NAME, bytes("k"), bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(Stored.class);
   }
 
   private static ValuesResult<Value> get(RingoClient client) throws Exception {
-    return await(client.get(NAME, bytes("k"), GetOptions.within(PATIENCE)));
+    return await(client.get(NAME, bytes("k"), GetOptions.within(AWAIT_TIMEOUT)));
   }
 
   private static void assertRefused(CompletionStage<DeleteResult> deletion, Reason reason)
@@ -223,7 +229,7 @@ final class DeletedTest {
   /** Waits until exactly this number of nodes have a file with the old value. */
   private void awaitFilesWithOld(int nodes) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         // Files may be deleted while the test reads them.
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(() -> nodesWithOld() == nodes);

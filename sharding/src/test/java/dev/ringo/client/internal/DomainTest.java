@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.awaitNotStored;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,9 +22,9 @@ import dev.ringo.client.DomainEntry;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
@@ -58,7 +58,7 @@ final class DomainTest {
     cluster = LocalCluster.start(3, 1, SMALL);
   }
 
-  /** Returns the client of the member that holds no copies. */
+  /** Returns the client of the member that holds no replicas. */
   private static RingoClient client() {
     return cluster.client(3);
   }
@@ -72,8 +72,8 @@ final class DomainTest {
     Domain<String, String> domain =
         client()
             .domain(name, Codec.utf8(), Codec.utf8())
-            .withPuts(PutOptions.within(PATIENCE))
-            .withGets(GetOptions.within(PATIENCE));
+            .withPuts(PutOptions.within(AWAIT_TIMEOUT))
+            .withGets(GetOptions.within(AWAIT_TIMEOUT));
     assertThat(await(domain.create())).isInstanceOf(Created.class);
     return domain;
   }
@@ -109,7 +109,7 @@ final class DomainTest {
   }
 
   @Test
-  void whatIsNotThereOrNotOfTheTypeIsAFailureAndNoException() throws Exception {
+  void missingOrUndecodableDataGivesAFailedResult() throws Exception {
     Domain<String, String> domain = texts("typed");
     Domain<String, String> none = client().domain("none", Codec.utf8(), Codec.utf8());
     assertThat(awaitNotStored(() -> none.put("k", "v")).failure().reason())
@@ -138,7 +138,7 @@ final class DomainTest {
   }
 
   @Test
-  void aStreamPutsMoreThanTheClientHasRoomForAtOnceAndAnswersForEach() throws Exception {
+  void aStreamPutsMoreThanTheClientHasCapacityForAndAnswersForEach() throws Exception {
     Domain<String, String> domain = texts("stream");
     List<Pair<String, String>> pairs = pairs(3_000);
     putAll(domain, pairs);
@@ -200,7 +200,7 @@ final class DomainTest {
   }
 
   @Test
-  void aStreamOfGetsAsksForMoreThanTheClientHasRoomForAtOnce() throws Exception {
+  void aStreamOfGetsAsksForMoreThanTheClientHasCapacityFor() throws Exception {
     Domain<String, String> domain = texts("gets");
     putAll(domain, pairs(2_000));
     List<String> keys = IntStream.range(0, 300).mapToObj(i -> "k" + i % 101).toList();
@@ -240,7 +240,7 @@ final class DomainTest {
     assertThat(paged).isEqualTo(values);
   }
 
-  /** Alone, a request gets what it needs, although that is more than all together may take. */
+  /** The only request in flight may exceed the total budget. */
   @Test
   void aValueAboveTheClientsLimitsIsPutAndReadAlone() throws Exception {
     Domain<String, String> domain = texts("alone");
@@ -250,7 +250,7 @@ final class DomainTest {
   }
 
   @Test
-  void whoFollowsSeesWhatIsPutLater() throws Exception {
+  void aFollowerSeesLaterPuts() throws Exception {
     Domain<String, String> domain = texts("followed");
     putAll(domain, pairs(10));
     SinkQueueWithCancel<DomainEntry<String, String>> entries =

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,25 +10,25 @@ import akka.actor.InternalActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.DeleteResult;
-import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult;
+import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.BuiltInTables;
@@ -58,23 +58,23 @@ import org.junit.platform.commons.support.ReflectionSupport;
 final class ErasedValuesTest {
 
   private static final DomainName NAME = DomainName.of("letters");
-  private static final GetOptions CONFIRMED = GetOptions.within(PATIENCE);
+  private static final GetOptions CONFIRMED = GetOptions.within(AWAIT_TIMEOUT);
 
   private static void assertNoValue(RingoClient client, GetOptions options) throws Exception {
     ValuesResult<Value> result = await(client.get(NAME, bytes("k"), options));
     assertThat(((Found<Value>) result).values()).as(options.toString()).isEmpty();
   }
 
-  /** The copy keeps erased values until its node has erased them on the disk. */
+  /** The replica keeps erased values until its node has erased them on the disk. */
   @Test
-  void erasedValuesThatACopyStillHasAreNotReadInAnyWay() throws Exception {
+  void erasedValuesThatAReplicaStillHasAreNotReadInAnyWay() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
-      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
-      long later = Instant.now().plus(PATIENCE).getEpochSecond();
+      long later = Instant.now().plus(AWAIT_TIMEOUT).getEpochSecond();
       ErasedKeys.get(cluster.system(0))
           .add(new Erasure(NAME, Erasure.hash(creation, bytes("k")), later, 1));
 
@@ -89,21 +89,21 @@ final class ErasedValuesTest {
   void anErasureWaitsForANodeThatIsOnlySlow() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE)));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
       ActorSelection eraser =
           cluster.system(1).classicSystem().actorSelection("/system/" + Eraser.NAME);
-      InternalActorRef slow = (InternalActorRef) await(eraser.resolveOne(PATIENCE));
+      InternalActorRef slow = (InternalActorRef) await(eraser.resolveOne(AWAIT_TIMEOUT));
       slow.suspend();
-      CompletionStage<EraseResult> erasure = client.erase(NAME, bytes("k"), PATIENCE);
+      CompletionStage<EraseResult> erasure = client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
       Awaitility.await("the slow node to miss a question")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
-                  await(client.erasures(PATIENCE)).stream()
+                  await(client.erasures(AWAIT_TIMEOUT)).stream()
                       .anyMatch(one -> one.done().size() == 1));
-      // Each list waits for the slow node as long as a question of the erasure does.
-      await(client.erasures(PATIENCE));
-      await(client.erasures(PATIENCE));
+      // Each list waits for the slow node as long as a request of the erasure does.
+      await(client.erasures(AWAIT_TIMEOUT));
+      await(client.erasures(AWAIT_TIMEOUT));
       slow.resume(null);
       assertThat(((Erased) await(erasure)).report().done()).hasSize(2);
     }
@@ -113,70 +113,74 @@ final class ErasedValuesTest {
   void aKeyIsErasedThoughTheFirstChunkOfItsDomainHasExpired() throws Exception {
     Map<String, Object> small = Map.of("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(1, 1, small)) {
-      await(cluster.client(0).create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(cluster.client(0).create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       for (int i = 0; i < 10; i++) {
-        PutOptions options = PutOptions.within(PATIENCE);
+        PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
         assertThat(await(cluster.client(0).put(NAME, bytes("k"), new byte[5_000], options)))
             .isInstanceOf(Stored.class);
       }
       Catalog catalog = Catalog.get(cluster.system(0));
-      catalog.expire(NAME, 0, false, Instant.now(), catalog.rules(NAME));
-      Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(NAME).first() == 1);
+      catalog.expire(NAME, 0, false, Instant.now(), catalog.policy(NAME));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.policy(NAME).first() == 1);
       for (int member : new int[] {1, 0}) {
-        assertThat(await(cluster.client(member).erase(NAME, bytes("k"), PATIENCE)))
+        assertThat(await(cluster.client(member).erase(NAME, bytes("k"), AWAIT_TIMEOUT)))
             .isInstanceOf(Erased.class);
         assertNoValue(cluster.client(member), CONFIRMED);
       }
     }
   }
 
-  /** A copy is not published while it reads its events, as after the previous erasure. */
+  /** A replica is not published while it reads its events, as after the previous erasure. */
   @Test
-  void aCopyInMemoryIsErasedAlsoWhileItIsNotPublished() throws Exception {
+  void aReplicaInMemoryIsErasedEvenWhileItIsNotPublished() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
-      await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE)));
-      await(client.erase(NAME, bytes("j"), PATIENCE));
-      LocalCopies local = LocalCopies.get(cluster.system(0));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT)));
+      await(client.erase(NAME, bytes("j"), AWAIT_TIMEOUT));
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
       Object published =
           ReflectionSupport.tryToReadFieldValue(
-                  LocalCopies.class.getDeclaredField("published"), local)
+                  LocalReplicaInventory.class.getDeclaredField("published"), local)
               .get();
-      PublishedCopy copy = (PublishedCopy) ((Map<?, ?>) published).remove(ChunkId.of(0, NAME));
-      assertThat(copy.stored().entries()).isOne();
+      PublishedReplica replica =
+          (PublishedReplica) ((Map<?, ?>) published).remove(ChunkId.of(0, NAME));
+      assertThat(replica.stored().entries()).isOne();
 
-      long later = Instant.now().plus(PATIENCE).getEpochSecond();
+      long later = Instant.now().plus(AWAIT_TIMEOUT).getEpochSecond();
       ErasedKeys.get(cluster.system(0))
-          .add(new Erasure(NAME, Erasure.hash(copy.info().creation(), bytes("k")), later, 1));
+          .add(new Erasure(NAME, Erasure.hash(replica.info().creation(), bytes("k")), later, 1));
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> local.ofDomains().values().stream().anyMatch(c -> c.stored().entries() == 0));
     }
   }
 
   @Test
-  void aLongValueThatCannotBeMendedIsNoDamageAfterItsErasure(@TempDir Path root) throws Exception {
+  void aBlobThatCannotBeRepairedIsNoDamageAfterItsErasure(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       assertThat(
-              await(client.put(NAME, bytes("k"), new byte[300_000], PutOptions.within(PATIENCE))))
+              await(
+                  client.put(
+                      NAME, bytes("k"), new byte[300_000], PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       Path chunk = node.path().resolve(ChunkId.of(0, NAME).directoryName());
       try (DirectoryStream<Path> values = Files.newDirectoryStream(chunk, "value-*")) {
         Files.delete(values.iterator().next());
       }
       StoreHealth health = StoreHealth.get(cluster.system(0));
-      Callable<Long> damaged = () -> health.report(LocalCopies.get(cluster.system(0))).damaged();
+      Callable<Long> damaged =
+          () -> health.report(LocalReplicaInventory.get(cluster.system(0))).damaged();
       client.scrub();
-      Awaitility.await().atMost(PATIENCE).until(damaged, count -> count == 1);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(damaged, count -> count == 1);
 
-      await(client.erase(NAME, bytes("k"), PATIENCE));
-      Awaitility.await().atMost(PATIENCE).until(damaged, count -> count == 0);
+      await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(damaged, count -> count == 0);
     }
   }
 
@@ -187,66 +191,68 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(2)));
-      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2)));
+      assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
       cluster.crash(1);
       Path list = node.path().resolve("erased");
       String intact = Files.readString(list);
       String damaged = intact.replaceFirst("^\\d+ \\d", "9 9");
       Files.writeString(list, damaged);
       cluster.join(node);
-      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       for (int member : new int[] {0, 1}) {
         ValuesResult<Value> result = await(cluster.client(member).get(NAME, bytes("k"), CONFIRMED));
         assertThat(((Found<Value>) result).values()).as(damaged).hasSize(1);
       }
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(() -> assertThat(Files.readString(list)).isEqualTo(intact));
     }
   }
 
-  /** The versions in the next table begin anew, and the nodes have carried out higher ones. */
+  /** The versions in the next table begin again, and the nodes have carried out higher ones. */
   @Test
-  void aKeyIsErasedAlsoAfterTheTableOfErasuresWasLost(@TempDir Path root) throws Exception {
+  void aKeyIsErasedEvenAfterTheTableOfErasuresWasLost(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       for (String key : new String[] {"a", "b", "c"}) {
-        assertThat(await(client.erase(NAME, bytes(key), PATIENCE))).isInstanceOf(Erased.class);
+        assertThat(await(client.erase(NAME, bytes(key), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
       }
-      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, PATIENCE)))
+      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, AWAIT_TIMEOUT)))
           .isInstanceOf(DeleteResult.Deleted.class);
-      assertThat(await(client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(PATIENCE))))
+      assertThat(
+              await(
+                  client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
-      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
+      assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
       Path data = node.path().resolve(Replica.persistenceIdOf(ChunkId.of(0, NAME)).id());
       assertThat(Files.readString(data.resolve("data"), StandardCharsets.ISO_8859_1))
           .doesNotContain("secret");
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(await(client.erasures(PATIENCE)))
+                  assertThat(await(client.erasures(AWAIT_TIMEOUT)))
                       .hasSize(4)
                       .allMatch(report -> report.working().isEmpty()));
     }
   }
 
-  /** The node was in a part of the cluster whose own table of erasures is not served any more. */
+  /** The node was on one side of a network partition, whose erasure table is no longer served. */
   @Test
   @Tag("system")
   void theErasuresOfTwoPartsHoldOnAllNodes(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
       for (long second : new long[] {100, 101}) {
-        PutOptions options = PutOptions.within(PATIENCE).withId(EntryId.at(second));
+        PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withId(EntryId.at(second));
         await(client.put(NAME, bytes("k"), bytes("v" + second), options));
       }
       Path list = node.path().resolve("erased");
@@ -254,14 +260,15 @@ final class ErasedValuesTest {
       CheckedFile.replace(list, "9 100 " + Erasure.hash(creation, bytes("k")) + " " + name + "\n");
       cluster.join(node);
 
-      ErasureReport report = ((Erased) await(client.erase(NAME, bytes("j"), PATIENCE))).report();
+      ErasureReport report =
+          ((Erased) await(client.erase(NAME, bytes("j"), AWAIT_TIMEOUT))).report();
       assertThat(report.done()).hasSize(2);
       assertThat(Files.readString(list)).contains(Erasure.hash(creation, bytes("j")));
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(await(client.erasures(PATIENCE)))
+                  assertThat(await(client.erasures(AWAIT_TIMEOUT)))
                       .hasSize(2)
                       .allMatch(erasure -> erasure.done().size() == 2));
       assertThat(((Found<Value>) await(client.get(NAME, bytes("k"), CONFIRMED))).values())
@@ -270,32 +277,36 @@ final class ErasedValuesTest {
     }
   }
 
-  /** As a node leaves it that ends while it puts an unreadable copy aside. */
+  /** The state left by a node that crashes while quarantining an unreadable replica. */
   @Test
-  void anEmptyDirectoryOfADamagedCopyDoesNotHoldUpAnErasure(@TempDir Path root) throws Exception {
+  void anEmptyDirectoryOfADamagedReplicaDoesNotHoldUpAnErasure(@TempDir Path root)
+      throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
-    Files.createDirectory(node.path().resolve(FileJournal.ASIDE + ChunkId.of(0, NAME) + ".1"));
+    Files.createDirectory(
+        node.path().resolve(FileJournal.QUARANTINE_PREFIX + ChunkId.of(0, NAME) + ".1"));
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
-      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
-      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE)))
+      assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT)))
           .isInstanceOfSatisfying(
               Erased.class, erased -> assertThat(erased.report().working()).isEmpty());
     }
   }
 
   @Test
-  void aCopyThatCannotBeReadDoesNotKeepTheValuesOfOthersOnTheDisk(@TempDir Path root)
+  void aReplicaThatCannotBeReadDoesNotKeepTheValuesOfOthersOnTheDisk(@TempDir Path root)
       throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
-      assertThat(await(client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(PATIENCE))))
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      assertThat(
+              await(
+                  client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       Path data = node.path().resolve(ChunkId.of(0, NAME).directoryName()).resolve("data");
       assertThat(Files.readString(data, StandardCharsets.ISO_8859_1)).contains("secret");
@@ -303,9 +314,9 @@ final class ErasedValuesTest {
       String first = ChunkId.DIRECTORY_PREFIX + "0".repeat(32);
       Files.createDirectories(node.path().resolve(first).resolve("data"));
 
-      client.erase(NAME, bytes("k"), PATIENCE);
+      client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("secret"));
       ErasedKeys erased = ErasedKeys.get(cluster.system(1));
       assertThat(erased.done()).isLessThan(erased.newest());

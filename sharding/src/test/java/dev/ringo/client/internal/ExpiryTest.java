@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,24 +15,24 @@ import dev.ringo.client.DeleteResult.NotDeleted;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.PolicyResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.RulesResult;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.EntryId;
-import dev.ringo.replica.LocalCopies;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
-import dev.ringo.replica.ReplicaHost.DropCopy;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaHost.DropReplica;
 import dev.ringo.retention.Decision;
-import dev.ringo.retention.DomainRules;
-import dev.ringo.retention.RuleChange;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -62,8 +62,9 @@ import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Domains with rules. The first member has no copies, and three others have theirs on disk. The
- * tests mostly wait, so that they can run together, except for the one that ends a member.
+ * Domains with a retention policy. The first member has no replicas, and three others have theirs
+ * on disk. The tests mostly wait, so that they can run together, except for the one that ends a
+ * member.
  */
 @Tag("system")
 @Order(1)
@@ -92,34 +93,36 @@ final class ExpiryTest {
     }
   }
 
-  private static DomainName create(String name, RuleChange... rules) throws Exception {
-    DomainName domain = cluster.create(name, CreateOptions.within(PATIENCE).withReplicas(3));
+  private static DomainName create(String name, PolicyChange... rules) throws Exception {
+    DomainName domain = cluster.create(name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3));
     change(domain, rules);
     return domain;
   }
 
-  private static DomainRules change(DomainName domain, RuleChange... changes) throws Exception {
-    RulesResult changed = await(cluster.client(0).changeRules(domain, List.of(changes), PATIENCE));
-    assertThat(changed).isInstanceOf(RulesResult.Found.class);
-    return ((RulesResult.Found) changed).rules();
+  private static RetentionPolicy change(DomainName domain, PolicyChange... changes)
+      throws Exception {
+    PolicyResult changed =
+        await(cluster.client(0).changePolicy(domain, List.of(changes), AWAIT_TIMEOUT));
+    assertThat(changed).isInstanceOf(PolicyResult.Found.class);
+    return ((PolicyResult.Found) changed).policy();
   }
 
   private static void put(int member, DomainName domain, String key, String value)
       throws Exception {
-    PutOptions options = PutOptions.within(PATIENCE);
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
     assertThat(await(cluster.client(member).put(domain, bytes(key), bytes(value), options)))
         .isInstanceOf(Stored.class);
   }
 
   private static int values(int member, DomainName domain, String key) throws Exception {
     ValuesResult<Value> found =
-        await(cluster.client(member).get(domain, bytes(key), GetOptions.within(PATIENCE)));
+        await(cluster.client(member).get(domain, bytes(key), GetOptions.within(AWAIT_TIMEOUT)));
     assertThat(found).isInstanceOf(Found.class);
     return ((Found<Value>) found).values().size();
   }
 
-  private static void awaitGone(DomainName domain, String key) {
-    Awaitility.await().atMost(PATIENCE).until(() -> values(1, domain, key) == 0);
+  private static void awaitExpired(DomainName domain, String key) {
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> values(1, domain, key) == 0);
   }
 
   private static List<String> keys(int member, DomainName domain, ScanCursor from)
@@ -136,7 +139,7 @@ final class ExpiryTest {
   /** Waits until a member knows what has expired, and finds only one key. */
   private static void awaitOnly(int member, DomainName domain, String key) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> keys(member, domain, ScanCursor.START), List.of(key)::equals);
   }
 
@@ -161,38 +164,38 @@ final class ExpiryTest {
 
   private static void awaitErased(String text) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(() -> !isInFiles(text));
   }
 
   @Test
   @ResourceLock(MEMBERS)
-  void oldValuesGoAlsoFromANodeThatWasAway() throws Exception {
+  void oldValuesExpireOnANodeThatWasAbsent() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
       List<DomainName> domains = new ArrayList<>();
       for (int i = 0; i < DOMAINS; i++) {
-        domains.add(create("short" + round + "-" + i, RuleChange.keep(SHORT)));
+        domains.add(create("short" + round + "-" + i, PolicyChange.retentionTime(SHORT)));
         put(1, domains.get(i), "old", "to be forgotten");
       }
       NodeDirectory away = DIRECTORIES.get((round + 2) % DIRECTORIES.size());
       cluster.crash(cluster.indexOf(away.node()));
       for (DomainName domain : domains) {
-        awaitGone(domain, "old");
-        change(domain, RuleChange.keep(Duration.ZERO));
+        awaitExpired(domain, "old");
+        change(domain, PolicyChange.retentionTime(Duration.ZERO));
         put(0, domain, "new", "and kept for good");
         awaitOnly(0, domain, "new");
         awaitOnly(1, domain, "new");
       }
       cluster.join(away);
       awaitErased("to be forgotten");
-      // The next start deletes what is left of erased copies.
+      // The next start deletes what is left of erased replicas.
       cluster.crash(cluster.indexOf(away.node()));
       cluster.join(away);
       for (DomainName domain : domains) {
         PersistenceId first = Replica.persistenceIdOf(ChunkId.of(0, domain));
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> Files.notExists(away.path().resolve(first.id())));
       }
       for (DomainName domain : domains) {
@@ -207,31 +210,31 @@ final class ExpiryTest {
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aValueFromTheFutureHoldsNothingBack() throws Exception {
-    DomainName domain = create("ahead", RuleChange.keep(SHORT));
+    DomainName domain = create("ahead", PolicyChange.retentionTime(SHORT));
     EntryId nextYear = EntryId.at(Instant.now().plus(Duration.ofDays(365)).getEpochSecond());
-    PutOptions options = PutOptions.within(PATIENCE).withId(nextYear);
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withId(nextYear);
     await(cluster.client(1).put(domain, bytes("ahead"), bytes("too early"), options));
-    awaitGone(domain, "ahead");
+    awaitExpired(domain, "ahead");
   }
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void oldValuesGoAlsoFromBehindManyErasedOnes() throws Exception {
+  void oldValuesExpireAfterManyErasedOnes() throws Exception {
     DomainName domain = create("erased");
     for (int i = 0; i < 64; i++) {
       put(1, domain, "first", "v" + i);
     }
     put(1, domain, "last", "v");
-    assertThat(await(cluster.client(1).erase(domain, bytes("first"), PATIENCE)))
+    assertThat(await(cluster.client(1).erase(domain, bytes("first"), AWAIT_TIMEOUT)))
         .isInstanceOf(EraseResult.Erased.class);
-    change(domain, RuleChange.keep(SHORT));
-    awaitGone(domain, "last");
+    change(domain, PolicyChange.retentionTime(SHORT));
+    awaitExpired(domain, "last");
   }
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void theOldestValuesGoFromADomainThatIsTooLarge() throws Exception {
-    DomainName domain = create("small", RuleChange.keepSize(500_000));
+  void theOldestValuesExpireInAnOversizedDomain() throws Exception {
+    DomainName domain = create("small", PolicyChange.retentionBytes(500_000));
     String value = "x".repeat(10_000);
     for (int i = 0; i < 150; i++) {
       put(i % 4, domain, "key" + i, value);
@@ -240,7 +243,7 @@ final class ExpiryTest {
       int reader = member;
       // Each entry has 10,007 bytes.
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> keys(reader, domain, new ScanCursor(1, 7)).size() <= 49);
       assertThat(keys(member, domain, ScanCursor.START))
           .hasSizeBetween(30, 49)
@@ -253,53 +256,53 @@ final class ExpiryTest {
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aHeldKeyStaysUntilItIsReleased() throws Exception {
-    DomainName domain = create("held", RuleChange.hold(bytes("evidence"), true));
+    DomainName domain = create("held", PolicyChange.hold(bytes("evidence"), true));
     put(1, domain, "evidence", "exhibit A");
-    change(domain, RuleChange.keep(SHORT));
-    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 0);
+    change(domain, PolicyChange.retentionTime(SHORT));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> change(domain).first() > 0);
     put(1, domain, "later", "exhibit B");
-    awaitGone(domain, "later");
+    awaitExpired(domain, "later");
     assertThat(values(0, domain, "evidence")).isOne();
     awaitOnly(2, domain, "evidence");
     assertRefused(domain);
-    change(domain, RuleChange.hold(bytes("evidence"), false));
-    awaitGone(domain, "evidence");
+    change(domain, PolicyChange.hold(bytes("evidence"), false));
+    awaitExpired(domain, "evidence");
     awaitErased("exhibit A");
   }
 
-  /** Gets find nothing there, and those who read all of it do. */
+  /** Gets find nothing there, but scans do. */
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aHeldKeyStaysInADomainWithoutAnIndex() throws Exception {
-    CreateOptions withoutIndex = new CreateOptions(OptionalInt.of(3), false, true, PATIENCE);
+    CreateOptions withoutIndex = new CreateOptions(OptionalInt.of(3), false, true, AWAIT_TIMEOUT);
     DomainName domain = cluster.create("unindexed", withoutIndex);
-    change(domain, RuleChange.hold(bytes("evidence"), true), RuleChange.keep(SHORT));
+    change(domain, PolicyChange.hold(bytes("evidence"), true), PolicyChange.retentionTime(SHORT));
     put(1, domain, "evidence", "exhibit C");
-    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 0);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> change(domain).first() > 0);
     put(1, domain, "later", "exhibit D");
-    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 1);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> change(domain).first() > 1);
     awaitOnly(2, domain, "evidence");
   }
 
-  /** The test decides as a part of the cluster does that went on alone with older rules. */
+  /** Decides as one side of a network partition would, with a stale policy. */
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void aChunkThatExpiredByOlderRulesStaysUntilItIsDue() throws Exception {
+  void aChunkThatExpiredByAStalePolicyStaysUntilItIsDue() throws Exception {
     Catalog catalog = Catalog.get(cluster.system(1));
     List<DomainName> domains =
         List.of(
-            create("relocked", RuleChange.lock(Instant.now().plus(Duration.ofDays(1)))),
-            create("longer", RuleChange.keep(Duration.ofDays(1))),
-            create("sized", RuleChange.keepSize(1_000_000)),
-            create("for-good", RuleChange.keep(Duration.ZERO)));
+            create("relocked", PolicyChange.lock(Instant.now().plus(Duration.ofDays(1)))),
+            create("longer", PolicyChange.retentionTime(Duration.ofDays(1))),
+            create("sized", PolicyChange.retentionBytes(1_000_000)),
+            create("for-good", PolicyChange.retentionTime(Duration.ZERO)));
     for (DomainName domain : domains) {
       put(1, domain, "fresh", "v");
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> {
-                // The member without copies learns of the expiry here.
-                DomainRules seen = change(domain);
+                // The client member learns of the expiry here.
+                RetentionPolicy seen = change(domain);
                 if (seen.first() == 0) {
                   catalog.expire(domain, 0, false, Instant.now().minusSeconds(3600), seen);
                 }
@@ -307,20 +310,23 @@ final class ExpiryTest {
               });
     }
     for (DomainName domain : domains) {
-      Awaitility.await().atMost(PATIENCE).until(() -> catalog.rules(domain).first() == 1);
-      Awaitility.await().atMost(PATIENCE).until(() -> !catalog.rules(domain).isExpired(0));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.policy(domain).first() == 1);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !catalog.policy(domain).isExpired(0));
       put(1, domain, "later", "v");
       assertThat(keys(1, domain, ScanCursor.START)).containsExactly("fresh", "later");
-      Awaitility.await().atMost(PATIENCE).until(() -> values(0, domain, "fresh") == 1);
-      change(domain, RuleChange.lock(Instant.EPOCH), RuleChange.keep(Duration.ofSeconds(1)));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> values(0, domain, "fresh") == 1);
+      change(
+          domain,
+          PolicyChange.lock(Instant.EPOCH),
+          PolicyChange.retentionTime(Duration.ofSeconds(1)));
     }
-    domains.forEach(domain -> awaitGone(domain, "fresh"));
+    domains.forEach(domain -> awaitExpired(domain, "fresh"));
   }
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void aChunkWithoutAnyCopyHoldsNothingBack() throws Exception {
-    DomainName domain = cluster.create("gap", CreateOptions.within(PATIENCE).withReplicas(1));
+  void aChunkWithoutAnyReplicaHoldsNothingBack() throws Exception {
+    DomainName domain = cluster.create("gap", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
     for (int i = 0; i < 5; i++) {
       put(1, domain, "key" + i, "x".repeat(60_000));
     }
@@ -328,20 +334,22 @@ final class ExpiryTest {
     ActorSystem<Void> holder = cluster.system(cluster.onlyHolderOf(lost));
     NodeId node = ClusterView.get(holder).self().orElseThrow().id();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
-              Optional<PublishedCopy> copy = LocalCopies.get(holder).copyOf(lost);
-              copy.map(left -> new DropCopy(left.replica(), lost, left.promised()))
+              Optional<PublishedReplica> replica =
+                  LocalReplicaInventory.get(holder).replicaOf(lost);
+              replica
+                  .map(left -> new DropReplica(left.replica(), lost, left.promised()))
                   .ifPresent(drop -> ClusterView.get(holder).tell(node, ReplicaHost.NAME, drop));
-              return copy.isEmpty();
+              return replica.isEmpty();
             });
-    change(domain, RuleChange.keep(Duration.ofSeconds(1)));
-    Awaitility.await().atMost(PATIENCE).until(() -> change(domain).first() > 1);
+    change(domain, PolicyChange.retentionTime(Duration.ofSeconds(1)));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> change(domain).first() > 1);
   }
 
   private static void assertRefused(DomainName domain) throws Exception {
-    assertThat(await(cluster.client(0).delete(domain, PATIENCE)))
+    assertThat(await(cluster.client(0).delete(domain, AWAIT_TIMEOUT)))
         .isInstanceOfSatisfying(
             NotDeleted.class, not -> assertThat(not.failure().reason()).isEqualTo(Reason.LOCKED));
   }
@@ -351,30 +359,33 @@ final class ExpiryTest {
   void nothingLeavesALockedDomain() throws Exception {
     Instant soon = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 25);
     DomainName domain =
-        create("locked", RuleChange.lock(soon.plusSeconds(1000)), RuleChange.keep(SHORT));
+        create(
+            "locked", PolicyChange.lock(soon.plusSeconds(1000)), PolicyChange.retentionTime(SHORT));
     put(1, domain, "k", "v");
     assertRefused(domain);
     Optional<byte[]> key = Optional.of(bytes("k"));
     Catalog catalog = Catalog.get(cluster.system(1));
-    DomainName kept = await(catalog.askForName(domain));
-    assertThat(catalog.rules(kept).removal(key, Optional.of(Instant.now())))
+    DomainName kept = await(catalog.resolveName(domain));
+    assertThat(catalog.policy(kept).checkRemoval(key, Optional.of(Instant.now())))
         .isEqualTo(Decision.LOCKED);
 
-    assertThat(change(domain, RuleChange.comply(soon)).complianceEnd()).isEqualTo(soon);
-    change(domain, RuleChange.lock(Instant.EPOCH));
+    assertThat(change(domain, PolicyChange.complianceLock(soon)).complianceEnd()).isEqualTo(soon);
+    change(domain, PolicyChange.lock(Instant.EPOCH));
     assertThat(
             await(
                 cluster
                     .client(2)
-                    .changeRules(
-                        domain, List.of(RuleChange.comply(soon.minusSeconds(9))), PATIENCE)))
-        .isInstanceOf(RulesResult.NotFound.class);
+                    .changePolicy(
+                        domain,
+                        List.of(PolicyChange.complianceLock(soon.minusSeconds(9))),
+                        AWAIT_TIMEOUT)))
+        .isInstanceOf(PolicyResult.NotFound.class);
     if (Instant.now().isBefore(soon.minusSeconds(5))) {
       assertRefused(domain);
       assertThat(values(3, domain, "k")).isOne();
     }
-    awaitGone(domain, "k");
+    awaitExpired(domain, "k");
     assertThat(Instant.now()).isAfter(soon);
-    assertThat(await(cluster.client(0).delete(domain, PATIENCE))).isInstanceOf(Deleted.class);
+    assertThat(await(cluster.client(0).delete(domain, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
   }
 }

@@ -15,26 +15,26 @@ final class KeyCacheTest {
   }
 
   @Test
-  void itKnowsWhichOfTheChunksItWasToldOfAreWithoutAKey() {
+  void itKnowsWhichChunksDoNotContainAKey() {
     KeyCache cache = new KeyCache(10);
-    cache.put(DOMAIN, key(1), new KeyCache.Known(5, new long[] {1, 3}));
-    KeyCache.Known known = cache.find(DOMAIN, key(1)).orElseThrow();
-    assertThat(known.isWithout(0)).isTrue();
-    assertThat(known.isWithout(1)).isFalse();
-    assertThat(known.isWithout(3)).isFalse();
-    assertThat(known.isWithout(4)).isTrue();
-    assertThat(known.isWithout(5)).isFalse();
+    cache.put(DOMAIN, key(1), new KeyCache.Locations(5, new long[] {1, 3}));
+    KeyCache.Locations known = cache.find(DOMAIN, key(1)).orElseThrow();
+    assertThat(known.isAbsentFrom(0)).isTrue();
+    assertThat(known.isAbsentFrom(1)).isFalse();
+    assertThat(known.isAbsentFrom(3)).isFalse();
+    assertThat(known.isAbsentFrom(4)).isTrue();
+    assertThat(known.isAbsentFrom(5)).isFalse();
     assertThat(cache.find(DOMAIN, key(2))).isEmpty();
     assertThat(cache.find(DomainName.of("e"), key(1))).isEmpty();
   }
 
   @Test
-  void itForgetsTheKeyThatWasNotAskedForLongest() {
+  void itEvictsTheLeastRecentlyUsedKey() {
     KeyCache cache = new KeyCache(2);
-    cache.put(DOMAIN, key(1), new KeyCache.Known(1, new long[0]));
-    cache.put(DOMAIN, key(2), new KeyCache.Known(1, new long[0]));
+    cache.put(DOMAIN, key(1), new KeyCache.Locations(1, new long[0]));
+    cache.put(DOMAIN, key(2), new KeyCache.Locations(1, new long[0]));
     assertThat(cache.find(DOMAIN, key(1))).isPresent();
-    cache.put(DOMAIN, key(3), new KeyCache.Known(1, new long[0]));
+    cache.put(DOMAIN, key(3), new KeyCache.Locations(1, new long[0]));
     assertThat(cache.find(DOMAIN, key(2))).isEmpty();
     assertThat(cache.find(DOMAIN, key(1))).isPresent();
   }

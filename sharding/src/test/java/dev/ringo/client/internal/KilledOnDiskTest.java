@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that end, and come back with their copies on disk. */
+/** Nodes that end, and come back with their replicas on disk. */
 @Tag("system")
 final class KilledOnDiskTest {
 
@@ -42,7 +42,7 @@ final class KilledOnDiskTest {
   @TempDir private Path root;
 
   @Test
-  void aCopyOnDiskIsWaitedForThoughItsProcessHasEnded() throws Exception {
+  void aReplicaOnDiskIsWaitedForThoughItsProcessHasEnded() throws Exception {
     Map<String, Object> settings = Map.of("ringo.replication.forced-recovery-after", "10 minutes");
     try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
       List<NodeDirectory> directories =
@@ -51,9 +51,10 @@ final class KilledOnDiskTest {
               NodeDirectory.create(root, NodeId.random()));
       directories.forEach(cluster::join);
       RingoClient client = cluster.client(0);
-      CreateOptions two = new CreateOptions(OptionalInt.of(2), false, false, PATIENCE);
+      CreateOptions two = new CreateOptions(OptionalInt.of(2), false, false, AWAIT_TIMEOUT);
       Created created = (Created) await(client.create(DOMAIN, two));
-      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+      assertThat(
+              await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       cluster.crash(cluster.indexOf(created.owner().id()));
       GetOptions soon = GetOptions.within(Duration.ofSeconds(10));
@@ -65,7 +66,7 @@ final class KilledOnDiskTest {
               .orElseThrow();
       cluster.join(gone);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
                   await(client.get(DOMAIN, bytes("k"), soon)) instanceof Found<Value> found
@@ -83,11 +84,11 @@ final class KilledOnDiskTest {
       TestProbe<CreateChunk.CreateReply> made = TestProbe.create(cluster.system(0));
       ChunkInfo second = new ChunkInfo(DOMAIN, 1, 0, false, false, 1);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> {
                 Owners.get(cluster.system(0)).tell(new CreateChunk(1, second, made.ref()));
-                return made.receiveMessage(PATIENCE).status()
+                return made.receiveMessage(AWAIT_TIMEOUT).status()
                     != CreateChunk.CreateStatus.UNAVAILABLE;
               });
       PutOptions old = put.withId(EntryId.at(1_000));
@@ -97,8 +98,10 @@ final class KilledOnDiskTest {
     try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
       cluster.join(directory);
       Awaitility.await()
-          .atMost(PATIENCE)
-          .until(() -> !await(cluster.client(0).domains(Optional.empty(), 1, PATIENCE)).isEmpty());
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  !await(cluster.client(0).domains(Optional.empty(), 1, AWAIT_TIMEOUT)).isEmpty());
       PutOptions keyed = put.withIdempotencyKey("new");
       assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("w"), keyed)))
           .isInstanceOf(Stored.class);

@@ -1,9 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.RingoClient;
-import dev.ringo.embedded.RingoStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
@@ -16,17 +12,21 @@ import akka.cluster.typed.Down;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.client.GetOptions;
+import dev.ringo.embedded.RingoStore;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.NodeDirectory;
-import dev.ringo.client.Table;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ import org.awaitility.Awaitility;
 public final class LocalCluster implements AutoCloseable {
 
   /** The time that a step may take, on a machine that may be busy. */
-  public static final Duration PATIENCE = Duration.ofMinutes(3);
+  public static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final Map<String, Object> settings;
@@ -54,9 +54,9 @@ public final class LocalCluster implements AutoCloseable {
     this.settings = settings;
   }
 
-  /** Starts members with copies, and then members without. */
+  /** Starts members with replicas, and then members without. */
   public static LocalCluster start(int stores, int others, Map<String, Object> settings) {
-    ClusterTurns.begin();
+    ClusterStartThrottle.acquire();
     LocalCluster cluster = new LocalCluster(settings);
     try {
       for (int i = 0; i < stores + others; i++) {
@@ -64,31 +64,31 @@ public final class LocalCluster implements AutoCloseable {
       }
       cluster.systems.forEach(cluster::join);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> cluster.systems.stream().allMatch(cluster::seesAllUp));
       cluster.systems.subList(0, stores).forEach(RingoStore::start);
       return cluster;
     } catch (RuntimeException e) {
       // Does not wait for the end, which could fail too and hide this failure.
       cluster.systems.forEach(ActorSystem::terminate);
-      ClusterTurns.end();
+      ClusterStartThrottle.release();
       throw e;
     }
   }
 
-  /** Starts another member with copies, and returns its number. */
+  /** Starts another member with replicas, and returns its number. */
   public int join() {
     return joinAndStart(system(true, settings));
   }
 
-  /** Starts another member with copies and with settings of its own, and returns its number. */
+  /** Starts another member with replicas and with settings of its own, and returns its number. */
   public int join(Map<String, Object> own) {
     Map<String, Object> all = new HashMap<>(settings);
     all.putAll(own);
     return joinAndStart(system(true, all));
   }
 
-  /** Starts another member with copies on disk, and returns its number. */
+  /** Starts another member with replicas on disk, and returns its number. */
   public int join(NodeDirectory directory) {
     return join(directory, Map.of());
   }
@@ -108,7 +108,9 @@ public final class LocalCluster implements AutoCloseable {
   private int joinAndStart(ActorSystem<Void> late) {
     systems.add(late);
     join(late);
-    Awaitility.await().atMost(PATIENCE).until(() -> systems.stream().allMatch(this::seesAllUp));
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> systems.stream().allMatch(this::seesAllUp));
     RingoStore.start(late);
     return systems.size() - 1;
   }
@@ -149,15 +151,18 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Returns a table as seen by a member, with longer timeouts than the defaults. */
   public Table<byte[], byte[]> table(int i, DomainName name) {
-    return client(i).table(name).withWriteTimeout(PATIENCE).withGets(GetOptions.within(PATIENCE));
+    return client(i)
+        .table(name)
+        .withWriteTimeout(AWAIT_TIMEOUT)
+        .withGets(GetOptions.within(AWAIT_TIMEOUT));
   }
 
-  /** Ends a member abruptly, and reports its end to the others. */
+  /** Terminates a member abruptly, and reports its end to the others. */
   public void crash(int i) {
     crash(i, 0);
   }
 
-  /** Ends a member and some of the last ones abruptly, all at once. */
+  /** Terminates a member and some of the last ones abruptly, simultaneously. */
   public void crash(int i, int others) {
     List<ActorSystem<Void>> crashed = new ArrayList<>();
     crashed.add(systems.remove(i));
@@ -168,7 +173,7 @@ public final class LocalCluster implements AutoCloseable {
         crashed.stream().map(system -> Cluster.get(system).selfMember().address()).toList();
     crashed.forEach(ActorSystem::terminate);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
                 crashed.stream()
@@ -176,20 +181,24 @@ public final class LocalCluster implements AutoCloseable {
     addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
   }
 
-  /** Halts a system actor of a member and its children, and returns what lets them go on. */
+  /** Suspends a member's system actor and its children, and returns an action that resumes them. */
   Runnable suspend(int i, String name) throws Exception {
     InternalActorRef actor =
         (InternalActorRef)
-            await(system(i).classicSystem().actorSelection("/system/" + name).resolveOne(PATIENCE));
+            await(
+                system(i)
+                    .classicSystem()
+                    .actorSelection("/system/" + name)
+                    .resolveOne(AWAIT_TIMEOUT));
     actor.suspend();
     return () -> actor.resume(null);
   }
 
-  /** Waits until a member that is leaving has ended. */
+  /** Waits until a member that is leaving has terminated. */
   void awaitEndOf(int i) {
     ActorSystem<Void> left = systems.remove(i);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> left.getWhenTerminated().toCompletableFuture().isDone());
   }
 
@@ -209,7 +218,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the number of the member that owns a chunk. */
   int ownerOf(ChunkId chunk) {
     for (int i = 0; i < systems.size(); i++) {
-      if (LocalCopies.get(systems.get(i)).owned().chunks().contains(chunk)) {
+      if (LocalReplicaInventory.get(systems.get(i)).owned().chunks().contains(chunk)) {
         return i;
       }
     }
@@ -219,7 +228,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Waits until a chunk's owner is where the ring wants it, so that it does not move any more. */
   void awaitSettledOwner(ChunkId chunk, Runnable request) {
     Awaitility.await("the owner to be where the ring wants it")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
             () -> {
               request.run();
@@ -232,17 +241,18 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the member that the ring chooses for a chunk, once it has the only copy. In a new
-   * cluster, the copy may still have to move there.
+   * Returns the member that the ring chooses for a chunk, once it has the only replica. In a new
+   * cluster, the replica may still have to move there.
    */
   int onlyHolderOf(ChunkId chunk) {
     int holder = chosenFor(chunk);
     Awaitility.await("the only copy to be where the ring wants it")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
                 IntStream.range(0, systems.size())
-                    .filter(i -> LocalCopies.get(systems.get(i)).copyOf(chunk).isPresent())
+                    .filter(
+                        i -> LocalReplicaInventory.get(systems.get(i)).replicaOf(chunk).isPresent())
                     .boxed()
                     .toList()
                     .equals(List.of(holder)));
@@ -293,14 +303,14 @@ public final class LocalCluster implements AutoCloseable {
     systems.forEach(ActorSystem::terminate);
     try {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
                   systems.stream()
                       .allMatch(
                           system -> system.getWhenTerminated().toCompletableFuture().isDone()));
     } finally {
-      ClusterTurns.end();
+      ClusterStartThrottle.release();
     }
   }
 }

@@ -1,17 +1,17 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.RingoClient;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.RingoClient;
 import dev.ringo.ring.DomainName;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** A node that gets more idempotency keys than it may keep. */
 final class ManyIdempotencyKeysTest {
 
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
 
   @Test
   void aRepeatedPutIsStoredOnceHoweverManyKeysAndChunksCameBetween() throws Exception {
@@ -33,7 +33,7 @@ final class ManyIdempotencyKeysTest {
             "ringo.client.attempt-timeout",
             "5 s");
     try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
-      DomainName domain = cluster.create("d", CreateOptions.within(PATIENCE));
+      DomainName domain = cluster.create("d", CreateOptions.within(AWAIT_TIMEOUT));
       RingoClient client = cluster.client(0);
       byte[] value = new byte[5_000];
       Stored first =

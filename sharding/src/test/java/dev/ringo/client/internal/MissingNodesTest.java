@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,14 +19,14 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -55,18 +55,17 @@ final class MissingNodesTest {
   private static final DomainName DOMAIN = DomainName.of("single");
   private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
 
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
   private static final Map<String, Object> SOON =
       Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s");
 
   @TempDir private Path root;
 
   /**
-   * Lets a domain go on from one of its three copies, which lacks the key {@code two}. Member 1 has
-   * this copy. Returns the directory of a missing node that has the key.
+   * Lets a domain continue from one of its three replicas, which is missing the key {@code two}.
+   * Member 1 has this replica. Returns the directory of a missing node that has the key.
    */
-  private NodeDirectory loseMostCopies(LocalCluster cluster, CreateOptions options)
-      throws Exception {
+  private NodeDirectory loseMajority(LocalCluster cluster, CreateOptions options) throws Exception {
     List<NodeDirectory> directories = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       directories.add(NodeDirectory.create(root, NodeId.random()));
@@ -89,37 +88,37 @@ final class MissingNodesTest {
   }
 
   @Test
-  void aValueThatOnlyMissingNodesHaveIsNotSaidToBeAbsent() throws Exception {
+  void aValueThatOnlyMissingNodesHaveIsNotReportedAbsent() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
-      NodeDirectory missing = loseMostCopies(cluster, CreateOptions.within(PATIENCE));
+      NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
       RingoClient client = cluster.client(0);
-      GetOptions get = GetOptions.within(PATIENCE);
+      GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
       assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("all"), get))).values()).hasSize(1);
       Failed<Value> absent = (Failed<Value>) get(client, "two");
       assertThat(absent.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
       assertThat(absent.failure().message()).contains(missing.node().toString());
-      assertThat(await(client.health(PATIENCE)).doubtful()).isEqualTo(1);
+      assertThat(await(client.health(AWAIT_TIMEOUT)).forceRecovered()).isEqualTo(1);
 
-      for (MissingNode node : await(client.health(PATIENCE)).missingNodes()) {
+      for (MissingNode node : await(client.health(AWAIT_TIMEOUT)).missingNodes()) {
         if (!node.name().contains(missing.node().toString())) {
-          assertThat(await(client.forget(node.name(), PATIENCE))).isTrue();
+          assertThat(await(client.forget(node.name(), AWAIT_TIMEOUT))).isTrue();
         }
       }
-      // The node that is back cannot hand in its values while its copies cannot be read.
-      Runnable handIn = cluster.suspend(cluster.join(missing), CopyReader.NAME);
+      // The node that is back cannot merge its values while its replicas cannot be read.
+      Runnable handIn = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
       Awaitility.await("no node to be missing")
-          .atMost(PATIENCE)
-          .until(() -> await(client.health(PATIENCE)).missingNodes().isEmpty());
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
       ValuesResult<Value> none = new Found<>(List.of(), Optional.empty());
       assertThat(get(client, "two")).isNotEqualTo(none);
       handIn.run();
       ValuesResult<Value> first =
           Awaitility.await("the value to be back")
-              .atMost(PATIENCE)
+              .atMost(AWAIT_TIMEOUT)
               .until(() -> get(client, "two"), Found.class::isInstance);
       assertThat(((Found<Value>) first).values()).hasSize(1);
       Awaitility.await("a key that nobody has to be absent")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> get(client, "none"), none::equals);
     }
   }
@@ -129,22 +128,22 @@ final class MissingNodesTest {
     Map<String, Object> small = new HashMap<>(SOON);
     small.put("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {
-      loseMostCopies(cluster, new CreateOptions(OptionalInt.empty(), true, false, PATIENCE));
+      loseMajority(cluster, new CreateOptions(OptionalInt.empty(), true, false, AWAIT_TIMEOUT));
       // A node that restarts expects the members that it knew, as its directory lists them.
       ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
       RingoClient client = cluster.client(1);
       Awaitility.await()
-          .atMost(PATIENCE)
-          .until(() -> !await(client.health(PATIENCE)).missingNodes().isEmpty());
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
       Awaitility.await("the chunk to be sealed")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
                   await(client.put(DOMAIN, bytes("filler"), new byte[15_000], PUT))
                           instanceof Stored stored
                       && !stored.chunk().equals(CHUNK));
       for (int i = 0; i < 3; i++) {
-        assertThat(await(client.get(DOMAIN, bytes("two"), GetOptions.within(PATIENCE))))
+        assertThat(await(client.get(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT))))
             .as("get " + i)
             .isInstanceOf(Failed.class);
       }
@@ -154,63 +153,64 @@ final class MissingNodesTest {
   @Test
   void aProofDoesNotSayThatSuchAValueIsAbsent() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
-      NodeDirectory missing = loseMostCopies(cluster, CreateOptions.within(PATIENCE));
+      NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
       Proofs proofs = Proofs.get(cluster.system(0));
-      assertThat(await(proofs.ofKey(DOMAIN, bytes("all"), PATIENCE))).hasSize(1);
-      assertThatThrownBy(() -> await(proofs.ofKey(DOMAIN, bytes("two"), PATIENCE)))
+      assertThat(await(proofs.ofKey(DOMAIN, bytes("all"), AWAIT_TIMEOUT))).hasSize(1);
+      assertThatThrownBy(() -> await(proofs.ofKey(DOMAIN, bytes("two"), AWAIT_TIMEOUT)))
           .hasCauseInstanceOf(ReadException.class)
           .hasMessageContaining(missing.node().toString());
     }
   }
 
-  /** A table is never continued without most of its copies, as domains are. */
+  /** A table is never continued without a majority of its replicas, as domains are. */
   @Test
   void keysAreErasedAgainOnceTheLostTableOfErasuresIsDeleted() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, SOON)) {
       RingoClient client = cluster.client(0);
-      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
-      assertThat(await(client.erase(DOMAIN, bytes("k"), PATIENCE))).isInstanceOf(Erased.class);
+      await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
+      assertThat(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
       cluster.crash(1, 1);
       cluster.join();
       cluster.join();
-      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+      assertThat(
+              await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       assertThat(await(client.erase(DOMAIN, bytes("k"), Duration.ofSeconds(10))))
           .isInstanceOf(NotErased.class);
-      assertThat(await(client.health(PATIENCE)).unavailable()).isPositive();
-      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, PATIENCE)))
+      assertThat(await(client.health(AWAIT_TIMEOUT)).unavailable()).isPositive();
+      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, AWAIT_TIMEOUT)))
           .isInstanceOf(Deleted.class);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(await(client.erasures(PATIENCE)))
+                  assertThat(await(client.erasures(AWAIT_TIMEOUT)))
                       .singleElement()
                       .satisfies(report -> assertThat(report.done()).hasSize(3)));
-      assertThat(await(client.erase(DOMAIN, bytes("k"), PATIENCE)))
+      assertThat(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT)))
           .isInstanceOfSatisfying(
               Erased.class, erased -> assertThat(erased.report().done()).hasSize(3));
       Awaitility.await()
-          .atMost(PATIENCE)
-          .until(() -> await(client.health(PATIENCE)).unavailable() == 0);
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.health(AWAIT_TIMEOUT)).unavailable() == 0);
     }
   }
 
   @Test
   void aReadThatNobodyCanAnswerNamesTheMissingNode() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
-      CreateOptions single = new CreateOptions(OptionalInt.of(1), false, false, PATIENCE);
+      CreateOptions single = new CreateOptions(OptionalInt.of(1), false, false, AWAIT_TIMEOUT);
       assertThat(await(cluster.client(0).create(DOMAIN, single))).isInstanceOf(Created.class);
       assertThat(
               await(
                   cluster
                       .client(0)
-                      .put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+                      .put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       for (int i = 0; i < 3; i++) {
         Catalog catalog = Catalog.get(cluster.system(i));
         Awaitility.await("every node to know of the domain")
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> catalog.findByChunk(CHUNK).isPresent());
       }
       int holder = cluster.onlyHolderOf(CHUNK);
@@ -218,7 +218,7 @@ final class MissingNodesTest {
       cluster.crash(holder);
 
       Awaitility.await("a refusal that names the node")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () -> {
                 Failed<Value> failed =

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,14 +14,15 @@ import org.junit.jupiter.api.Test;
 final class NewDomainsTest {
 
   @Test
-  void theNodeThatCreatedADomainListsItAtOnce() throws Exception {
+  void theNodeThatCreatedADomainListsItImmediately() throws Exception {
     Map<String, Object> late = Map.of("ringo.catalog.notify-interval", "1 minute");
     try (LocalCluster cluster = LocalCluster.start(2, 0, late)) {
       // The other node owns some of them.
       for (int i = 0; i < 20; i++) {
-        DomainName name = cluster.create("d" + i, CreateOptions.within(PATIENCE).withReplicas(1));
+        DomainName name =
+            cluster.create("d" + i, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
 
-        assertThat(await(cluster.client(0).domains(Optional.empty(), 100, PATIENCE)))
+        assertThat(await(cluster.client(0).domains(Optional.empty(), 100, AWAIT_TIMEOUT)))
             .extracting(CatalogEntry::domain)
             .contains(name);
       }

@@ -2,16 +2,16 @@ package dev.ringo.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.retention.DomainRules;
-import dev.ringo.cluster.Membership;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.replica.CopyReader.ReadReply;
-import dev.ringo.replica.CopyReader.ReadStatus;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
+import dev.ringo.cluster.Membership;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,8 @@ final class PendingChunkReadTest {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));
     ReadRequest read =
         new ReadRequest(DomainName.of("D"), 2, wanted, 7, 9, 10, 1_000, false, options);
-    KnownChunks chunks = new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
+    KnownChunks chunks =
+        new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     PendingChunkRead pending = PendingChunkRead.ofOwner(read, chunks, budget);
     assertThat(pending.outcomeOf(ReadReply.failed(1, ReadStatus.DAMAGED))).isEmpty();
@@ -36,29 +37,31 @@ final class PendingChunkReadTest {
 
   /** While a node is unseen, an owner does not say that a chunk is nowhere. */
   @Test
-  void aChunkWithoutCopiesMayBeDeletedOrExpired() {
+  void aChunkWithoutReplicasMayBeDeletedOrExpired() {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));
     DomainName name = DomainName.of("D");
     ReadRequest read = new ReadRequest(name, 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
-    KnownChunks chunks = new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
+    KnownChunks chunks =
+        new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     RecordingMessenger messenger = new RecordingMessenger(Duration.ofSeconds(1), NodeId.random());
     messenger.deleted.add(name);
     PendingChunkRead pending =
-        PendingChunkRead.ofCopies(messenger.membership(), read, true, chunks, budget);
+        PendingChunkRead.ofReplicas(messenger.membership(), read, true, chunks, budget);
     pending.send(1, messenger);
-    assertThat(pending.outcomeOf(ReadReply.failed(1, ReadStatus.NO_COPY))).isEmpty();
+    assertThat(pending.outcomeOf(ReadReply.failed(1, ReadStatus.NO_REPLICA))).isEmpty();
     pending.send(2, messenger);
-    assertThat(pending.outcomeOf(ReadReply.failed(2, ReadStatus.NO_COPY)))
+    assertThat(pending.outcomeOf(ReadReply.failed(2, ReadStatus.NO_REPLICA)))
         .contains(new ChunkRead.Failed(Failure.NO_SUCH_DOMAIN));
   }
 
   @Test
-  void aSilentFirstNodeIsAskedAfterReachableNodesAndBeforeUnreachableOnes() {
+  void anUnresponsiveFirstNodeIsAskedAfterReachableNodesAndBeforeUnreachableOnes() {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));
     ReadRequest read =
         new ReadRequest(DomainName.of("D"), 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
-    KnownChunks chunks = new KnownChunks(domain -> Optional.empty(), domain -> DomainRules.NONE);
+    KnownChunks chunks =
+        new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     RecordingMessenger messenger =
         new RecordingMessenger(Duration.ZERO, NodeId.random(), NodeId.random(), NodeId.random());
@@ -67,7 +70,7 @@ final class PendingChunkReadTest {
     Set<NodeId> reachable = Set.of(nodes.get(0), nodes.get(2));
     Membership some =
         new Membership(all.ring(), Map.of(), all.hosts(), Map.of(), Set.of(), reachable, false);
-    PendingChunkRead pending = PendingChunkRead.ofOtherCopies(some, read, chunks, budget);
+    PendingChunkRead pending = PendingChunkRead.ofOtherReplicas(some, read, chunks, budget);
 
     nodes.forEach(node -> pending.send(1, messenger));
 
@@ -75,7 +78,7 @@ final class PendingChunkReadTest {
   }
 
   @Test
-  void aScanSaysWhereItIsStoppedByDamage() {
+  void aScanReportsWhereItIsStoppedByDamage() {
     Failure failure = afterDamage(Selection.ALL);
     assertThat(failure.reason()).isEqualTo(Reason.DAMAGED);
     assertThat(failure.message()).contains("2:7").contains("2:8");

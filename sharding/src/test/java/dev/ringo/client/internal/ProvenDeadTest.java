@@ -13,7 +13,7 @@ import akka.remote.RemoteActorRefProvider;
 import akka.remote.testkit.Direction;
 import akka.remote.testkit.SetThrottle;
 import akka.remote.testkit.ThrottleMode;
-import dev.ringo.cluster.ProvenDead;
+import dev.ringo.cluster.ProcessExits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +47,7 @@ final class ProvenDeadTest {
   }
 
   private static void awaitWatched(ActorSystem<?> by, UniqueAddress member) {
-    Awaitility.await().atMost(LIMIT).until(() -> ProvenDead.get(by).isWatched(member));
+    Awaitility.await().atMost(LIMIT).until(() -> ProcessExits.get(by).isWatched(member));
   }
 
   private static boolean isMember(ActorSystem<?> system, UniqueAddress member) {
@@ -67,15 +67,16 @@ final class ProvenDeadTest {
         Awaitility.await()
             .atMost(LIMIT)
             .until(
-                () -> ProvenDead.get(survivor).isProvenDead(victim) && !isMember(survivor, victim));
-        assertThat(ProvenDead.get(survivor).isProvenDead(addressOf(cluster.system(3 - i))))
+                () ->
+                    ProcessExits.get(survivor).isProvenDead(victim) && !isMember(survivor, victim));
+        assertThat(ProcessExits.get(survivor).isProvenDead(addressOf(cluster.system(3 - i))))
             .isFalse();
       }
     }
   }
 
   @Test
-  void theLastOfTwoGoesOnAlone() {
+  void theLastOfTwoContinuesAlone() {
     try (LocalCluster cluster = LocalCluster.start(2, 0, SLOW_HEARTBEATS)) {
       UniqueAddress victim = addressOf(cluster.system(0));
       awaitWatched(cluster, victim);
@@ -98,7 +99,7 @@ final class ProvenDeadTest {
   }
 
   @Test
-  void aMemberThatIsCutOffIsUnreachableAndNotProvenDead() {
+  void aMemberThatIsIsolatedIsUnreachableAndNotProvenDead() {
     Map<String, Object> settings =
         Map.of(
             "akka.remote.artery.advanced.test-mode", "on",
@@ -110,7 +111,7 @@ final class ProvenDeadTest {
       awaitWatched(other, addressOf(cutOff));
       throttle(cutOff, cluster, ThrottleMode.blackholeThrottleMode());
       Awaitility.await().atMost(LIMIT).until(() -> reachesAllBut(other, addressOf(cutOff)));
-      assertThat(ProvenDead.get(other).isProvenDead(addressOf(cutOff))).isFalse();
+      assertThat(ProcessExits.get(other).isProvenDead(addressOf(cutOff))).isFalse();
       throttle(cutOff, cluster, ThrottleMode.unthrottledThrottleMode());
       Awaitility.await()
           .atMost(LIMIT)
@@ -149,7 +150,7 @@ final class ProvenDeadTest {
       UniqueAddress victim = addressOf(cluster.system(1));
       cluster.system(1).terminate();
       Awaitility.await().atMost(LIMIT).until(() -> !isMember(cluster.system(0), victim));
-      assertThat(ProvenDead.get(cluster.system(0)).isProvenDead(victim)).isFalse();
+      assertThat(ProcessExits.get(cluster.system(0)).isProvenDead(victim)).isFalse();
     }
   }
 }

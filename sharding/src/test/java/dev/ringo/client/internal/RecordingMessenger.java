@@ -2,9 +2,9 @@ package dev.ringo.client.internal;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.CopyReader;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -28,8 +28,8 @@ public final class RecordingMessenger implements Messenger {
   /** Messages to owners. */
   public final List<Request> toOwners = new ArrayList<>();
 
-  /** Messages to copies, and the nodes that got them. */
-  public final List<CopyReader.Command> toCopies = new ArrayList<>();
+  /** Messages to replicas, and the nodes that got them. */
+  public final List<ReplicaReader.Command> toReplicas = new ArrayList<>();
 
   public final List<NodeId> nodes = new ArrayList<>();
   public final List<OwnedReadRequest> toOwnersNodes = new ArrayList<>();
@@ -48,9 +48,9 @@ public final class RecordingMessenger implements Messenger {
   }
 
   @Override
-  public void toCopies(NodeId node, CopyReader.Command command) {
+  public void toReplicas(NodeId node, ReplicaReader.Command command) {
     nodes.add(node);
-    toCopies.add(command);
+    toReplicas.add(command);
   }
 
   @Override

@@ -1,8 +1,6 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.ValueResult;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,8 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
 import akka.stream.javadsl.Source;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ValueResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 final class RequestFlowTest {
 
-  /** The answer of a busy node. */
+  /** The reply of a busy node. */
   private static final Object BUSY = new ValueResult.Failed<>(Failure.busy("test"));
 
   @AutoClose("shutdownTestKit")
@@ -78,12 +78,12 @@ final class RequestFlowTest {
     }
 
     private void awaitRequests(int number) {
-      Awaitility.await().atMost(PATIENCE).until(() -> order.size() == number);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> order.size() == number);
     }
 
     /** Answers the next request for an element. */
     private void answer(int element, Object outcome) throws InterruptedException {
-      of(element).poll(PATIENCE.toSeconds(), TimeUnit.SECONDS).complete(outcome);
+      of(element).poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS).complete(outcome);
     }
   }
 
@@ -108,7 +108,7 @@ final class RequestFlowTest {
 
   @Test
   void outcomesComeInTheOrderOfTheElementsWhicheverIsAnsweredFirst() throws Exception {
-    Asked asked = new Asked(PATIENCE);
+    Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(1, 2, 3), 3, 1000, asked);
     asked.answer(3, "c");
     asked.answer(2, "b");
@@ -118,11 +118,11 @@ final class RequestFlowTest {
   }
 
   @Test
-  void anOutcomeThatNobodyTakesCountsAsUnderWay() throws Exception {
-    Asked asked = new Asked(PATIENCE);
+  void anOutcomeThatNobodyTakesCountsAsInFlight() throws Exception {
+    Asked asked = new Asked(AWAIT_TIMEOUT);
     List<Integer> elements = IntStream.rangeClosed(1, 20).boxed().toList();
     SinkQueueWithCancel<Object> outcomes = run(elements, 4, 1000, asked);
-    // The sink has room for one more outcome.
+    // The sink has capacity for one more outcome.
     asked.awaitRequests(4);
     for (int element = 1; element <= 20; element++) {
       asked.answer(element, "ok");
@@ -136,8 +136,8 @@ final class RequestFlowTest {
   }
 
   @Test
-  void elementsWaitWhileThoseUnderWayMakeUpTheBytes() throws Exception {
-    Asked asked = new Asked(PATIENCE);
+  void elementsWaitWhileThoseInFlightMakeUpTheBytes() throws Exception {
+    Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(10, 15, 20, 12), 100, 25, asked);
     asked.awaitRequests(2);
     asked.answer(15, "second");
@@ -150,14 +150,15 @@ final class RequestFlowTest {
   }
 
   @Test
-  void whatIsBusyIsAskedAgainAndNothingNewMeanwhile() throws Exception {
-    Asked asked = new Asked(PATIENCE);
+  void busyRequestsAreRetriedBeforeNewOnes() throws Exception {
+    Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(1, 2, 3, 4, 5), 3, 1000, asked);
     asked.awaitRequests(3);
     asked.answer(2, BUSY);
     asked.answer(3, BUSY);
     asked.answer(1, "a");
-    // The flow sends 2 in its place, and 3 to test whether there is room, before any new element.
+    // The flow sends 2 in its place, and 3 to test whether there is capacity, before any new
+    // element.
     asked.awaitRequests(6);
     assertThat(asked.order).containsExactly(1, 2, 3, 2, 3, 4);
     asked.answer(2, "b");
@@ -169,8 +170,8 @@ final class RequestFlowTest {
   }
 
   @Test
-  void elementsOfAGroupAreAskedForOneAfterTheOtherAlsoIfTheFirstIsBusy() throws Exception {
-    Asked asked = new Asked(PATIENCE);
+  void elementsOfAGroupAreAskedForOneAfterTheOtherEvenIfTheFirstIsBusy() throws Exception {
+    Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(101, 201, 102, 301), 4, 1000, asked);
     asked.awaitRequests(2);
     asked.answer(101, BUSY);
@@ -183,7 +184,7 @@ final class RequestFlowTest {
   }
 
   @Test
-  void whatIsBusyAlthoughNothingElseIsUnderWayIsAskedAgainUntilItsTimeIsUp() throws Exception {
+  void aLoneBusyRequestIsRetriedUntilItsTimeout() throws Exception {
     Asked asked = new Asked(Duration.ofMillis(300));
     SinkQueueWithCancel<Object> outcomes = run(List.of(1), 3, 1000, asked);
     CompletionStage<Optional<Object>> outcome = outcomes.pull();
@@ -199,7 +200,7 @@ final class RequestFlowTest {
 
   @Test
   void aRequestThatFailsWithAnExceptionFailsTheStream() throws Exception {
-    Asked asked = new Asked(PATIENCE);
+    Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(1, 2), 3, 1000, asked);
     asked.awaitRequests(2);
     asked.of(2).take().completeExceptionally(new IllegalStateException("a bug"));
@@ -214,18 +215,18 @@ final class RequestFlowTest {
     try {
       for (long seed = 0; seed < 8; seed++) {
         Random random = new Random(seed);
-        AtomicInteger underWay = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
+        AtomicInteger inFlight = new AtomicInteger();
+        AtomicInteger max = new AtomicInteger();
         int parallelism = 1 + random.nextInt(20);
         int room = 1 + random.nextInt(20);
         int groups = 1 + random.nextInt(300);
         List<Integer> done = new CopyOnWriteArrayList<>();
         IntFunction<CompletionStage<Object>> send =
             element -> {
-              int now = underWay.incrementAndGet();
-              most.accumulateAndGet(now, Math::max);
+              int now = inFlight.incrementAndGet();
+              max.accumulateAndGet(now, Math::max);
               if (now > room) {
-                underWay.decrementAndGet();
+                inFlight.decrementAndGet();
                 return CompletableFuture.completedFuture(BUSY);
               }
               CompletableFuture<Object> answer = new CompletableFuture<>();
@@ -233,7 +234,7 @@ final class RequestFlowTest {
               CompletableFuture.delayedExecutor(random.nextInt(2000), TimeUnit.MICROSECONDS, later)
                   .execute(
                       () -> {
-                        underWay.decrementAndGet();
+                        inFlight.decrementAndGet();
                         if (!isBusy) {
                           done.add(element);
                         }
@@ -248,7 +249,7 @@ final class RequestFlowTest {
                         element ->
                             new RequestFlow.Request<>(
                                 1,
-                                PATIENCE,
+                                AWAIT_TIMEOUT,
                                 Optional.of(element % groups),
                                 left -> send.apply(element),
                                 element))
@@ -259,7 +260,7 @@ final class RequestFlowTest {
             .as("seed %d", seed)
             .isEqualTo(
                 IntStream.rangeClosed(1, 300).mapToObj(i -> (Object) ("outcome of " + i)).toList());
-        assertThat(most.get()).isLessThanOrEqualTo(Math.min(parallelism, 15));
+        assertThat(max.get()).isLessThanOrEqualTo(Math.min(parallelism, 15));
         assertThat(done.stream().collect(Collectors.groupingBy(element -> element % groups)))
             .as("seed %d", seed)
             .allSatisfy((group, elements) -> assertThat(elements).isSorted());

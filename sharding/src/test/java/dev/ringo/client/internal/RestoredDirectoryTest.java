@@ -1,20 +1,20 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.PutOptions;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.State;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.NodeDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class RestoredDirectoryTest {
 
-  /** Longest wait for a node that is not yet known to be missing. */
+  /** Timeout for a node that is not yet known to be missing. */
   private static final Duration ONE_QUERY = Duration.ofSeconds(5);
 
   private static final DomainName QUIET = DomainName.of("quiet");
@@ -45,21 +45,26 @@ final class RestoredDirectoryTest {
           0,
           0,
           Map.of(
-              "ringo.ring.rebalance-delay", "1 s", "ringo.replication.replace-after", "10 minutes"));
+              "ringo.ring.rebalance-delay",
+              "1 s",
+              "ringo.replication.replace-after",
+              "10 minutes"));
 
   private void put(String key) throws Exception {
     assertThat(
             await(
-                cluster.client(0).put(QUIET, bytes(key), bytes("v"), PutOptions.within(PATIENCE))))
+                cluster
+                    .client(0)
+                    .put(QUIET, bytes(key), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(Stored.class);
   }
 
-  private void awaitCopies(int entries) {
+  private void awaitReplicas(int entries) {
     Awaitility.await("three copies of " + entries + " entries")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
-                await(cluster.client(0).copiesOf(QUIET, ONE_QUERY)).stream()
+                await(cluster.client(0).replicasOf(QUIET, ONE_QUERY)).stream()
                         .filter(copy -> copy.entries() == entries)
                         .count()
                     == 3);
@@ -91,7 +96,7 @@ final class RestoredDirectoryTest {
   }
 
   @Test
-  void itsCopiesAreFilledThoughNobodyPutsAnything() throws Exception {
+  void itsReplicasCatchUpWithoutNewPuts() throws Exception {
     try (cluster) {
       List<NodeDirectory> nodes =
           List.of(
@@ -99,35 +104,36 @@ final class RestoredDirectoryTest {
               NodeDirectory.create(root, NodeId.random()),
               NodeDirectory.create(root, NodeId.random()));
       nodes.forEach(cluster::join);
-      assertThat(await(cluster.client(0).create(QUIET, CreateOptions.within(PATIENCE))))
+      assertThat(await(cluster.client(0).create(QUIET, CreateOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Created.class);
       put("before");
-      awaitCopies(1);
+      awaitReplicas(1);
       cluster.crash(2);
       Path directory = nodes.get(2).path();
       Path old = root.resolve("old");
       copy(directory, old);
       cluster.join(nodes.get(2));
       put("after");
-      awaitCopies(2);
+      awaitReplicas(2);
 
       cluster.crash(2);
       delete(directory);
       copy(old, directory);
       List<Runnable> owners =
           List.of(cluster.suspend(0, "sharding"), cluster.suspend(1, "sharding"));
-      LocalCopies restored = LocalCopies.get(cluster.system(cluster.join(nodes.get(2))));
+      LocalReplicaInventory restored =
+          LocalReplicaInventory.get(cluster.system(cluster.join(nodes.get(2))));
       Awaitility.await("the copy to be compared with the others")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> restored.newer().isComplete());
       Awaitility.await("the health to tell of the copy that no owner fills")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               this::health,
-              health -> health.filling() == 1 && health.state() == State.COPIES_MISSING);
+              health -> health.catchingUp() == 1 && health.state() == State.UNDER_REPLICATED);
       owners.forEach(Runnable::run);
-      awaitCopies(2);
-      Awaitility.await().atMost(PATIENCE).until(() -> health().state() == State.OK);
+      awaitReplicas(2);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> health().state() == State.OK);
     }
   }
 }

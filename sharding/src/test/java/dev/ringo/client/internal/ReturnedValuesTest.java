@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A copy that lacks a long value goes on alone after the loss of the two copies that have it. Then
- * one of these returns. The first member of the cluster holds no copies.
+ * A replica that is missing a blob continues alone after the loss of the two replicas that have it.
+ * Then one of these returns. The first member of the cluster holds no replicas.
  */
 @Tag("system")
 final class ReturnedValuesTest {
 
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
   private static final GetOptions BRIEF_GET = GetOptions.within(Duration.ofSeconds(5));
   private static final DomainName DOMAIN = DomainName.of("long");
   private static final int SHORT = 200_000;
@@ -73,7 +73,7 @@ final class ReturnedValuesTest {
   }
 
   @BeforeEach
-  void loseMostCopies() throws Exception {
+  void loseMajority() throws Exception {
     new Random(1).nextBytes(value);
     returning = NodeDirectory.create(root, NodeId.random());
     NodeDirectory second = NodeDirectory.create(root, NodeId.random());
@@ -81,15 +81,15 @@ final class ReturnedValuesTest {
     for (NodeDirectory directory : List.of(returning, second, third)) {
       cluster.join(directory);
     }
-    assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE))))
+    assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(Created.class);
     put(0, "before", bytes("v"));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
-                await(cluster.client(0).copiesOf(DOMAIN, PATIENCE)).stream()
-                        .filter(copy -> copy.entries() == 1)
+                await(cluster.client(0).replicasOf(DOMAIN, AWAIT_TIMEOUT)).stream()
+                        .filter(replica -> replica.entries() == 1)
                         .count()
                     == 3);
     cluster.crash(3);
@@ -100,7 +100,7 @@ final class ReturnedValuesTest {
   }
 
   private List<Value> got(String key) throws Exception {
-    return got(key, GetOptions.within(PATIENCE));
+    return got(key, GetOptions.within(AWAIT_TIMEOUT));
   }
 
   private List<Value> got(String key, GetOptions options) throws Exception {
@@ -111,7 +111,9 @@ final class ReturnedValuesTest {
   }
 
   private void awaitValue() throws Exception {
-    Awaitility.await("the value").atMost(PATIENCE).until(() -> !got("long", BRIEF_GET).isEmpty());
+    Awaitility.await("the value")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> !got("long", BRIEF_GET).isEmpty());
     assertThat(got("before")).hasSize(1);
     assertThat(got("after")).hasSize(1);
     Value found = got("long").get(0);
@@ -126,19 +128,19 @@ final class ReturnedValuesTest {
   }
 
   @Test
-  void itsLongValueGoesIntoTheOpenChunk() throws Exception {
+  void itsBlobGoesIntoTheOpenChunk() throws Exception {
     cluster.join(returning);
     awaitValue();
   }
 
   @Test
-  void itsLongValueGoesOutOfASealedChunkIntoTheNewestOne() throws Exception {
+  void itsBlobGoesOutOfASealedChunkIntoTheNewestOne() throws Exception {
     for (int i = 0; i < 6; i++) {
       put(left, "k" + i, new byte[SHORT]);
     }
     cluster.join(returning);
     awaitValue();
-    assertThat(got("long").get(0).elsewhere().orElseThrow().chunk())
+    assertThat(got("long").get(0).blobLocation().orElseThrow().chunk())
         .isEqualTo(ChunkId.of(1, DOMAIN));
     for (int i = 0; i < 6; i++) {
       assertThat(got("k" + i)).hasSize(1);

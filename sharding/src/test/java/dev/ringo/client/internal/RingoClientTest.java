@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.awaitNotStored;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -18,14 +18,14 @@ import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
@@ -33,8 +33,8 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.monitoring.HealthHost.AskForHealth;
 import dev.ringo.monitoring.HealthHost;
+import dev.ringo.monitoring.HealthHost.GetHealth;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
@@ -60,9 +60,9 @@ import org.junit.jupiter.api.Test;
 
 final class RingoClientTest {
 
-  private static final CreateOptions CREATE = CreateOptions.within(PATIENCE);
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
-  private static final GetOptions GET = GetOptions.within(PATIENCE);
+  private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
 
   @AutoClose private static LocalCluster cluster;
 
@@ -77,19 +77,19 @@ final class RingoClientTest {
   }
 
   @Test
-  void aDomainIsCreatedOnceWithThreeCopies() throws Exception {
+  void aDomainIsCreatedOnceWithThreeReplicas() throws Exception {
     DomainName domain = DomainName.of("created");
     Created created = (Created) await(cluster.client(0).create(domain, CREATE));
-    assertThat(created.copies()).isEqualTo(3);
+    assertThat(created.replicas()).isEqualTo(3);
     assertThat(created.wanted()).isEqualTo(3);
     assertThat(await(cluster.client(1).create(domain, CREATE))).isInstanceOf(AlreadyExists.class);
   }
 
   @Test
-  void aDomainForMoreCopiesThanNodesHasAsManyAsThereAre() throws Exception {
+  void aDomainForMoreReplicasThanNodesHasAsManyAsThereAre() throws Exception {
     Created created =
         (Created) await(cluster.client(0).create(DomainName.of("wide"), CREATE.withReplicas(8)));
-    assertThat(created.copies()).isEqualTo(3);
+    assertThat(created.replicas()).isEqualTo(3);
     assertThat(created.wanted()).isEqualTo(8);
   }
 
@@ -109,7 +109,7 @@ final class RingoClientTest {
   }
 
   @Test
-  void aMissingKeyHasNoValuesAndAMissingDomainIsSaidToBeMissing() throws Exception {
+  void aMissingKeyHasNoValuesAndAMissingDomainIsReportedMissing() throws Exception {
     DomainName domain = cluster.create("sparse", CREATE);
     assertThat(values(await(cluster.client(3).get(domain, bytes("none"), GET)))).isEmpty();
     DomainName missing = DomainName.of("missing");
@@ -121,7 +121,7 @@ final class RingoClientTest {
   }
 
   @Test
-  void manyPutsAtOnceAreAllStored() throws Exception {
+  void concurrentPutsAreAllStored() throws Exception {
     DomainName domain = cluster.create("many", CREATE);
     List<CompletionStage<PutResult>> puts =
         IntStream.range(0, 5_000)
@@ -188,29 +188,29 @@ final class RingoClientTest {
   }
 
   @Test
-  void allCopiesHaveWhatIsAcknowledgedByAll() throws Exception {
+  void allReplicasHaveWhatIsAcknowledgedByAll() throws Exception {
     DomainName domain = cluster.create("all", CREATE);
     await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
-    assertThat(await(cluster.client(0).copiesOf(domain, PATIENCE)))
+    assertThat(await(cluster.client(0).replicasOf(domain, AWAIT_TIMEOUT)))
         .hasSize(3)
-        .allMatch(copy -> copy.entries() == 1);
+        .allMatch(replica -> replica.entries() == 1);
   }
 
   @Test
-  void aReadOfAnyCopySeesAnEntryInTheEnd() throws Exception {
+  void aReadOfAnyReplicaSeesAnEntryInTheEnd() throws Exception {
     DomainName domain = cluster.create("any", CREATE);
     await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT));
     GetOptions any = GET.withRead(GetOptions.Read.ANY);
     for (int i = 0; i < 4; i++) {
       RingoClient client = cluster.client(i);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> values(await(client.get(domain, bytes("k"), any))).equals(List.of("v")));
     }
   }
 
   @Test
-  void badRequestsAreRefusedWithWhatIsRight() throws Exception {
+  void invalidRequestsAreRefusedWithTheAllowedValues() throws Exception {
     DomainName domain = cluster.create("bad", CREATE);
     NotStored noKey = (NotStored) await(cluster.client(0).put(domain, bytes(""), bytes("v"), PUT));
     assertThat(noKey.failure().message()).isEqualTo("a key must have 1 to 4096 bytes, not 0");
@@ -224,8 +224,8 @@ final class RingoClientTest {
 
   @Test
   void theRingShowsEveryNode() throws Exception {
-    List<NodeStatus> nodes = await(cluster.client(3).nodes(PATIENCE));
-    assertThat(nodes).hasSize(3).allMatch(node -> node.figures().isPresent());
+    List<NodeStatus> nodes = await(cluster.client(3).nodes(AWAIT_TIMEOUT));
+    assertThat(nodes).hasSize(3).allMatch(node -> node.stats().isPresent());
   }
 
   @Test
@@ -248,7 +248,7 @@ final class RingoClientTest {
     DomainName domain = cluster.create("equal", CREATE);
     byte[] entry = Frame.encode(EntryId.at(1), 0, bytes("a"), bytes("1"));
     assertThat(put(domain, Origin.NEW, entry)).containsExactly(PutStatus.STORED);
-    assertThat(put(domain, Origin.NEW, entry)).containsExactly(PutStatus.EQUAL_HAS_ID);
+    assertThat(put(domain, Origin.NEW, entry)).containsExactly(PutStatus.ID_TAKEN_BY_IDENTICAL);
     assertThat(put(domain, Origin.WRITER, entry)).containsExactly(PutStatus.STORED);
     assertThat(values(await(cluster.client(1).get(domain, bytes("a"), GET)))).containsExactly("1");
   }
@@ -261,25 +261,25 @@ final class RingoClientTest {
     TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
     Owners.get(cluster.system(0))
         .tell(new PutBatch(1, ChunkId.of(0, domain), false, origin, entry, probe.ref()));
-    return probe.receiveMessage(PATIENCE).statuses();
+    return probe.receiveMessage(AWAIT_TIMEOUT).statuses();
   }
 
   @Test
   void aReportOfHealthIsReadThoughItsNodeHasAnotherRelease() throws Exception {
     ClusterView view = ClusterView.get(cluster.system(0));
     NodeHealth health =
-        view.<AskForHealth, NodeHealth>await(
+        view.<GetHealth, NodeHealth>await(
                 view.self().orElseThrow().id(),
                 HealthHost.NAME,
-                replyTo -> new AskForHealth(false, replyTo),
-                PATIENCE)
+                replyTo -> new GetHealth(false, replyTo),
+                AWAIT_TIMEOUT)
             .orElseThrow();
     ObjectMapper mapper =
         JacksonObjectMapperProvider.get(cluster.system(0))
             .getOrCreate("jackson-cbor", Optional.empty());
     ObjectNode report = mapper.valueToTree(health);
     report.set("unknown", report.remove("outdated"));
-    assertThat(mapper.treeToValue(report, NodeHealth.class).outdated().mayBeOfAny()).isFalse();
+    assertThat(mapper.treeToValue(report, NodeHealth.class).outdated().isUnknown()).isFalse();
   }
 
   @Test
@@ -291,20 +291,20 @@ final class RingoClientTest {
             .mapToObj(i -> cluster.client(0).put(domain, key, bytes("v" + i), PUT))
             .toList();
     assertThat(await(RequestSender.all(puts))).allMatch(Stored.class::isInstance);
-    assertThat(await(Proofs.get(cluster.system(3)).ofKey(domain, key, PATIENCE)))
+    assertThat(await(Proofs.get(cluster.system(3)).ofKey(domain, key, AWAIT_TIMEOUT)))
         .singleElement()
         .satisfies(proof -> assertThat(proof.values()).hasSizeBetween(100, 199));
 
-    // A silent node leaves time for the next one.
+    // An unresponsive node leaves time for the next one.
     NodeId first =
         ClusterView.get(cluster.system(3)).membership().nearest(ChunkId.of(0, domain)).get(0);
     Runnable resume = cluster.suspend(cluster.indexOf(first), "ringo-prover");
     try {
       Proofs proofs = Proofs.get(cluster.system(3));
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
-          .until(() -> await(proofs.now(domain, Duration.ofSeconds(5))).isRight());
+          .until(() -> await(proofs.now(domain, Duration.ofSeconds(5))).isValid());
     } finally {
       resume.run();
     }
@@ -313,16 +313,16 @@ final class RingoClientTest {
   /** Puts a value into chunk 0, and creates chunk 1 as the other part of a split cluster does. */
   private static DomainName withNextChunk(String name) throws Exception {
     DomainName domain =
-        cluster.create(name, new CreateOptions(OptionalInt.empty(), true, false, PATIENCE));
+        cluster.create(name, new CreateOptions(OptionalInt.empty(), true, false, AWAIT_TIMEOUT));
     await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT));
     ChunkInfo next =
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> Catalog.get(cluster.system(0)).find(domain), Optional::isPresent)
             .orElseThrow()
             .firstChunk()
             .at(1);
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
     assertThat(await(RequestSender.get(cluster.system(0)).create(next, deadline))).isPresent();
     return domain;
   }
@@ -331,7 +331,7 @@ final class RingoClientTest {
   void anOpenChunkBeforeAnotherIsClosedWithoutAPut() throws Exception {
     DomainName domain = withNextChunk("left-open");
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> Catalog.get(cluster.system(0)).findByChunk(ChunkId.of(1, domain)).isPresent());
     assertThat(values(await(cluster.client(0).get(domain, bytes("k"), GET)))).containsExactly("v");
   }
@@ -341,15 +341,17 @@ final class RingoClientTest {
   void theKeyCacheForgetsAKeyThoughItIsReadAllTheTime() throws Exception {
     DomainName domain = withNextChunk("cached");
     Catalog catalog = Catalog.get(cluster.system(0));
-    KnownChunks chunks = new KnownChunks(catalog::find, catalog::rules);
+    KnownChunks chunks = new KnownChunks(catalog::find, catalog::policy);
     chunks.learn(domain, 2);
     KeyCache keys = new KeyCache(1);
     Gets gets = new Gets(chunks, keys, new ChunkReads(cluster.system(0), chunks), null, null);
     keys.put(
-        domain, bytes("k"), new KeyCache.Known(1, new long[0], System.nanoTime() + 500_000_000));
-    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, PATIENCE);
+        domain,
+        bytes("k"),
+        new KeyCache.Locations(1, new long[0], System.nanoTime() + 500_000_000));
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, AWAIT_TIMEOUT);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> values(await(gets.get(domain, bytes("k"), 1, GET, budget))),
             List.of("v")::equals);

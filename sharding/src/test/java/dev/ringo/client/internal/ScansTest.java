@@ -1,28 +1,28 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.EraseResult;
-import dev.ringo.client.KeysResult;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.RingoClient;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
+import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult.Entry;
 import dev.ringo.client.ScanResult.Page;
 import dev.ringo.client.ScanResult.ScanFailed;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.format.EntryId;
 import dev.ringo.replica.KeyPage;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
@@ -40,11 +40,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Reads of whole domains with small chunks. The last member of the cluster holds no copies. */
+/** Reads of whole domains with small chunks. The last member of the cluster holds no replicas. */
 final class ScansTest {
 
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
-  private static final GetOptions GET = GetOptions.within(PATIENCE);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
   private static final int MEMBERS = 4;
   private static final int MANY = 1_000;
 
@@ -57,7 +57,7 @@ final class ScansTest {
 
   private static DomainName created(String name, boolean noindex) throws Exception {
     DomainName domain = DomainName.of(name);
-    CreateOptions options = new CreateOptions(OptionalInt.empty(), false, noindex, PATIENCE);
+    CreateOptions options = new CreateOptions(OptionalInt.empty(), false, noindex, AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).create(domain, options))).isInstanceOf(Created.class);
     return domain;
   }
@@ -72,16 +72,16 @@ final class ScansTest {
     return new String(entry.key(), StandardCharsets.UTF_8) + text.substring(0, text.indexOf(':'));
   }
 
-  private static Page page(int member, DomainName domain, Scan scan, int most) throws Exception {
-    return (Page) await(cluster.client(member).entries(domain, scan, most, GET));
+  private static Page page(int member, DomainName domain, Scan scan, int max) throws Exception {
+    return (Page) await(cluster.client(member).entries(domain, scan, max, GET));
   }
 
-  private static List<Entry> all(int member, DomainName domain, Scan scan, int most)
+  private static List<Entry> all(int member, DomainName domain, Scan scan, int max)
       throws Exception {
     List<Entry> entries = new ArrayList<>();
     Optional<Scan> rest = Optional.of(scan);
     while (rest.isPresent()) {
-      Page page = page(member, domain, rest.get(), most);
+      Page page = page(member, domain, rest.get(), max);
       entries.addAll(page.entries());
       rest = page.more();
     }
@@ -112,7 +112,7 @@ final class ScansTest {
     }
     GetOptions any = GET.withRead(GetOptions.Read.ANY);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               Page last =
@@ -126,7 +126,7 @@ final class ScansTest {
   }
 
   @Test
-  void aWalkSeesWhatWasThereWhenItBeganAndALaterOneGoesOn() throws Exception {
+  void aScanSeesASnapshotAndALaterOneResumes() throws Exception {
     DomainName domain = created("growing", false);
     for (int i = 0; i < 30; i++) {
       put(i, domain, "k", 1_000);
@@ -187,7 +187,7 @@ final class ScansTest {
   }
 
   @Test
-  void aDomainWithoutAnIndexIsWalkedOverToo() throws Exception {
+  void aDomainWithoutAnIndexCanBeScanned() throws Exception {
     DomainName domain = created("plain", true);
     for (int i = 0; i < 5; i++) {
       put(i, domain, "k", 10);
@@ -204,7 +204,7 @@ final class ScansTest {
     assertThat(await(client.put(domain, bytes("k"), bytes("0:"), ahead)))
         .isInstanceOf(Stored.class);
     put(1, domain, "other", 10);
-    assertThat(await(client.erase(domain, bytes("k"), PATIENCE)))
+    assertThat(await(client.erase(domain, bytes("k"), AWAIT_TIMEOUT)))
         .isInstanceOf(EraseResult.Erased.class);
     assertThat(all(0, domain, Scan.of(ScanCursor.START), MANY))
         .extracting(ScansTest::numberOf)
@@ -220,7 +220,7 @@ final class ScansTest {
     }
     long last = put(30, domain, "k0", 1_000).entry().seconds();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> put(31, domain, "k1", 1_000).entry().seconds() > last);
     int before = all(0, domain, Scan.of(ScanCursor.START), MANY).size();
     Instant end = Instant.ofEpochSecond(last + 1);
@@ -256,7 +256,7 @@ final class ScansTest {
   }
 
   @Test
-  void aPlaceBehindTheEndOfASealedChunkIsAFailure() throws Exception {
+  void aPositionPastTheEndOfASealedChunkFails() throws Exception {
     DomainName domain = created("sealed", false);
     for (int i = 0; i < 60; i++) {
       put(i, domain, "k", 1_000);

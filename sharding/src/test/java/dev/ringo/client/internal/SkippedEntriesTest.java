@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,8 +46,8 @@ final class SkippedEntriesTest {
   private static final DomainName NAME = DomainName.of("numbers");
 
   private static Path dataOn(NodeDirectory node) {
-    String copy = Replica.persistenceIdOf(ChunkId.of(0, NAME)).id();
-    return node.path().resolve(copy).resolve("data");
+    String replica = Replica.persistenceIdOf(ChunkId.of(0, NAME)).id();
+    return node.path().resolve(replica).resolve("data");
   }
 
   private static void damage(Path file, String value) throws Exception {
@@ -60,16 +60,16 @@ final class SkippedEntriesTest {
   }
 
   @Test
-  void aSubscriptionGoesOnBehindThemIfItIsToldTo(@TempDir Path root) throws Exception {
+  void aSubscriptionSkipsThemIfConfigured(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(1);
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1))))
+      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1))))
           .isInstanceOf(Created.class);
       for (String value : List.of("1", "two", "3", "4".repeat(17 << 20), "5", "66666666", "7")) {
         byte[] bytes = value.getBytes(StandardCharsets.US_ASCII);
-        assertThat(await(client.put(NAME, new byte[1], bytes, PutOptions.within(PATIENCE))))
+        assertThat(await(client.put(NAME, new byte[1], bytes, PutOptions.within(AWAIT_TIMEOUT))))
             .isInstanceOf(Stored.class);
       }
       damage(dataOn(node), "66666666");
@@ -111,17 +111,17 @@ final class SkippedEntriesTest {
       Domain<byte[], Long> numbers =
           client
               .domain(NAME, Codec.bytes(), Codec.json(Long.class))
-              .withPuts(PutOptions.within(PATIENCE))
+              .withPuts(PutOptions.within(AWAIT_TIMEOUT))
               .withGets(GetOptions.within(Duration.ofSeconds(10)))
               .skipping(failure -> {});
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(3))))
+      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3))))
           .isInstanceOf(Created.class);
       for (long value : List.of(1L, 66666666L)) {
         assertThat(await(numbers.put(new byte[1], value))).isInstanceOf(Stored.class);
       }
       for (NodeDirectory node : nodes) {
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(
                 () ->
@@ -139,7 +139,7 @@ final class SkippedEntriesTest {
               ReadException.class, e -> assertThat(e.failure().reason()).isEqualTo(Reason.DAMAGED));
       cluster.join(nodes.get(2));
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
           .until(() -> values(cluster, numbers).equals(List.of(1L, 66666666L, 2L)));
     }

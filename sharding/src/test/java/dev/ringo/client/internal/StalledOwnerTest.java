@@ -1,23 +1,23 @@
 package dev.ringo.client.internal;
 
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
-import static dev.ringo.client.internal.LocalCluster.await;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
-import dev.ringo.format.ValueDigest;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.ValueDigest;
 import dev.ringo.replication.Appender.Origin;
-import dev.ringo.client.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
@@ -27,23 +27,23 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * An entry whose value is lost, so that no copy can take it, does not block the others for ever.
+ * An entry whose value is lost, so that no replica can take it, does not block the others forever.
  */
 final class StalledOwnerTest {
 
   @Test
-  void puttingGoesOnWithoutAnEntryWhoseValueIsNowhere() throws Exception {
+  void puttingContinuesWithoutAnEntryWhoseValueIsNowhere() throws Exception {
     Map<String, Object> settings = Map.of("ringo.replication.stall-timeout", "1 s");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       RingoClient client = cluster.client(0);
       DomainName domain = DomainName.of("d");
       Duration patience = Duration.ofSeconds(30);
-      await(client.create(domain, CreateOptions.within(PATIENCE)));
+      await(client.create(domain, CreateOptions.within(AWAIT_TIMEOUT)));
       ValueDigest digest = new ValueDigest();
       digest.add(ByteBuffer.wrap(new byte[10]));
       EntryId id = EntryId.at(System.currentTimeMillis() / 1000);
-      ExternalValue nowhere = digest.describe(id);
-      byte[] note = nowhere.note();
+      BlobRef nowhere = digest.describe(id);
+      byte[] note = nowhere.metadataFrame();
       byte[] frame = nowhere.frame(id, new byte[] {1});
       byte[] entry = Arrays.copyOf(note, note.length + frame.length);
       System.arraycopy(frame, 0, entry, note.length, frame.length);
@@ -61,7 +61,7 @@ final class StalledOwnerTest {
       assertThat(put).isInstanceOf(PutResult.Stored.class);
       ValuesResult.Found<Value> found =
           (ValuesResult.Found<Value>)
-              await(client.get(domain, new byte[] {1}, GetOptions.within(PATIENCE)));
+              await(client.get(domain, new byte[] {1}, GetOptions.within(AWAIT_TIMEOUT)));
       assertThat(found.values()).hasSize(1);
     }
   }

@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,8 +13,8 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.ring.DomainName;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 final class StatusClientTest {
 
-  /** Longest wait for a node that is not yet known to be missing. */
+  /** Timeout for a node that is not yet known to be missing. */
   private static final Duration ONE_QUERY = Duration.ofSeconds(5);
 
   private static final DomainName DOMAIN = DomainName.of("d");
@@ -40,7 +40,7 @@ final class StatusClientTest {
 
   private static ClusterHealth awaitHealth(RingoClient client, State state) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> await(client.health(ONE_QUERY)), health -> health.state() == state);
   }
 
@@ -48,11 +48,11 @@ final class StatusClientTest {
   private static void awaitSum(
       RingoClient client, Function<LoadReport, long[]> figure, long wanted) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               List<NodeReport<LoadReport>> nodes =
-                  await(client.load(LoadSpan.SHORT, LoadSpan.SHORT.most(), ONE_QUERY));
+                  await(client.load(LoadSpan.SHORT, LoadSpan.SHORT.retained(), ONE_QUERY));
               return nodes.stream()
                   .flatMap(node -> node.report().stream())
                   .mapToLong(report -> Arrays.stream(figure.apply(report)).sum())
@@ -61,16 +61,16 @@ final class StatusClientTest {
             sum -> sum == wanted);
   }
 
-  /** Waits for a sentence, as each node sums up its copies only from time to time. */
+  /** Waits for a sentence, as each node sums up its replicas only from time to time. */
   private static void awaitSentence(RingoClient client, String wanted) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
-            () -> assertThat(await(client.health(ONE_QUERY)).sentence()).startsWith(wanted));
+            () -> assertThat(await(client.health(ONE_QUERY)).summary()).startsWith(wanted));
   }
 
   @Test
-  void anyNodeSaysWhatCameInThroughAllAndHowTheyAre() throws Exception {
+  void anyNodeReportsTheLoadAndHealthOfAll() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(
             3,
@@ -82,16 +82,16 @@ final class StatusClientTest {
                 "60 s"))) {
       RingoClient one = cluster.client(0);
       RingoClient other = cluster.client(1);
-      assertThat(await(cluster.client(2).health(PATIENCE)).nodes()).isEqualTo(3);
-      assertThat(await(one.create(DOMAIN, CreateOptions.within(PATIENCE))))
+      assertThat(await(cluster.client(2).health(AWAIT_TIMEOUT)).nodes()).isEqualTo(3);
+      assertThat(await(one.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Created.class);
       for (int i = 0; i < 10; i++) {
-        assertThat(await(one.put(DOMAIN, KEY, new byte[7], PutOptions.within(PATIENCE))))
+        assertThat(await(one.put(DOMAIN, KEY, new byte[7], PutOptions.within(AWAIT_TIMEOUT))))
             .isInstanceOf(Stored.class);
       }
-      await(one.get(DOMAIN, KEY, GetOptions.within(PATIENCE)));
-      await(other.get(DOMAIN, KEY, GetOptions.within(PATIENCE)));
-      await(other.put(DomainName.of("none"), KEY, KEY, PutOptions.within(PATIENCE)));
+      await(one.get(DOMAIN, KEY, GetOptions.within(AWAIT_TIMEOUT)));
+      await(other.get(DOMAIN, KEY, GetOptions.within(AWAIT_TIMEOUT)));
+      await(other.put(DomainName.of("none"), KEY, KEY, PutOptions.within(AWAIT_TIMEOUT)));
 
       awaitSentence(other, "All 3 nodes are up, and 1 chunk is fully replicated.");
       awaitSum(other, LoadReport::puts, 10);
@@ -108,7 +108,7 @@ final class StatusClientTest {
                   cluster.system(0),
                   () -> {
                     cluster.crash(2);
-                    return awaitHealth(other, State.COPIES_MISSING);
+                    return awaitHealth(other, State.UNDER_REPLICATED);
                   });
       assertThat(degraded.unavailable()).isZero();
       awaitSentence(

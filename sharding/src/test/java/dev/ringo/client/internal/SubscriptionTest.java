@@ -1,13 +1,6 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.DeleteResult;
-import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.Subscription;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,15 +17,22 @@ import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.CreateResult.Created;
-import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.Codec;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ReadException;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Subscription;
 import dev.ringo.client.Table;
+import dev.ringo.client.ValueResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,8 +81,8 @@ final class SubscriptionTest {
         cluster
             .client(3)
             .table("places", Codec.utf8(), Codec.bytes())
-            .withWriteTimeout(PATIENCE)
-            .withGets(GetOptions.within(PATIENCE));
+            .withWriteTimeout(AWAIT_TIMEOUT)
+            .withGets(GetOptions.within(AWAIT_TIMEOUT));
     assertThat(await(places.create())).isInstanceOf(TableCreated.class);
   }
 
@@ -94,8 +94,8 @@ final class SubscriptionTest {
     return cluster
         .client(3)
         .domain(name, Codec.utf8(), Codec.utf8())
-        .withPuts(PutOptions.within(PATIENCE))
-        .withGets(GetOptions.within(PATIENCE));
+        .withPuts(PutOptions.within(AWAIT_TIMEOUT))
+        .withGets(GetOptions.within(AWAIT_TIMEOUT));
   }
 
   private static FlowWithContext<
@@ -161,9 +161,9 @@ final class SubscriptionTest {
   }
 
   @Test
-  void afterARestartItContinuesBehindThePlaceThatWasSaved() throws Exception {
+  void itResumesFromTheSavedOffset() throws Exception {
     Subscription<String, String> subscription = numbers.subscription("restart", places);
-    // A stream goes on for a moment after it was cancelled.
+    // A stream continues for a moment after it was cancelled.
     List<DomainEntry<String, String>> seen = new CopyOnWriteArrayList<>();
     ScanCursor saved =
         await(subscription.atLeastOnce(each(seen::add)).runWith(Sink.head(), system()));
@@ -209,23 +209,23 @@ final class SubscriptionTest {
   }
 
   @Test
-  void whatFailsInTheWorkFailsTheStreamAndComesAgain() throws Exception {
-    Domain<String, String> copies = domain("copies");
+  void aProcessingFailureFailsTheStreamAndIsRedelivered() throws Exception {
+    Domain<String, String> replicas = domain("copies");
     Source<ScanCursor, NotUsed> copying =
         numbers
             .subscription("copier", places)
             .atLeastOnce(
                 FlowWithContext.<DomainEntry<String, String>, ScanCursor>create()
                     .map(entry -> Pair.create(entry.key(), entry.value()))
-                    .via(copies.putsWithContext(64)));
+                    .via(replicas.putsWithContext(64)));
     assertThatThrownBy(() -> await(copying.runWith(Sink.ignore(), system())))
         .cause()
         .isInstanceOfSatisfying(
             ReadException.class,
             e -> assertThat(e.failure().reason()).isEqualTo(Reason.NO_SUCH_DOMAIN));
-    assertThat(await(copies.create())).isInstanceOf(Created.class);
+    assertThat(await(replicas.create())).isInstanceOf(Created.class);
     await(until(last(), copying));
-    assertThat(await(copies.entries().runWith(Sink.seq(), system())))
+    assertThat(await(replicas.entries().runWith(Sink.seq(), system())))
         .extracting(DomainEntry::value)
         .containsExactlyInAnyOrderElementsOf(all.stream().map(DomainEntry::value).toList());
 
@@ -242,7 +242,7 @@ final class SubscriptionTest {
   }
 
   @Test
-  void aSlowConsumerHoldsTheDomainBack() throws Exception {
+  void aSlowConsumerAppliesBackpressure() throws Exception {
     AtomicInteger seen = new AtomicInteger();
     SinkQueueWithCancel<ScanCursor> saved =
         numbers
@@ -259,7 +259,7 @@ final class SubscriptionTest {
   }
 
   @Test
-  void aPlaceWithAStateIsNotTakenForOneWithout() throws Exception {
+  void anOffsetWithStateIsNotMistakenForOneWithout() throws Exception {
     Subscription<String, String> subscription = numbers.subscription("mixed", places);
     await(
         subscription

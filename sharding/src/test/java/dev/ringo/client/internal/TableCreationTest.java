@@ -1,22 +1,22 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.CreateTableResult.TableExists;
-import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.TableOptions;
+import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.Owners;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -29,45 +29,45 @@ final class TableCreationTest {
 
   private static final DomainName NAME = DomainName.of("half");
   private static final TableOptions FIVE =
-      TableOptions.within(PATIENCE).withPartitions(5).withReplicas(1);
+      TableOptions.within(AWAIT_TIMEOUT).withPartitions(5).withReplicas(1);
 
   @Test
   void eachNodeCanOwnAPartitionByDefault() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.table.partitions", 2))) {
-      TableOptions usual = TableOptions.within(PATIENCE).withReplicas(2);
+      TableOptions usual = TableOptions.within(AWAIT_TIMEOUT).withReplicas(2);
       assertThat(create(cluster, usual)).isEqualTo(new TableCreated(3, 2));
     }
   }
 
   @Test
-  void oneThatBrokeOffIsFinishedByWhoeverWantsTheSame() throws Exception {
+  void anInterruptedCreationIsCompletedByAnIdenticalOne() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      breakOff(cluster);
+      interrupt(cluster);
       assertThat(create(cluster, FIVE)).isEqualTo(new TableCreated(5, 1));
       assertThat(create(cluster, FIVE.withReplicas(2))).isEqualTo(new TableExists(5, 1));
     }
   }
 
   @Test
-  void oneThatBrokeOffIsInTheWayOfNoOtherTable() throws Exception {
+  void anInterruptedCreationBlocksNoOtherTable() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      breakOff(cluster);
+      interrupt(cluster);
       assertThat(create(cluster, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 1));
       assertThat(create(cluster, FIVE)).isEqualTo(new TableExists(3, 1));
     }
   }
 
   @Test
-  void oneThatBrokeOffIsInTheWayOfNoDomain() throws Exception {
+  void anInterruptedCreationBlocksNoDomain() throws Exception {
     Map<String, Object> settings = Map.of("ringo.domain.chunk-size", "1 KiB");
     try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
-      breakOff(cluster);
+      interrupt(cluster);
       RingoClient client = RingoClient.get(cluster.system(0));
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE))))
+      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Created.class);
       for (int i = 0; i < 10; i++) {
         byte[] value = new byte[400];
-        assertThat(await(client.put(NAME, new byte[] {1}, value, PutOptions.within(PATIENCE))))
+        assertThat(await(client.put(NAME, new byte[] {1}, value, PutOptions.within(AWAIT_TIMEOUT))))
             .isInstanceOf(Stored.class);
       }
     }
@@ -88,12 +88,12 @@ final class TableCreationTest {
     assertThat(numbers).hasSize(tables);
   }
 
-  private static void breakOff(LocalCluster cluster) {
+  private static void interrupt(LocalCluster cluster) {
     ChunkInfo left = ChunkInfo.ofTable(NAME, 1, 0, 5);
     TestProbe<CreateReply> replies = TestProbe.create(cluster.system(0));
     Owners domains = Owners.get(cluster.system(0));
     replies.awaitAssert(
-        PATIENCE,
+        AWAIT_TIMEOUT,
         () -> {
           domains.tell(new CreateChunk(1, left, replies.ref()));
           assertThat(replies.receiveMessage().status()).isEqualTo(CreateStatus.CREATED);

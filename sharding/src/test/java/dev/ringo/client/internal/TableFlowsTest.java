@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,21 +10,21 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
+import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.ReadException;
-import dev.ringo.client.ValueResult;
-import dev.ringo.ring.DomainName;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.Absent;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.Table;
+import dev.ringo.client.ValueResult;
 import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ final class TableFlowsTest {
     cluster = LocalCluster.start(3, 1, SMALL);
   }
 
-  /** Returns the actor system of the member that holds no copies. */
+  /** Returns the actor system of the member that holds no replicas. */
   private static ActorSystem<Void> system() {
     return cluster.system(3);
   }
@@ -59,13 +59,13 @@ final class TableFlowsTest {
   /** Creates a table of texts. */
   private static Table<String, String> texts(String name) throws Exception {
     Table<String, String> table =
-        cluster.client(3).table(name, Codec.utf8(), Codec.utf8()).withWriteTimeout(PATIENCE);
+        cluster.client(3).table(name, Codec.utf8(), Codec.utf8()).withWriteTimeout(AWAIT_TIMEOUT);
     assertThat(await(table.create())).isInstanceOf(TableCreated.class);
     return table;
   }
 
   @Test
-  void putAllWritesFarMoreBytesThanTheClientMayHaveUnderWay() throws Exception {
+  void putAllWritesFarMoreBytesThanTheClientMayHaveInFlight() throws Exception {
     Table<String, String> table = texts("large");
     String large = "x".repeat(200 * 1024);
     List<Map.Entry<String, String>> entries =
@@ -75,7 +75,7 @@ final class TableFlowsTest {
   }
 
   @Test
-  void aCancelledRequestGivesBackItsRoom() {
+  void aCancelledRequestGivesBackItsCapacity() {
     RequestSender requests = RequestSender.get(system());
     for (int i = 0; i < 30; i++) {
       CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
@@ -101,7 +101,7 @@ final class TableFlowsTest {
   }
 
   @Test
-  void streamsPutAndGetMoreThanTheClientHasRoomForAtOnce() throws Exception {
+  void streamsPutAndGetMoreThanTheClientHasCapacityFor() throws Exception {
     Table<String, String> table = texts("stream");
     List<WriteResult> written =
         await(
@@ -159,7 +159,7 @@ final class TableFlowsTest {
   }
 
   @Test
-  void aSearchForKeysSaysThatItsTableWasDeletedMeanwhile() throws Exception {
+  void aSearchForKeysReportsThatItsTableWasDeletedMeanwhile() throws Exception {
     DomainName name = texts("searched").name();
     Table<byte[], byte[]> table = cluster.table(0, name);
     await(table.fetch(new byte[1]));
@@ -170,16 +170,19 @@ final class TableFlowsTest {
     CompletionStage<?> search =
         table.keys(new byte[0], Optional.empty(), 10).runWith(Sink.ignore(), cluster.system(0));
     try {
-      await(cluster.client(1).deleteTable(name, PATIENCE));
+      await(cluster.client(1).deleteTable(name, AWAIT_TIMEOUT));
       Awaitility.await("the copies to be dropped")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
                   IntStream.range(0, 3)
                       .boxed()
                       .flatMap(
-                          i -> LocalCopies.get(cluster.system(i)).after(Optional.empty()).stream())
-                      .noneMatch(copy -> copy.info().domain().equals(name)));
+                          i ->
+                              LocalReplicaInventory.get(cluster.system(i))
+                                  .after(Optional.empty())
+                                  .stream())
+                      .noneMatch(replica -> replica.info().domain().equals(name)));
     } finally {
       senders.forEach(Runnable::run);
     }

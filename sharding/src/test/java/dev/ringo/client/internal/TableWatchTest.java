@@ -1,7 +1,6 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.DeleteResult;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,14 +12,11 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
-import dev.ringo.replica.PublishedCopy;
-import dev.ringo.replication.ChunkInfo;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.DeleteResult;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableChange;
 import dev.ringo.client.TableChange.CaughtUp;
@@ -30,6 +26,10 @@ import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableItem;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.ChunkId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Watches of tables. Three members hold the copies, and a fourth caches the changes. */
+/** Watches of tables. Three members hold the replicas, and a fourth caches the changes. */
 final class TableWatchTest {
 
   private static final Map<String, Object> SETTINGS =
@@ -59,9 +59,9 @@ final class TableWatchTest {
         cluster
             .client(3)
             .table(name, Codec.utf8(), Codec.utf8())
-            .withWriteTimeout(PATIENCE)
-            .withGets(GetOptions.within(PATIENCE));
-    assertThat(await(table.create(TableOptions.within(PATIENCE).withPartitions(4))))
+            .withWriteTimeout(AWAIT_TIMEOUT)
+            .withGets(GetOptions.within(AWAIT_TIMEOUT));
+    assertThat(await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(4))))
         .isInstanceOf(TableCreated.class);
     return table;
   }
@@ -129,12 +129,12 @@ final class TableWatchTest {
     }
     await(table.delete("k8"));
     expected.remove("k8");
-    Awaitility.await().atMost(PATIENCE).until(() -> cache.values().equals(expected));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> cache.values().equals(expected));
     assertThat(cache.resets()).isZero();
   }
 
   @Test
-  void whoBeginsNowIsToldOnlyWhatComes() throws Exception {
+  void aWatchFromNowSeesOnlyNewChanges() throws Exception {
     Table<String, String> table = create("now");
     put(table, "a", "before");
     SinkQueueWithCancel<TableChange<String, String>> changes = queue(table.watch());
@@ -155,7 +155,7 @@ final class TableWatchTest {
   }
 
   @Test
-  void whoWasAwayForLongIsToldWhatToForget() throws Exception {
+  void aStaleWatcherGetsAReset() throws Exception {
     Table<String, String> table = create("away");
     overwrite(table, 1, keys(0, 40), new HashMap<>(), "");
     TableCache cache = filled(table, new TableCache());
@@ -164,11 +164,11 @@ final class TableWatchTest {
     }
     Map<String, String> expected = new HashMap<>();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               overwrite(table, 1, keys(30, 60), expected, "");
-              return copies(table).stream().allMatch(copy -> copy.table().horizon() > 0);
+              return replicas(table).stream().allMatch(replica -> replica.table().horizon() > 0);
             });
     filled(table, cache);
     assertThat(cache.resets()).isPositive();
@@ -176,11 +176,11 @@ final class TableWatchTest {
   }
 
   @Test
-  void aPlaceInADeletedTableIsNoPlaceInTheNextOneOfItsName() throws Exception {
+  void aCursorOfADeletedTableIsInvalidInItsSuccessor() throws Exception {
     Table<String, String> table = create("again");
     overwrite(table, 1, keys(0, 20), new HashMap<>(), "");
     TableCursor kept = filled(table, new TableCache()).next();
-    assertThat(await(cluster.client(3).deleteTable(table.name(), PATIENCE)))
+    assertThat(await(cluster.client(3).deleteTable(table.name(), AWAIT_TIMEOUT)))
         .isInstanceOf(DeleteResult.Deleted.class);
     Table<String, String> next = create("again");
     Map<String, String> expected = new HashMap<>();
@@ -195,16 +195,16 @@ final class TableWatchTest {
     return ChunkInfo.ofTable(table.name(), number, 2, 4).id();
   }
 
-  private static List<PublishedCopy> copies(Table<String, String> table) {
-    List<PublishedCopy> copies = new ArrayList<>();
+  private static List<PublishedReplica> replicas(Table<String, String> table) {
+    List<PublishedReplica> replicas = new ArrayList<>();
     for (int node = 0; node < 3; node++) {
       for (int partition = 0; partition < 4; partition++) {
-        LocalCopies.get(cluster.system(node))
-            .copyOf(partition(table, partition))
-            .ifPresent(copies::add);
+        LocalReplicaInventory.get(cluster.system(node))
+            .replicaOf(partition(table, partition))
+            .ifPresent(replicas::add);
       }
     }
-    return copies;
+    return replicas;
   }
 
   @Test

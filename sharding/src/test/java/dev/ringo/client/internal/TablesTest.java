@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,14 +31,14 @@ import dev.ringo.client.TableChange;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableItem;
 import dev.ringo.client.TableOptions;
+import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.NotUpdated;
 import dev.ringo.client.UpdateResult.Updated;
-import dev.ringo.client.UpdateResult;
 import dev.ringo.client.ValueResult;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Conflict;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.client.WriteResult;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.TableStatus;
 import dev.ringo.entity.TableWrite;
@@ -63,7 +63,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Operations on tables. Three members hold the copies, and a fourth only uses them. */
+/** Operations on tables. Three members hold the replicas, and a fourth only uses them. */
 final class TablesTest {
 
   @AutoClose private static LocalCluster cluster;
@@ -80,7 +80,7 @@ final class TablesTest {
 
   private static Table<byte[], byte[]> create(String name) throws Exception {
     DomainName domain = DomainName.of(name);
-    TableOptions options = TableOptions.within(PATIENCE).withPartitions(4);
+    TableOptions options = TableOptions.within(AWAIT_TIMEOUT).withPartitions(4);
     assertThat(await(cluster.client(3).table(domain).create(options)))
         .isEqualTo(new TableCreated(4, 3));
     return cluster.table(3, domain);
@@ -143,7 +143,7 @@ final class TablesTest {
         table.update(bytes("n"), bytes("0"), value -> null);
     CompletionStage<UpdateResult<byte[]>> right =
         table.update(bytes("n"), bytes("0"), TablesTest::plusOne);
-    assertThat(wrong.toCompletableFuture()).failsWithin(PATIENCE);
+    assertThat(wrong.toCompletableFuture()).failsWithin(AWAIT_TIMEOUT);
     assertThat(await(right)).isInstanceOf(Updated.class);
     assertThat(get("n")).isEqualTo("1");
   }
@@ -235,7 +235,7 @@ final class TablesTest {
   }
 
   @Test
-  void theOwnerSaysWhichEntriesItHadBefore() {
+  void theOwnerReportsWhichEntriesItHadBefore() {
     EntryId id = EntryId.at(Instant.now().getEpochSecond());
     byte[] entry = Frame.encode(id, 0, bytes("equal"), bytes("1"));
     byte[] twice = ByteBuffer.allocate(2 * entry.length).put(entry).put(entry).array();
@@ -243,7 +243,7 @@ final class TablesTest {
     TestProbe<TableWritten> probe = TestProbe.create(cluster.system(0));
     Owners.get(cluster.system(0))
         .tell(new TableWrite(1, ChunkId.of(0, table.name()), twice, conditions, probe.ref()));
-    TableWritten written = probe.receiveMessage(PATIENCE);
+    TableWritten written = probe.receiveMessage(AWAIT_TIMEOUT);
     assertThat(written.statuses()).containsOnly(TableStatus.STORED);
     assertThat(written.wasKnown(0)).isFalse();
     assertThat(written.wasKnown(1)).isTrue();
@@ -254,7 +254,7 @@ final class TablesTest {
     Table<byte[], byte[]> first = create("renewed");
     byte[] key = bytes("lock");
     long before = ((Written) await(first.put(key, bytes("a")))).version();
-    assertThat(await(cluster.client(3).deleteTable(first.name(), PATIENCE)))
+    assertThat(await(cluster.client(3).deleteTable(first.name(), AWAIT_TIMEOUT)))
         .isInstanceOf(DeleteResult.Deleted.class);
 
     Table<byte[], byte[]> next = create("renewed");
@@ -313,13 +313,13 @@ final class TablesTest {
   }
 
   @Test
-  void anyCopyAnswersIfItMay() throws Exception {
+  void anyReplicaAnswersIfItMay() throws Exception {
     put("any", "1");
-    GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+    GetOptions any = GetOptions.within(AWAIT_TIMEOUT).withRead(GetOptions.Read.ANY);
     for (int member = 0; member < 4; member++) {
       Table<byte[], byte[]> there = cluster.table(member, table.name()).withGets(any);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> await(there.fetch(bytes("any"))) instanceof Present);
       LongAdder gets = LoadMeter.get(cluster.system(member)).totals().gets();
       long before = gets.sum();
@@ -330,13 +330,13 @@ final class TablesTest {
 
   @Test
   void aNameIsADomainsOrATables() throws Exception {
-    DomainName domain = cluster.create("domain", CreateOptions.within(PATIENCE));
-    TableOptions options = TableOptions.within(PATIENCE);
+    DomainName domain = cluster.create("domain", CreateOptions.within(AWAIT_TIMEOUT));
+    TableOptions options = TableOptions.within(AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).table(domain).create(options)))
         .isInstanceOfSatisfying(
             TableNotCreated.class,
             not -> assertThat(not.failure().reason()).isEqualTo(Reason.OTHER_KIND));
-    assertThat(await(cluster.client(0).create(table.name(), CreateOptions.within(PATIENCE))))
+    assertThat(await(cluster.client(0).create(table.name(), CreateOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(CreateResult.CreateFailed.class);
     assertThat(await(cluster.client(0).table(table.name()).create(options)))
         .isEqualTo(new TableExists(4, 3));
@@ -346,7 +346,7 @@ final class TablesTest {
         await(
             cluster
                 .client(3)
-                .put(table.name(), bytes("k"), bytes("v"), PutOptions.within(PATIENCE)));
+                .put(table.name(), bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT)));
     assertThat(toTable).isInstanceOf(PutResult.NotStored.class);
   }
 

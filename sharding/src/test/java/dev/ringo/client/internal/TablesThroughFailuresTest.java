@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,19 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.client.Codec;
-import dev.ringo.replica.PublishedCopy;
-import dev.ringo.client.GetOptions;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeId;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.Absent;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
@@ -30,6 +23,13 @@ import dev.ringo.client.UpdateResult.Updated;
 import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Conflict;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ final class TablesThroughFailuresTest {
   }
 
   private static TableOptions partitions(int number) {
-    return TableOptions.within(PATIENCE).withPartitions(number);
+    return TableOptions.within(AWAIT_TIMEOUT).withPartitions(number);
   }
 
   private static void overwrite(Table<byte[], byte[]> table, int rounds, int keys, String rest)
@@ -101,14 +101,16 @@ final class TablesThroughFailuresTest {
     Catalog catalog = Catalog.get(cluster.system(0));
     CatalogEntry table =
         Awaitility.await("the member to know of the table")
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> catalog.find(NAME), Optional::isPresent)
             .orElseThrow();
     return table.firstChunk().at(partition).id();
   }
 
-  private static PublishedCopy copy(LocalCluster cluster, int member, int partition) {
-    return LocalCopies.get(cluster.system(member)).copyOf(idOf(cluster, partition)).orElseThrow();
+  private static PublishedReplica copy(LocalCluster cluster, int member, int partition) {
+    return LocalReplicaInventory.get(cluster.system(member))
+        .replicaOf(idOf(cluster, partition))
+        .orElseThrow();
   }
 
   @Test
@@ -158,7 +160,7 @@ final class TablesThroughFailuresTest {
       cluster.crash(ownerOf(cluster, 0));
       // The outcome of a write that was sent twice may be unknown.
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> await(table.putIfAbsent(key, bytes("2"))).equals(new Conflict(first)));
       assertThat(await(table.compareAndSet(key, first, bytes("3")))).isInstanceOf(Written.class);
       assertThat(await(table.compareAndSet(key, first, bytes("4")))).isInstanceOf(Conflict.class);
@@ -168,7 +170,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
-  void aNewCopyGetsWhatIsLeftOfManyOverwrites() throws Exception {
+  void aNewReplicaGetsWhatIsLeftOfManyOverwrites() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 0, SETTINGS)) {
       Table<byte[], byte[]> table = create(cluster, partitions(2).onAllNodes());
       overwrite(table, 60, 30, "");
@@ -181,21 +183,21 @@ final class TablesThroughFailuresTest {
       for (int partition = 0; partition < 2; partition++) {
         int number = partition;
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(
                 () ->
-                    LocalCopies.get(cluster.system(late))
-                        .copyOf(idOf(cluster, number))
-                        .filter(PublishedCopy::answersAlone)
+                    LocalReplicaInventory.get(cluster.system(late))
+                        .replicaOf(idOf(cluster, number))
+                        .filter(PublishedReplica::canServeWithoutOwner)
                         .isPresent());
-        PublishedCopy filled = copy(cluster, late, partition);
-        PublishedCopy old = copy(cluster, 0, partition);
+        PublishedReplica filled = copy(cluster, late, partition);
+        PublishedReplica old = copy(cluster, 0, partition);
         assertThat(filled.replica().node()).isEqualTo(node);
         assertThat(old.table().compactedTo()).isPositive();
         assertThat(filled.entries().entries()).isEqualTo(old.entries().entries());
         assertThat(filled.entries().entryBytes()).isEqualTo(old.entries().entryBytes());
       }
-      GetOptions any = GetOptions.within(PATIENCE).withRead(GetOptions.Read.ANY);
+      GetOptions any = GetOptions.within(AWAIT_TIMEOUT).withRead(GetOptions.Read.ANY);
       Table<byte[], byte[]> there = cluster.table(late, NAME).withGets(any);
       for (int key = 0; key < 30; key++) {
         FetchResult<byte[]> found = await(there.fetch(bytes("k" + key)));
@@ -211,7 +213,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
-  void copiesAgreeAndAWatcherMissesNothingThoughNodesCrashAndJoinWhileKeysAreSetAndDeleted()
+  void replicasAgreeAndAWatcherMissesNothingThoughNodesCrashAndJoinWhileKeysAreSetAndDeleted()
       throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 1, SETTINGS)) {
       create(cluster, partitions(2));
@@ -225,8 +227,8 @@ final class TablesThroughFailuresTest {
       Random random = new Random(7);
       Map<String, String> expected = new HashMap<>();
       for (int round = 0; round < 3; round++) {
-        // Tables do not survive a second loss before the first copy is replaced.
-        awaitThreeEqualCopies(cluster);
+        // Tables do not survive a second loss before the first replica is replaced.
+        awaitThreeEqualReplicas(cluster);
         setAndDelete(cluster.table(0, NAME), random, expected);
         cluster.crash(ownerOf(cluster, round % 2));
         setAndDelete(cluster.table(0, NAME), random, expected);
@@ -239,24 +241,24 @@ final class TablesThroughFailuresTest {
         String value = found instanceof Absent ? null : valueOf(found);
         assertThat(value).as("k" + key).isEqualTo(expected.get("k" + key));
       }
-      awaitThreeEqualCopies(cluster);
-      Awaitility.await().atMost(PATIENCE).until(() -> cache.values().equals(expected));
+      awaitThreeEqualReplicas(cluster);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> cache.values().equals(expected));
       assertThat(watch.toCompletableFuture()).isNotDone();
     }
   }
 
   private static final int KEYS = 40;
 
-  private static void awaitThreeEqualCopies(LocalCluster cluster) {
+  private static void awaitThreeEqualReplicas(LocalCluster cluster) {
     for (ChunkId chunk : List.of(idOf(cluster, 0), idOf(cluster, 1))) {
-      Awaitility.await().atMost(PATIENCE).until(() -> statesOf(cluster, chunk).size() == 1);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> statesOf(cluster, chunk).size() == 1);
     }
   }
 
   /** Returns the member with a partition's owner. A read wakes an owner that is moving. */
   private static int ownerOf(LocalCluster cluster, int partition) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollDelay(Duration.ZERO)
         .ignoreException(AssertionError.class)
         .until(
@@ -285,15 +287,17 @@ final class TablesThroughFailuresTest {
     }
   }
 
-  /** Returns the different contents of the copies that vote: one if they agree. */
+  /** Returns the different contents of the replicas that vote: one if they agree. */
   private static Set<Map<String, Long>> statesOf(LocalCluster cluster, ChunkId chunk) {
     Set<Map<String, Long>> states = new HashSet<>();
-    int copies = 0;
+    int replicas = 0;
     for (int i = 0; i < cluster.size(); i++) {
-      Optional<PublishedCopy> copy = LocalCopies.get(cluster.system(i)).copyOf(chunk);
-      if (copy.filter(PublishedCopy::answersAlone).isPresent()) {
+      Optional<PublishedReplica> replica =
+          LocalReplicaInventory.get(cluster.system(i)).replicaOf(chunk);
+      if (replica.filter(PublishedReplica::canServeWithoutOwner).isPresent()) {
         Map<String, Long> state = new HashMap<>();
-        copy.get()
+        replica
+            .get()
             .table()
             .forEachAt(
                 Long.MAX_VALUE,
@@ -303,10 +307,10 @@ final class TablesThroughFailuresTest {
                   }
                 });
         states.add(state);
-        copies++;
+        replicas++;
       }
     }
-    return copies == 3 ? states : Set.of();
+    return replicas == 3 ? states : Set.of();
   }
 
   @Test
@@ -338,7 +342,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
-  void aCopyThatCannotBeReadIsPutAsideAndFilledAnew() throws Exception {
+  void anUnreadableReplicaIsQuarantinedAndRebuilt() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SETTINGS)) {
       List<NodeDirectory> directories = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -358,13 +362,13 @@ final class TablesThroughFailuresTest {
       }
       int back = cluster.join(damaged);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
-                  LocalCopies.get(cluster.system(back))
-                      .copyOf(ChunkId.of(0, NAME))
-                      .filter(PublishedCopy::answersAlone)
-                      .filter(copy -> copy.entries().entries() == 20)
+                  LocalReplicaInventory.get(cluster.system(back))
+                      .replicaOf(ChunkId.of(0, NAME))
+                      .filter(PublishedReplica::canServeWithoutOwner)
+                      .filter(replica -> replica.entries().entries() == 20)
                       .isPresent());
       try (Stream<Path> aside = Files.list(damaged.path())) {
         assertThat(aside).anyMatch(file -> file.getFileName().toString().startsWith("damaged."));
@@ -373,7 +377,7 @@ final class TablesThroughFailuresTest {
   }
 
   private static ConditionFactory whileFilesChange() {
-    return Awaitility.await().atMost(PATIENCE).ignoreException(UncheckedIOException.class);
+    return Awaitility.await().atMost(AWAIT_TIMEOUT).ignoreException(UncheckedIOException.class);
   }
 
   private static List<Path> snapshotsIn(NodeDirectory directory) throws IOException {

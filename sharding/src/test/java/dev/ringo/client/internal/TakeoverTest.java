@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,9 +15,9 @@ import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
@@ -28,8 +28,8 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.PutStatus;
@@ -49,15 +49,15 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 final class TakeoverTest {
 
-  private static final PutOptions PUT = PutOptions.within(PATIENCE);
-  private static final GetOptions GET = GetOptions.within(PATIENCE);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
   private static final DomainName DOMAIN = DomainName.of("events");
 
   @Test
   void whatAnOwnerAcknowledgedIsThereAfterItsNodeCrashed() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
       Created created =
-          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
       RingoClient client = cluster.client((cluster.indexOf(created.owner().id()) + 1) % 3);
       PutOptions once = PUT.withIdempotencyKey("once");
       Stored first = (Stored) await(client.put(DOMAIN, bytes("once"), bytes("v"), once));
@@ -90,17 +90,17 @@ final class TakeoverTest {
   void anIdempotencyKeyCountsAfterATakeoverThoughItsWritersClockWasWrong() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
       Created created =
-          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
       int owner = cluster.indexOf(created.owner().id());
       ActorSystem<Void> other = cluster.system((owner + 1) % 3);
       EntryId id = EntryId.at(Instant.now().getEpochSecond() - 3_600);
-      byte[] note = IdempotencyKey.of(bytes("once")).note();
+      byte[] note = IdempotencyKey.of(bytes("once")).metadataFrame();
       byte[] frame = Frame.encode(id, 0, bytes("k"), bytes("v"));
       byte[] entry = ByteBuffer.allocate(note.length + frame.length).put(note).put(frame).array();
       TestProbe<PutReply> probe = TestProbe.create(other);
       Owners.get(other)
           .tell(new PutBatch(1, ChunkId.of(0, DOMAIN), true, Origin.WRITER, entry, probe.ref()));
-      assertThat(probe.receiveMessage(PATIENCE).statuses()).containsExactly(PutStatus.STORED);
+      assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
       cluster.crash(owner);
       PutOptions once = PUT.withIdempotencyKey("once");
       Stored again =
@@ -118,21 +118,22 @@ final class TakeoverTest {
             "ringo.replication.max-replica-lag", "10 minutes");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       RingoClient client = cluster.client(0);
-      Created created = (Created) await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
+      Created created = (Created) await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
       ActorSystem<Void> owner = cluster.system(cluster.indexOf(created.owner().id()));
       String children = "/system/sharding/domain/*/" + ChunkId.of(0, DOMAIN) + "/replica-*";
       List<CompletionStage<PutResult>> puts = new ArrayList<>();
       for (int failure = 0; failure < 3; failure++) {
         assertThat(await(client.put(DOMAIN, bytes("before"), bytes("v"), PUT)))
             .isInstanceOf(Stored.class);
-        ActorRef child = await(owner.classicSystem().actorSelection(children).resolveOne(PATIENCE));
+        ActorRef child =
+            await(owner.classicSystem().actorSelection(children).resolveOne(AWAIT_TIMEOUT));
         for (int i = 0; i < 100; i++) {
           puts.add(client.put(DOMAIN, bytes("k" + puts.size()), bytes("v" + puts.size()), PUT));
           if (i == 50) {
             child.tell(Kill.getInstance(), ActorRef.noSender());
           }
         }
-        TestProbe.create(owner).expectTerminated(Adapter.toTyped(child), PATIENCE);
+        TestProbe.create(owner).expectTerminated(Adapter.toTyped(child), AWAIT_TIMEOUT);
       }
       for (int i = 0; i < puts.size(); i++) {
         assertThat(await(puts.get(i))).isInstanceOf(Stored.class);
@@ -145,12 +146,12 @@ final class TakeoverTest {
   }
 
   @Test
-  void whatIsLeftOfThreeCopiesGoesOnWithAllThatWasAcknowledged() throws Exception {
-    // On a busy machine, the copy that is left would otherwise count as lagging behind.
+  void whatIsLeftOfThreeReplicasContinuesWithAllThatWasAcknowledged() throws Exception {
+    // On a busy machine, the replica that is left would otherwise count as lagging behind.
     Map<String, Object> settings = Map.of("ringo.replication.max-replica-lag", "20 s");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       Created created =
-          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE)));
+          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
       for (int i = 0; i < 200; i++) {
         assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT)))
             .isInstanceOf(Stored.class);
@@ -170,11 +171,11 @@ final class TakeoverTest {
   }
 
   @Test
-  void aFullStoreTakesNoMorePutsAndGoesOnWithGets() throws Exception {
+  void aFullStoreTakesNoMorePutsAndContinuesWithGets() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(1, 0, Map.of("ringo.memory.max-bytes", "200 kB"))) {
       RingoClient client = cluster.client(0);
-      await(client.create(DOMAIN, CreateOptions.within(PATIENCE)));
+      await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
       PutResult result = null;
       int stored = 0;
       for (int i = 0; i < 100; i++) {
@@ -183,7 +184,7 @@ final class TakeoverTest {
       }
       assertThat(((NotStored) result).failure().reason()).isEqualTo(Reason.FULL);
       assertThat(stored).isBetween(15, 25);
-      assertThat(await(client.health(PATIENCE)).sentence())
+      assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
           .startsWith("1 node rejects writes: ")
           .contains("ringo.memory.max-bytes");
       for (int i = 0; i < stored; i++) {
@@ -194,67 +195,71 @@ final class TakeoverTest {
   }
 
   @Test
-  void anOwnerWaitsForRoomInACopyThatItNeedsAndGoesOnWithGets() throws Exception {
+  void anOwnerWaitsForCapacityInAReplicaThatItNeedsAndContinuesWithGets() throws Exception {
     Map<String, Object> settings =
         Map.of(
             "ringo.replication.stall-timeout", "1 s", "ringo.replication.takeover-timeout", "1 s");
     try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
-      putOnOneOfTwoCopies(cluster, 110_000);
+      putOnOneOfTwoReplicas(cluster, 110_000);
       assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
 
       // The next owner cannot serve. Each further claim would add a barrier to the log.
       endOwner(cluster);
       GetOptions longerThanATakeover = GetOptions.within(Duration.ofSeconds(3));
       Awaitility.await("the claims to end")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> {
-                Epoch before = firstCopy(cluster).promised();
+                Epoch before = firstReplica(cluster).promised();
                 await(cluster.client(0).get(DOMAIN, bytes("k"), longerThanATakeover));
-                return firstCopy(cluster).promised().equals(before);
+                return firstReplica(cluster).promised().equals(before);
               });
     }
   }
 
   @Test
-  void aFullCopyTakesTheEntriesThatANewOwnerNeedsToServe() throws Exception {
+  void aFullReplicaTakesTheEntriesThatANewOwnerNeedsToServe() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      putOnOneOfTwoCopies(cluster, 91_000);
+      putOnOneOfTwoReplicas(cluster, 91_000);
       endOwner(cluster);
       assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
     }
   }
 
-  /** Adds a node that has room for 90 kB, and for 100 kB in a takeover, and puts more than fits. */
-  private static void putOnOneOfTwoCopies(LocalCluster cluster, int bytes) throws Exception {
+  /**
+   * Adds a node that has capacity for 90 kB, and for 100 kB in a takeover, and puts more than fits.
+   */
+  private static void putOnOneOfTwoReplicas(LocalCluster cluster, int bytes) throws Exception {
     cluster.join(Map.of("ringo.memory.max-bytes", "80 kB"));
     RingoClient client = cluster.client(0);
-    await(client.create(DOMAIN, CreateOptions.within(PATIENCE).withReplicas(2)));
+    await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2)));
     Awaitility.await("two copies")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
-        .until(() -> firstCopy(cluster).copies().members().size() == 2);
+        .until(() -> firstReplica(cluster).replicas().members().size() == 2);
     assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
     cluster.awaitSettledOwner(ChunkId.of(0, DOMAIN), () -> client.get(DOMAIN, bytes("k"), GET));
     PutOptions longerThanAStall = PutOptions.within(Duration.ofSeconds(2));
     Awaitility.await("the first copy to have the value")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               assertThat(
                       await(client.put(DOMAIN, bytes("long"), new byte[bytes], longerThanAStall)))
                   .isNotInstanceOf(Stored.class);
-              return firstCopy(cluster).entries().entries() > 1;
+              return firstReplica(cluster).entries().entries() > 1;
             });
   }
 
-  private static PublishedCopy firstCopy(LocalCluster cluster) {
-    return LocalCopies.get(cluster.system(0)).copyOf(ChunkId.of(0, DOMAIN)).orElseThrow();
+  private static PublishedReplica firstReplica(LocalCluster cluster) {
+    return LocalReplicaInventory.get(cluster.system(0))
+        .replicaOf(ChunkId.of(0, DOMAIN))
+        .orElseThrow();
   }
 
   /** Ends the owner, and waits until the next one has claimed the chunk. */
   private static void endOwner(LocalCluster cluster) {
-    Epoch before = firstCopy(cluster).promised();
+    Epoch before = firstReplica(cluster).promised();
     for (int member = 0; member < cluster.size(); member++) {
       cluster
           .system(member)
@@ -264,11 +269,11 @@ final class TakeoverTest {
     }
     GetOptions brief = GetOptions.within(Duration.ofMillis(500));
     Awaitility.await("another owner")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               await(cluster.client(0).get(DOMAIN, bytes("k"), brief));
-              return !firstCopy(cluster).promised().equals(before);
+              return !firstReplica(cluster).promised().equals(before);
             });
   }
 }

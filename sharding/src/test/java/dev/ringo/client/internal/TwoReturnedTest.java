@@ -1,26 +1,26 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.Value;
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.DispatcherSelector;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.monitoring.ClusterHealth.State;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replication.LogPosition;
-import dev.ringo.client.GetOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
-import dev.ringo.replica.LocalCopies;
-import dev.ringo.replica.NodeDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three copies each went on alone for a while. Two of them return to the third. The disk of the
- * first stalls while the other hands in its entries, so that those of the first arrive late.
+ * Three replicas each continued alone for a while. Two of them return to the third. The disk of the
+ * first stalls while the other merges its entries, so that those of the first arrive late.
  */
 @Tag("system")
 final class TwoReturnedTest {
@@ -58,16 +58,19 @@ final class TwoReturnedTest {
           0,
           1,
           Map.of(
-              "ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s"));
+              "ringo.replication.forced-recovery-after",
+              "3 s",
+              "ringo.ring.rebalance-delay",
+              "1 s"));
 
   private void put(String key) throws Exception {
-    PutOptions options = PutOptions.within(PATIENCE);
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).put(DOMAIN, bytes(key), bytes("v"), options)))
         .isInstanceOf(Stored.class);
   }
 
   private int count(String key) throws Exception {
-    GetOptions get = GetOptions.within(PATIENCE);
+    GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
     return await(cluster.client(0).get(DOMAIN, bytes(key), get)) instanceof Found<Value> found
         ? found.values().size()
         : 0;
@@ -80,7 +83,7 @@ final class TwoReturnedTest {
   }
 
   /** Blocks all reads of a member's disk until the latch is released. */
-  private CountDownLatch standStill(int member) {
+  private CountDownLatch stall(int member) {
     CountDownLatch goOn = new CountDownLatch(1);
     Executor store =
         cluster
@@ -100,43 +103,47 @@ final class TwoReturnedTest {
     return goOn;
   }
 
-  /** Waits until the only copy goes on alone, and returns the position from which it does. */
-  private LogPosition goOnAlone(String key) throws Exception {
+  /** Waits until the only replica continues alone, and returns the position from which it does. */
+  private LogPosition continueAlone(String key) throws Exception {
     put(key);
     LogPosition forced =
-        LocalCopies.get(cluster.system(1)).copyOf(CHUNK).orElseThrow().copiesAt().forced();
+        LocalReplicaInventory.get(cluster.system(1))
+            .replicaOf(CHUNK)
+            .orElseThrow()
+            .replicaSetAt()
+            .forced();
     cluster.crash(1);
     return forced;
   }
 
   @Test
-  void bothHandTheirEntriesInAndOnlyThenAllIsWell() throws Exception {
+  void theClusterIsHealthyOnlyAfterBothLogsAreMerged() throws Exception {
     try (cluster) {
       List<NodeDirectory> nodes = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
         nodes.add(NodeDirectory.create(root, NodeId.random()));
         cluster.join(nodes.get(i));
       }
-      assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(PATIENCE))))
+      assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Created.class);
       put("all");
       Awaitility.await("three copies of it")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
-                  await(cluster.client(0).copiesOf(DOMAIN, ONE_QUERY)).stream()
-                          .filter(copy -> copy.entries() == 1)
+                  await(cluster.client(0).replicasOf(DOMAIN, ONE_QUERY)).stream()
+                          .filter(replica -> replica.entries() == 1)
                           .count()
                       == 3);
       cluster.crash(2, 1);
       Map<LogPosition, Integer> alone = new TreeMap<>();
-      alone.put(goOnAlone("0"), 0);
+      alone.put(continueAlone("0"), 0);
       for (int i = 1; i < 3; i++) {
         cluster.join(nodes.get(i));
-        alone.put(goOnAlone("" + i), i);
+        alone.put(continueAlone("" + i), i);
       }
 
-      // The copy with the highest epoch returns first, and its log is continued.
+      // The replica with the highest epoch returns first, and its log is continued.
       List<Integer> returning = new ArrayList<>(alone.values());
       cluster.join(nodes.get(returning.remove(2)));
       put("more");
@@ -145,21 +152,22 @@ final class TwoReturnedTest {
           Comparator.comparing(node -> nodes.get(node).node().equals(ownersNode(nodes))));
       int late = cluster.join(nodes.get(returning.get(0)));
       Awaitility.await("its copy")
-          .atMost(PATIENCE)
-          .until(() -> LocalCopies.get(cluster.system(late)).copyOf(CHUNK).isPresent());
-      CountDownLatch goOn = standStill(late);
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () -> LocalReplicaInventory.get(cluster.system(late)).replicaOf(CHUNK).isPresent());
+      CountDownLatch goOn = stall(late);
       try {
         cluster.join(nodes.get(returning.get(1)));
         Awaitility.await("entries of the other one")
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> count("" + returning.get(1)) == 1);
         assertThat(await(cluster.client(0).health(ONE_QUERY)).state())
-            .isEqualTo(State.COPIES_MISSING);
+            .isEqualTo(State.UNDER_REPLICATED);
       } finally {
         goOn.countDown();
       }
       Awaitility.await("health")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> await(cluster.client(0).health(ONE_QUERY)).state() == State.OK);
       for (String key : List.of("all", "0", "1", "2", "more")) {
         assertThat(count(key)).as(key).isEqualTo(1);

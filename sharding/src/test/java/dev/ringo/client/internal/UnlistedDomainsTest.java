@@ -1,6 +1,6 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,51 +52,52 @@ final class UnlistedDomainsTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
-      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(PATIENCE))))
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       cluster.crash(1);
       cluster.join(node);
-      assertThat(await(client.erase(NAME, bytes("k"), PATIENCE)))
+      assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT)))
           .isInstanceOfSatisfying(Erased.class, erased -> assertThat(erased.values()).isOne());
     }
   }
 
   @Test
-  void theClusterIsNotWellIfTheOnlyCopyOfADomainCannotBeRead(@TempDir Path root) throws Exception {
+  void theClusterIsNotHealthyIfTheOnlyReplicaOfADomainCannotBeRead(@TempDir Path root)
+      throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       cluster.join(node);
       RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       for (int i = 0; i < 50; i++) {
-        await(client.put(NAME, bytes("k"), new byte[100], PutOptions.within(PATIENCE)));
+        await(client.put(NAME, bytes("k"), new byte[100], PutOptions.within(AWAIT_TIMEOUT)));
       }
-      // A start would mend the file from the commit log.
+      // A start would repair the file from the commit log.
       await(FileJournal.clearCommitLog(cluster.system(1)));
       cluster.crash(1);
-      Path copy = node.path().resolve(Replica.persistenceIdOf(ChunkId.of(0, NAME)).id());
-      try (RandomAccessFile data = new RandomAccessFile(copy.resolve("data").toFile(), "rw")) {
+      Path replica = node.path().resolve(Replica.persistenceIdOf(ChunkId.of(0, NAME)).id());
+      try (RandomAccessFile data = new RandomAccessFile(replica.resolve("data").toFile(), "rw")) {
         data.seek(1_000);
         data.write(new byte[4_096]);
       }
       cluster.join(node);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(await(client.health(PATIENCE)).sentence())
+                  assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
                       .isEqualTo("1 chunk is under-replicated; 1 is catching up."));
     }
   }
 
   @Test
-  void aDomainThatOnlyAMissingNodeMayHaveIsNotSaidToBeAbsent() throws Exception {
+  void aDomainThatOnlyAMissingNodeMayHaveIsNotReportedAbsent() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
       RingoClient client = cluster.client(0);
       assertMayExist(await(client.delete(NAME, BRIEF)));
-      assertMayExist(await(client.changeRules(NAME, List.of(), BRIEF)));
+      assertMayExist(await(client.changePolicy(NAME, List.of(), BRIEF)));
       assertMayExist(await(client.erase(NAME, bytes("k"), BRIEF)));
       assertThatThrownBy(() -> await(client.erasures(BRIEF))).hasMessageContaining("127.0.0.1:1");
     }
@@ -104,17 +105,17 @@ final class UnlistedDomainsTest {
 
   /** Each backup asks for the erasures. */
   @Test
-  void mostNodesKnowThatNothingWasErased() throws Exception {
+  void aMajorityKnowsThatNothingWasErased() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
       ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1"));
       ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
-      assertThat(await(cluster.client(0).erasures(PATIENCE))).isEmpty();
+      assertThat(await(cluster.client(0).erasures(AWAIT_TIMEOUT))).isEmpty();
     }
   }
 
   /** A second domain of the name would hide the values of the first one. */
   @Test
-  void nothingIsCreatedWhileMissingNodesMayHaveAllItsCopies() throws Exception {
+  void nothingIsCreatedWhileMissingNodesMayHaveAllItsReplicas() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       ClusterView view = ClusterView.get(cluster.system(0));
       view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
@@ -123,14 +124,14 @@ final class UnlistedDomainsTest {
           .isInstanceOf(CreateFailed.class)
           .asString()
           .contains("missing nodes: 127.0.0.1:1");
-      assertThat(await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(3))))
+      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3))))
           .isInstanceOf(Created.class);
       Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
       assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(3))))
           .isInstanceOf(TableNotCreated.class)
           .asString()
           .contains("missing nodes: 127.0.0.1:1");
-      assertThat(await(table.create(TableOptions.within(PATIENCE).onAllNodes())))
+      assertThat(await(table.create(TableOptions.within(AWAIT_TIMEOUT).onAllNodes())))
           .isInstanceOf(TableCreated.class);
     }
   }

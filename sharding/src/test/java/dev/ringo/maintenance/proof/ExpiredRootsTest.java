@@ -1,6 +1,6 @@
 package dev.ringo.maintenance.proof;
 
-import static dev.ringo.client.internal.LocalCluster.PATIENCE;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,7 +29,9 @@ final class ExpiredRootsTest {
 
   private static void fill(RingoClient client) throws Exception {
     for (int i = 0; i < 25; i++) {
-      assertThat(await(client.put(NAME, new byte[1], new byte[5_000], PutOptions.within(PATIENCE))))
+      assertThat(
+              await(
+                  client.put(NAME, new byte[1], new byte[5_000], PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
     }
   }
@@ -40,38 +42,38 @@ final class ExpiredRootsTest {
     try (LocalCluster cluster = LocalCluster.start(1, 0, small)) {
       ActorSystem<Void> system = cluster.system(0);
       RingoClient client = RingoClient.get(system);
-      await(client.create(NAME, CreateOptions.within(PATIENCE).withReplicas(1)));
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       fill(client);
       Catalog catalog = Catalog.get(system);
       String created = Proofs.createdOf(catalog.find(NAME).orElseThrow().creation());
       ClosedRoots roots = new ClosedRoots(system);
       Proofs proofs = Proofs.get(system);
       // The proof waits until the roots of all closed chunks are recorded.
-      assertThat(await(proofs.since(NAME, 0, 1, PATIENCE)).isRight()).isTrue();
+      assertThat(await(proofs.since(NAME, 0, 1, AWAIT_TIMEOUT)).isValid()).isTrue();
       for (long chunk = 0; chunk < 3; chunk++) {
         long next = chunk + 1;
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(
                 () -> {
-                  catalog.expire(NAME, next - 1, false, Instant.now(), catalog.rules(NAME));
-                  return catalog.rules(NAME).first() == next;
+                  catalog.expire(NAME, next - 1, false, Instant.now(), catalog.policy(NAME));
+                  return catalog.policy(NAME).first() == next;
                 });
       }
       awaitRoots(roots, created, List.of(2L, 3L, 4L));
 
-      assertThat(await(proofs.since(NAME, 3, 1, PATIENCE)).isRight()).isTrue();
-      assertThatThrownBy(() -> await(proofs.since(NAME, 1, 1, PATIENCE)))
+      assertThat(await(proofs.since(NAME, 3, 1, AWAIT_TIMEOUT)).isValid()).isTrue();
+      assertThatThrownBy(() -> await(proofs.since(NAME, 1, 1, AWAIT_TIMEOUT)))
           .hasMessageContaining("have expired");
 
-      await(client.delete(NAME, PATIENCE));
+      await(client.delete(NAME, AWAIT_TIMEOUT));
       awaitRoots(roots, created, List.of());
     }
   }
 
   private static void awaitRoots(ClosedRoots roots, String created, List<Long> chunks) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
                 LongStream.range(0, 5)
@@ -82,6 +84,6 @@ final class ExpiredRootsTest {
   }
 
   private static boolean isThere(ClosedRoots roots, String created, long chunk) {
-    return roots.find(created, chunk, PATIENCE).toCompletableFuture().join().isPresent();
+    return roots.find(created, chunk, AWAIT_TIMEOUT).toCompletableFuture().join().isPresent();
   }
 }

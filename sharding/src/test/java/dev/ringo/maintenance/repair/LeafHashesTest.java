@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.proof.MerkleTree;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Epoch;
 import dev.ringo.storage.log.HashTree;
 import dev.ringo.storage.log.LeafHashes;
 import dev.ringo.storage.log.MemoryEntries;
 import dev.ringo.storage.log.StoredLog;
-import dev.ringo.proof.MerkleTree;
-import dev.ringo.replication.Batch;
-import dev.ringo.replication.Epoch;
 import java.io.ByteArrayOutputStream;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -50,7 +50,7 @@ final class LeafHashesTest {
   }
 
   private static List<Integer> differing(HashTree one, HashTree other) {
-    return one.differing(other::below);
+    return one.differingLeaves(other::childrenOf);
   }
 
   @Test
@@ -72,9 +72,9 @@ final class LeafHashesTest {
     }
   }
 
-  /** Otherwise the comparison would pass over what differs beside two damaged entries. */
+  /** Otherwise the comparison would skip what differs beside two damaged entries. */
   @Test
-  void twoDamagedCopiesDiffer() {
+  void twoDamagedReplicasDiffer() {
     assertThat(differing(damagedTree(), damagedTree())).containsExactly(0);
   }
 
@@ -86,7 +86,7 @@ final class LeafHashesTest {
     return new LeafHashes().tree(log, 1).orElseThrow();
   }
 
-  /** Proofs use the same tree as the comparison of copies. */
+  /** Proofs use the same tree as the comparison of replicas. */
   @Test
   void proofsLeadToTheRootOfTheTree() {
     StoredLog log = log(1, 0);
@@ -126,9 +126,9 @@ final class LeafHashesTest {
     assertThat(leaves.tree(log, HashTree.LEAF + 1)).isPresent();
   }
 
-  /** The hashes live until the next scrub, and the copy may be replaced long before. */
+  /** The hashes live until the next scrub, and the replica may be replaced long before. */
   @Test
-  void theHashesOfACopyDoNotKeepItInMemory() {
+  void theHashesOfAReplicaDoNotKeepItInMemory() {
     LeafHashes leaves = new LeafHashes();
     WeakReference<StoredLog> log = readInto(leaves);
     Awaitility.await()

@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.storage.log.Damage;
-import dev.ringo.storage.log.EntryStore;
-import dev.ringo.storage.log.StoredLog;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.storage.log.Damage;
+import dev.ringo.storage.log.EntryStore;
+import dev.ringo.storage.log.StoredLog;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,7 +76,7 @@ final class RepairTest {
       for (int entry = 0; entry < count; entry++) {
         if (random.nextInt(4) == 0) {
           bytes.writeBytes(
-              Frame.encode(new EntryId(0), Frame.SKIP | Frame.NOTE, new byte[0], new byte[16]));
+              Frame.encode(new EntryId(0), Frame.SKIP | Frame.METADATA, new byte[0], new byte[16]));
         }
         byte[] value = new byte[random.nextInt(100)];
         random.nextBytes(value);
@@ -120,57 +120,57 @@ final class RepairTest {
     StoredLog intact = read(batches, whole);
     for (int flips = 1 + random.nextInt(6); flips > 0; flips--) {
       Batch batch = batches.get(random.nextInt(batches.size()));
-      int at = (int) intact.placeOf(batch.first()) + random.nextInt(batch.bytes().length);
+      int at = (int) intact.offsetOf(batch.first()) + random.nextInt(batch.bytes().length);
       file[at] ^= (byte) (1 + random.nextInt(255));
     }
     long last = batches.get(batches.size() - 1).last();
     for (int round = 0; round < 2; round++) {
       // Reads the log again after the gaps are repaired, as they may hide other damage.
       StoredLog log = read(batches, file);
-      PublishedCopy copy = copy(log, last);
+      PublishedReplica replica = copy(log, last);
       for (long index : log.damage().entries()) {
-        mend(Repair.entry(copy, index), intact, file);
+        repair(Repair.entry(replica, index), intact, file);
       }
       for (Damage.Gap gap : log.damage().gaps()) {
-        mend(Repair.gap(copy, gap), intact, file);
+        repair(Repair.gap(replica, gap), intact, file);
       }
     }
     assertThat(file).isEqualTo(whole);
     assertThat(read(batches, file).isDamaged()).isFalse();
   }
 
-  private static PublishedCopy copy(StoredLog log, long last) {
-    CopiesAt copies = CopiesAt.first(EPOCH, new Copies(List.of(HERE, THERE)));
+  private static PublishedReplica copy(StoredLog log, long last) {
+    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(HERE, THERE)));
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, last);
-    return new PublishedCopy(HERE, CHUNK, copies, EPOCH, runs, 0, 0, 0, false, 0, log);
+    return new PublishedReplica(HERE, CHUNK, replicas, EPOCH, runs, 0, 0, 0, false, 0, log);
   }
 
-  private static void mend(Repair repair, StoredLog source, byte[] file) {
+  private static void repair(Repair repair, StoredLog source, byte[] file) {
     while (repair.next() <= repair.damage().last()) {
-      assertThat(repair.take(source.read(repair.next(), repair.damage().last(), 100))).isTrue();
+      assertThat(repair.accept(source.read(repair.next(), repair.damage().last(), 100))).isTrue();
     }
     byte[] after = repair.bytes();
-    System.arraycopy(after, 0, file, (int) repair.damage().place(), after.length);
+    System.arraycopy(after, 0, file, (int) repair.damage().offset(), after.length);
   }
 
   /** The bytes are from another log, or have another length. */
   @Test
-  void whatDoesNotBelongThereIsNotTaken() {
+  void mismatchedEntriesAreRejected() {
     List<Batch> batches = batches(new Random(3));
     byte[] file = fileOf(batches);
     file[4] ^= 1;
     StoredLog log = read(batches, file);
     assertThat(log.damage().gaps()).hasSize(1);
-    PublishedCopy copy = copy(log, batches.get(3).last());
-    Repair repair = Repair.gap(copy, log.damage().gaps().get(0));
+    PublishedReplica replica = copy(log, batches.get(3).last());
+    Repair repair = Repair.gap(replica, log.damage().gaps().get(0));
     byte[] longer = Frame.encode(new EntryId(1), 0, new byte[2], new byte[300]);
-    assertThat(repair.take(List.of(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, longer)))).isFalse();
+    assertThat(repair.accept(List.of(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, longer)))).isFalse();
     Batch first = batches.get(0).between(1, 1);
     Batch foreign = new Batch(new Epoch(2, 1), 1, 1, Batch.Kind.DATA, first.bytes());
     repair.begin();
-    assertThat(repair.take(List.of(foreign))).isFalse();
-    assertThat(repair.take(List.of())).isFalse();
-    assertThat(repair.take(List.of(first))).isTrue();
+    assertThat(repair.accept(List.of(foreign))).isFalse();
+    assertThat(repair.accept(List.of())).isFalse();
+    assertThat(repair.accept(List.of(first))).isTrue();
   }
 
   @Test
@@ -178,7 +178,7 @@ final class RepairTest {
     byte[] entry = Frame.encode(new EntryId(1), 0, new byte[2], new byte[100]);
     List<Batch> batches = List.of(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, entry));
     Repair repair = Repair.entry(copy(read(batches, fileOf(batches)), 1), 1);
-    assertThat(repair.take(batches)).isTrue();
+    assertThat(repair.accept(batches)).isTrue();
     byte[] there = new byte[entry.length + Frame.OVERHEAD];
     assertThat(repair.mayOverwrite(there)).isTrue();
     assertThat(repair.mayOverwrite(new byte[entry.length - 1])).isFalse();

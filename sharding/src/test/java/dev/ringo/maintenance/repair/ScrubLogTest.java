@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The schedule by which the copies of a node are scrubbed. */
+/** The schedule by which the replicas of a node are scrubbed. */
 final class ScrubLogTest {
 
   private static final Duration PERIOD = Duration.ofDays(7);
@@ -43,9 +43,9 @@ final class ScrubLogTest {
     assertThat(log.due(both, NOW - 10 + PERIOD.toSeconds())).contains(ONE);
   }
 
-  /** At its start, a node asks for the times before most copies have been read. */
+  /** At its start, a node asks for the times before most replicas have been read. */
   @Test
-  void timesAreRememberedOfCopiesThatAreNotThereYet() {
+  void timesAreRememberedOfReplicasThatAreNotThereYet() {
     ScrubLog before = log();
     before.done(ONE, NOW - PERIOD.toSeconds());
     before.done(OTHER, NOW);
@@ -56,11 +56,11 @@ final class ScrubLogTest {
     assertThat(log.due(Set.of(OTHER), NOW)).isEmpty();
     assertThat(log.due(Set.of(ONE, OTHER), NOW)).contains(ONE);
     log.save(Set.of());
-    assertThat(log().copies()).containsExactlyInAnyOrder(ONE, OTHER);
+    assertThat(log().replicas()).containsExactlyInAnyOrder(ONE, OTHER);
   }
 
   @Test
-  void aCopyThatCouldNotBeReadHasItsTurnSooner() {
+  void anUnreadableReplicaIsRetriedSooner() {
     ScrubLog log = log();
     log.failed(ONE, NOW);
     assertThat(log.due(Set.of(ONE), NOW)).isEmpty();
@@ -68,7 +68,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void aDamagedCopyIsDueAfterARestartOnly() {
+  void aDamagedReplicaIsDueAfterARestartOnly() {
     ScrubLog log = log();
     log.done(ONE, NOW);
     log.done(OTHER, NOW);
@@ -79,33 +79,33 @@ final class ScrubLogTest {
   }
 
   @Test
-  void aCopyThatWasDroppedIsForgotten() {
+  void aReplicaThatWasDroppedIsForgotten() {
     ScrubLog log = log();
     log.done(ONE, NOW);
     log.done(OTHER, NOW);
     log.forget(ONE);
     log.save(Set.of());
-    assertThat(log().copies()).containsExactly(OTHER);
+    assertThat(log().replicas()).containsExactly(OTHER);
   }
 
   @Test
-  void newCopiesHaveTheirTurnsAtDifferentTimes() {
+  void scrubsOfNewReplicasAreStaggered() {
     ScrubLog log = log();
-    Set<ChunkId> copies = new HashSet<>();
+    Set<ChunkId> replicas = new HashSet<>();
     for (int number = 0; number < 100; number++) {
-      copies.add(chunk(number));
+      replicas.add(chunk(number));
     }
-    assertThat(log.due(copies, NOW)).isEmpty();
-    assertThat(log.due(copies, NOW + PERIOD.toSeconds() / 2)).isPresent();
-    assertThat(log.copies()).isEqualTo(copies);
+    assertThat(log.due(replicas, NOW)).isEmpty();
+    assertThat(log.due(replicas, NOW + PERIOD.toSeconds() / 2)).isPresent();
+    assertThat(log.replicas()).isEqualTo(replicas);
   }
 
   @Test
-  void aDamagedFileIsMadeAnew() throws Exception {
+  void aDamagedFileIsRebuilt() throws Exception {
     Files.writeString(directory.resolve("scrubbed"), "no such line");
     ScrubLog log = log();
     log.done(ONE, NOW);
     log.save(Set.of());
-    assertThat(log().copies()).containsExactly(ONE);
+    assertThat(log().replicas()).containsExactly(ONE);
   }
 }

@@ -3,25 +3,25 @@ package dev.ringo.maintenance.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import dev.ringo.replica.Replica;
-import dev.ringo.replica.Replica.AppendReply;
-import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.journal.ErasedPlace;
+import dev.ringo.format.file.IndexHeader;
+import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.format.file.IndexHead;
-import dev.ringo.storage.log.StoredLog;
-import dev.ringo.replica.CopyReader.ReadStatus;
-import dev.ringo.replica.PublishedCopy;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.Replica.AppendReply;
+import dev.ringo.replica.ReplicaHost.DropReplica;
+import dev.ringo.replica.ReplicaHost.ForReplica;
+import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replica.ReplicaHost.DropCopy;
-import dev.ringo.replica.ReplicaHost.ForReplica;
+import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     return directory.resolve("rdomain-" + CHUNK.id()).resolve(name);
   }
 
-  private PublishedCopy copy() {
+  private PublishedReplica publishedReplica() {
     return published.get(CHUNK.id());
   }
 
@@ -69,31 +69,31 @@ final class SealedReplicaTest extends ReplicaOnDisk {
   private void seal() {
     append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"), entry("a", "the third"));
     TestProbe<AppendReply> replies = testKit.createTestProbe();
-    var replica = claim(COPY, EPOCH).replica();
+    var replica = claim(REPLICA, EPOCH).replica();
     Batch seal = new Batch(EPOCH, 4, 1, Batch.Kind.SEAL, SEAL);
     LogPosition third = new LogPosition(EPOCH, 3);
     Batch next = new Batch(EPOCH, 5, 1, Batch.Kind.NEXT, NEXT);
     replica.tell(
         new Replica.Append(new Append(EPOCH, third, List.of(seal, next), 4), replies.ref()));
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
-    assertThat(copy().isClosed()).isFalse();
+    assertThat(publishedReplica().isClosed()).isFalse();
     LogPosition fifth = new LogPosition(EPOCH, 5);
     replica.tell(new Replica.Append(new Append(EPOCH, fifth, List.of(), 5), replies.ref()));
-    await(() -> copy().isClosed() && isInFile());
+    await(() -> publishedReplica().isClosed() && isInFile());
     await(() -> Files.exists(file("end")));
   }
 
   private boolean isInFile() {
-    return copy().stored().indexInMemory().isEmpty();
+    return publishedReplica().stored().indexInMemory().isEmpty();
   }
 
   private void checkContents() {
     assertThat(valuesOf("a")).containsExactly("the first", "the third");
     assertThat(valuesOf("b")).containsExactly("the second");
     assertThat(valuesOf("none")).isEmpty();
-    assertThat(copy().stored().entries()).isEqualTo(3);
-    assertThat(copy().stored().read(1, 5, 10_000)).hasSize(3);
-    assertThat(copy().chunks()).isEqualTo(2);
+    assertThat(publishedReplica().stored().entries()).isEqualTo(3);
+    assertThat(publishedReplica().stored().read(1, 5, 10_000)).hasSize(3);
+    assertThat(publishedReplica().chunks()).isEqualTo(2);
   }
 
   @Test
@@ -105,9 +105,9 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     damage("the first");
     start();
     ask(Optional.empty());
-    assertThat(copy().isClosed()).isTrue();
+    assertThat(publishedReplica().isClosed()).isTrue();
     assertThat(isInFile()).isTrue();
-    assertThat(copy().stored().isDamaged()).isFalse();
+    assertThat(publishedReplica().stored().isDamaged()).isFalse();
     assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
     Files.write(file("data"), before);
     checkContents();
@@ -119,7 +119,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     for (int i = 1; i <= 3; i++) {
       Epoch later = new Epoch(3 + i, 7);
       TestProbe<AppendReply> replies = testKit.createTestProbe();
-      var replica = claim(COPY, later).replica();
+      var replica = claim(REPLICA, later).replica();
       Batch entry = new Batch(later, 5 + i, 1, Batch.Kind.NEXT, NEXT);
       Epoch before = i == 1 ? EPOCH : new Epoch(2 + i, 7);
       LogPosition at = new LogPosition(before, 4 + i);
@@ -127,14 +127,14 @@ final class SealedReplicaTest extends ReplicaOnDisk {
       assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
       restart();
       assertThat(ask(Optional.empty()).found().orElseThrow().promised()).isEqualTo(later);
-      assertThat(copy().log().last()).isEqualTo(5 + i);
-      assertThat(copy().stored().read(5 + i, 5 + i, 1_000)).hasSize(1);
+      assertThat(publishedReplica().log().last()).isEqualTo(5 + i);
+      assertThat(publishedReplica().stored().read(5 + i, 5 + i, 1_000)).hasSize(1);
       assertThat(valuesOf("a")).containsExactly("the first", "the third");
     }
   }
 
   @Test
-  void aLostIndexIsMadeAnew() throws IOException {
+  void aLostIndexIsRebuilt() throws IOException {
     seal();
     stop();
     Files.delete(file("index"));
@@ -150,7 +150,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "the first"), entry("b", "the second"));
     long began = System.nanoTime();
     FileJournal.clearCommitLog(testKit.system()).toCompletableFuture().join();
-    ErasedPlace erased =
+    ErasedRange erased =
         FileJournal.erase(
                 testKit.system(),
                 CHUNK.id().directoryName(),
@@ -159,14 +159,17 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             .get(0);
     restart();
     ask(Optional.empty());
-    StoredLog before = copy().stored();
-    Map<Long, Long> bytes = Map.of(erased.place(), erased.storedBytes());
+    StoredLog before = publishedReplica().stored();
+    Map<Long, Long> bytes = Map.of(erased.offset(), erased.storedBytes());
     host.tell(new ForReplica(CHUNK.id(), new Replica.Erased(bytes, began)));
-    await(() -> published.values().stream().anyMatch(copy -> copy.stored() != before));
-    assertThat(copy().stored().entries()).isOne();
+    await(
+        () ->
+            published.values().stream()
+                .anyMatch(publishedReplica -> publishedReplica.stored() != before));
+    assertThat(publishedReplica().stored().entries()).isOne();
   }
 
-  /** After a start without an index, the next event brings a snapshot. */
+  /** After a start without an index, the next event triggers a snapshot. */
   @Test
   void aSnapshotHasTheEntriesOfTheEventThatBroughtIt() throws IOException {
     seal();
@@ -176,17 +179,17 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     TestProbe<AppendReply> replies = testKit.createTestProbe();
     Batch entry = new Batch(EPOCH, 6, 1, Batch.Kind.NEXT, NEXT);
     Append append = new Append(EPOCH, new LogPosition(EPOCH, 5), List.of(entry), 5);
-    claim(COPY, EPOCH).replica().tell(new Replica.Append(append, replies.ref()));
+    claim(REPLICA, EPOCH).replica().tell(new Replica.Append(append, replies.ref()));
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
     await(() -> Files.exists(file("index")) && isInFile());
     restart();
     ask(Optional.empty());
     assertThat(isInFile()).isTrue();
-    assertThat(copy().stored().read(6, 6, 1_000)).hasSize(1);
+    assertThat(publishedReplica().stored().read(6, 6, 1_000)).hasSize(1);
   }
 
   @Test
-  void aDamagedIndexIsFoundWhenItIsAskedAndMadeAnew() throws IOException {
+  void aDamagedIndexIsFoundWhenItIsAskedAndRebuilt() throws IOException {
     seal();
     stop();
     byte[] index = Files.readAllBytes(file("index"));
@@ -195,26 +198,26 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     start();
     ask(Optional.empty());
     assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
-    await(() -> copy() != null && isInFile() && read("a").status() == ReadStatus.OK);
+    await(() -> publishedReplica() != null && isInFile() && read("a").status() == ReadStatus.OK);
     checkContents();
   }
 
   /** The CRC was right when the file was mapped. Later, only the scrub checks the whole index. */
   @Test
-  void anIndexThatIsDamagedWhileItIsInUseIsFoundByTheScrubAndMadeAnew() throws IOException {
+  void anIndexThatIsDamagedWhileItIsInUseIsFoundByTheScrubAndRebuilt() throws IOException {
     seal();
     checkContents();
-    StoredLog before = copy().stored();
+    StoredLog before = publishedReplica().stored();
     try (RandomAccessFile index = new RandomAccessFile(file("index").toFile(), "rw")) {
       // This byte is in the newest second of the first entries, which no entry reveals.
-      long at = IndexHead.BYTES + 4 * Long.BYTES + 1;
+      long at = IndexHeader.BYTES + 4 * Long.BYTES + 1;
       index.seek(at);
       int was = index.read();
       index.seek(at);
       index.write(was ^ 0x40);
     }
-    CopyScrub.Resources resources =
-        new CopyScrub.Resources(
+    ReplicaScrub.Resources resources =
+        new ReplicaScrub.Resources(
             testKit.system(),
             published,
             Optional.empty(),
@@ -222,13 +225,13 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             new LongAdder(),
             new HashMap<>(),
             checked -> {});
-    new CopyScrub(copy(), resources).run();
-    await(() -> copy() != null && copy().stored() != before && isInFile());
+    new ReplicaScrub(publishedReplica(), resources).run();
+    await(() -> publishedReplica() != null && publishedReplica().stored() != before && isInFile());
     checkContents();
   }
 
   @Test
-  void withoutItsSnapshotOrTheNoteOfItsEndItIsReadFromItsEvents() throws IOException {
+  void withoutItsSnapshotOrRecoveryPointItReplaysItsEvents() throws IOException {
     seal();
     for (String damaged : List.of("snapshot", "end")) {
       stop();
@@ -241,7 +244,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
       }
       start();
       ask(Optional.empty());
-      await(() -> copy().isClosed() && isInFile());
+      await(() -> publishedReplica().isClosed() && isInFile());
       checkContents();
     }
   }
@@ -249,23 +252,23 @@ final class SealedReplicaTest extends ReplicaOnDisk {
   @Test
   void anotherReplicaOfTheChunkStartsWithNothingOfTheDroppedOne() {
     seal();
-    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
     await(() -> published.isEmpty() && !Files.exists(file("index")));
     restart();
     claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1));
-    assertThat(copy().log().last()).isZero();
-    assertThat(copy().isClosed()).isFalse();
+    assertThat(publishedReplica().log().last()).isZero();
+    assertThat(publishedReplica().isClosed()).isFalse();
     restart();
     ask(Optional.empty());
-    assertThat(copy().log().last()).isZero();
+    assertThat(publishedReplica().log().last()).isZero();
   }
 
-  /** The copy may be dropped while another thread writes its index. */
+  /** The replica may be dropped while another thread writes its index. */
   @Test
-  void anIndexThatIsWrittenAfterItsCopyWasErasedDoesNotStay() throws IOException {
+  void anIndexThatIsWrittenAfterItsReplicaWasErasedDoesNotStay() throws IOException {
     seal();
     byte[] index = Files.readAllBytes(file("index"));
-    host.tell(new DropCopy(COPY, CHUNK.id(), EPOCH));
+    host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
     String id = CHUNK.id().directoryName();
     await(() -> published.isEmpty() && !FileJournal.mayHaveEvents(testKit.system(), id));
     Files.write(file("index"), index);

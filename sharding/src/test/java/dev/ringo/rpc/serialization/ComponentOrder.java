@@ -4,25 +4,25 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.OwnedReadRequest;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableScanRequest;
 import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
-import dev.ringo.replica.ValueHost;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.storage.log.ReplicaSnapshot;
 import dev.ringo.storage.log.Selection;
-import dev.ringo.storage.log.TablePlace;
+import dev.ringo.storage.log.WatchPosition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,35 +40,191 @@ final class ComponentOrder {
 
   static {
     pin(ChunkEnd.class, ChunkEnd::seal, ChunkEnd::next);
-    pin(ChunkInfo.class, ChunkInfo::domain, ChunkInfo::number, ChunkInfo::nrepl, ChunkInfo::keycache, ChunkInfo::noindex, ChunkInfo::creation, ChunkInfo::partitions);
-    pin(CopiesAt.class, CopiesAt::position, CopiesAt::copies, CopiesAt::forced);
-    pin(CopyReader.Fetch.class, CopyReader.Fetch::replica, CopyReader.Fetch::chunk, CopyReader.Fetch::from, CopyReader.Fetch::upTo, CopyReader.Fetch::liveUpTo, CopyReader.Fetch::request, CopyReader.Fetch::replyTo);
-    pin(CopyReader.Read.class, CopyReader.Read::replica, CopyReader.Read::chunk, CopyReader.Read::wanted, CopyReader.Read::from, CopyReader.Read::upTo, CopyReader.Read::maxEntries, CopyReader.Read::maxBytes, CopyReader.Read::chunks, CopyReader.Read::request, CopyReader.Read::replyTo);
-    pin(CopyReader.ReadReply.class, CopyReader.ReadReply::request, CopyReader.ReadReply::status, CopyReader.ReadReply::frames, CopyReader.ReadReply::next, CopyReader.ReadReply::upTo, CopyReader.ReadReply::chunks, CopyReader.ReadReply::mayLack);
+    pin(
+        ChunkInfo.class,
+        ChunkInfo::domain,
+        ChunkInfo::number,
+        ChunkInfo::nrepl,
+        ChunkInfo::keycache,
+        ChunkInfo::noindex,
+        ChunkInfo::creation,
+        ChunkInfo::partitions);
+    pin(ReplicaSetAt.class, ReplicaSetAt::position, ReplicaSetAt::replicas, ReplicaSetAt::forced);
+    pin(
+        ReplicaReader.Fetch.class,
+        ReplicaReader.Fetch::replica,
+        ReplicaReader.Fetch::chunk,
+        ReplicaReader.Fetch::from,
+        ReplicaReader.Fetch::upTo,
+        ReplicaReader.Fetch::liveUpTo,
+        ReplicaReader.Fetch::request,
+        ReplicaReader.Fetch::replyTo);
+    pin(
+        ReplicaReader.Read.class,
+        ReplicaReader.Read::replica,
+        ReplicaReader.Read::chunk,
+        ReplicaReader.Read::wanted,
+        ReplicaReader.Read::from,
+        ReplicaReader.Read::upTo,
+        ReplicaReader.Read::maxEntries,
+        ReplicaReader.Read::maxBytes,
+        ReplicaReader.Read::chunks,
+        ReplicaReader.Read::request,
+        ReplicaReader.Read::replyTo);
+    pin(
+        ReplicaReader.ReadReply.class,
+        ReplicaReader.ReadReply::request,
+        ReplicaReader.ReadReply::status,
+        ReplicaReader.ReadReply::frames,
+        ReplicaReader.ReadReply::next,
+        ReplicaReader.ReadReply::upTo,
+        ReplicaReader.ReadReply::chunks,
+        ReplicaReader.ReadReply::mayBeIncomplete);
     pin(Epoch.class, Epoch::number, Epoch::claimant);
     pin(IdempotencyKey.class, IdempotencyKey::high, IdempotencyKey::low);
-    pin(IdentitiesRequest.Identified.class, IdentitiesRequest.Identified::request, IdentitiesRequest.Identified::identities, IdentitiesRequest.Identified::first, IdentitiesRequest.Identified::keysFrom, IdentitiesRequest.Identified::newestBefore, IdentitiesRequest.Identified::through, IdentitiesRequest.Identified::bytes, IdentitiesRequest.Identified::isComplete);
-    pin(IdentitiesRequest.class, IdentitiesRequest::replica, IdentitiesRequest::chunk, IdentitiesRequest::from, IdentitiesRequest::allFrom, IdentitiesRequest::keySeconds, IdentitiesRequest::upTo, IdentitiesRequest::evenSome, IdentitiesRequest::request, IdentitiesRequest::replyTo);
-    pin(OwnedReadRequest.class, OwnedReadRequest::chunk, OwnedReadRequest::keys, OwnedReadRequest::request, OwnedReadRequest::replyTo, OwnedReadRequest::most, OwnedReadRequest::closedBytes);
-    pin(Protocol.Accepted.class, Protocol.Accepted::epoch, Protocol.Accepted::index, Protocol.Accepted::committed, Protocol.Accepted::full);
-    pin(Protocol.Append.class, Protocol.Append::epoch, Protocol.Append::previous, Protocol.Append::batches, Protocol.Append::committed, Protocol.Append::heldByAll);
-    pin(Protocol.AppendRefused.class, Protocol.AppendRefused::asked, Protocol.AppendRefused::promised);
-    pin(Protocol.ClaimRefused.class, Protocol.ClaimRefused::claimed, Protocol.ClaimRefused::promised);
-    pin(PutReply.class, PutReply::request, PutReply::owner, PutReply::statuses, PutReply::ids, PutReply::horizonSeconds, PutReply::chunks);
+    pin(
+        IdentitiesRequest.Identified.class,
+        IdentitiesRequest.Identified::request,
+        IdentitiesRequest.Identified::identities,
+        IdentitiesRequest.Identified::first,
+        IdentitiesRequest.Identified::keysFrom,
+        IdentitiesRequest.Identified::newestBefore,
+        IdentitiesRequest.Identified::through,
+        IdentitiesRequest.Identified::bytes,
+        IdentitiesRequest.Identified::isComplete);
+    pin(
+        IdentitiesRequest.class,
+        IdentitiesRequest::replica,
+        IdentitiesRequest::chunk,
+        IdentitiesRequest::from,
+        IdentitiesRequest::allFrom,
+        IdentitiesRequest::keySeconds,
+        IdentitiesRequest::upTo,
+        IdentitiesRequest::allowPartial,
+        IdentitiesRequest::request,
+        IdentitiesRequest::replyTo);
+    pin(
+        OwnedReadRequest.class,
+        OwnedReadRequest::chunk,
+        OwnedReadRequest::keys,
+        OwnedReadRequest::request,
+        OwnedReadRequest::replyTo,
+        OwnedReadRequest::max,
+        OwnedReadRequest::closedBytes);
+    pin(
+        Protocol.Accepted.class,
+        Protocol.Accepted::epoch,
+        Protocol.Accepted::index,
+        Protocol.Accepted::committed,
+        Protocol.Accepted::full);
+    pin(
+        Protocol.Append.class,
+        Protocol.Append::epoch,
+        Protocol.Append::previous,
+        Protocol.Append::batches,
+        Protocol.Append::committed,
+        Protocol.Append::heldByAll);
+    pin(
+        Protocol.AppendRefused.class,
+        Protocol.AppendRefused::asked,
+        Protocol.AppendRefused::promised);
+    pin(
+        Protocol.ClaimRefused.class,
+        Protocol.ClaimRefused::claimed,
+        Protocol.ClaimRefused::promised);
+    pin(
+        PutReply.class,
+        PutReply::request,
+        PutReply::owner,
+        PutReply::statuses,
+        PutReply::ids,
+        PutReply::horizonSeconds,
+        PutReply::chunks);
     pin(ReplicaId.class, ReplicaId::node, ReplicaId::store, ReplicaId::copy);
-    pin(ReplicaSnapshot.class, ReplicaSnapshot::log, ReplicaSnapshot::runs, ReplicaSnapshot::entries, ReplicaSnapshot::bytes, ReplicaSnapshot::placesAfter);
+    pin(
+        ReplicaSnapshot.class,
+        ReplicaSnapshot::log,
+        ReplicaSnapshot::runs,
+        ReplicaSnapshot::entries,
+        ReplicaSnapshot::bytes,
+        ReplicaSnapshot::offsetsAfterSeal);
     pin(RingPosition.class, RingPosition::high, RingPosition::low);
     pin(Selection.class, Selection::kind, Selection::key, Selection::after, Selection::times);
-    pin(TablePage.class, TablePage::request, TablePage::status, TablePage::replica, TablePage::scan, TablePage::size, TablePage::next, TablePage::values);
-    pin(TablePlace.class, TablePlace::next, TablePlace::known);
-    pin(TableReadRequest.class, TableReadRequest::replica, TableReadRequest::chunk, TableReadRequest::keys, TableReadRequest::maxBytes, TableReadRequest::upTo, TableReadRequest::request, TableReadRequest::replyTo);
-    pin(TableScanRequest.class, TableScanRequest::replica, TableScanRequest::chunk, TableScanRequest::scan, TableScanRequest::from, TableScanRequest::keysOnly, TableScanRequest::maxBytes, TableScanRequest::upTo, TableScanRequest::request, TableScanRequest::replyTo);
-    pin(TableWatchReply.class, TableWatchReply::request, TableWatchReply::status, TableWatchReply::isReset, TableWatchReply::changes, TableWatchReply::place, TableWatchReply::isWhole);
-    pin(TableWatchRequest.class, TableWatchRequest::replica, TableWatchRequest::chunk, TableWatchRequest::from, TableWatchRequest::key, TableWatchRequest::maxBytes, TableWatchRequest::waits, TableWatchRequest::upTo, TableWatchRequest::request, TableWatchRequest::replyTo);
-    pin(TableWritten.class, TableWritten::request, TableWritten::owner, TableWritten::statuses, TableWritten::versions, TableWritten::duplicates, TableWritten::horizonSeconds);
+    pin(
+        TablePage.class,
+        TablePage::request,
+        TablePage::status,
+        TablePage::replica,
+        TablePage::scan,
+        TablePage::size,
+        TablePage::next,
+        TablePage::values);
+    pin(WatchPosition.class, WatchPosition::next, WatchPosition::known);
+    pin(
+        TableReadRequest.class,
+        TableReadRequest::replica,
+        TableReadRequest::chunk,
+        TableReadRequest::keys,
+        TableReadRequest::maxBytes,
+        TableReadRequest::upTo,
+        TableReadRequest::request,
+        TableReadRequest::replyTo);
+    pin(
+        TableScanRequest.class,
+        TableScanRequest::replica,
+        TableScanRequest::chunk,
+        TableScanRequest::scan,
+        TableScanRequest::from,
+        TableScanRequest::keysOnly,
+        TableScanRequest::maxBytes,
+        TableScanRequest::upTo,
+        TableScanRequest::request,
+        TableScanRequest::replyTo);
+    pin(
+        TableWatchReply.class,
+        TableWatchReply::request,
+        TableWatchReply::status,
+        TableWatchReply::isReset,
+        TableWatchReply::changes,
+        TableWatchReply::position,
+        TableWatchReply::isCaughtUp);
+    pin(
+        TableWatchRequest.class,
+        TableWatchRequest::replica,
+        TableWatchRequest::chunk,
+        TableWatchRequest::from,
+        TableWatchRequest::key,
+        TableWatchRequest::maxBytes,
+        TableWatchRequest::waits,
+        TableWatchRequest::upTo,
+        TableWatchRequest::request,
+        TableWatchRequest::replyTo);
+    pin(
+        TableWritten.class,
+        TableWritten::request,
+        TableWritten::owner,
+        TableWritten::statuses,
+        TableWritten::versions,
+        TableWritten::duplicates,
+        TableWritten::horizonSeconds);
     pin(TimeSpan.class, TimeSpan::since, TimeSpan::until);
-    pin(ValueHost.Pull.class, ValueHost.Pull::chunk, ValueHost.Pull::alsoIn, ValueHost.Pull::value, ValueHost.Pull::from, ValueHost.Pull::forPut, ValueHost.Pull::replyTo);
-    pin(ValueHost.ReadBlock.class, ValueHost.ReadBlock::chunk, ValueHost.ReadBlock::alsoIn, ValueHost.ReadBlock::name, ValueHost.ReadBlock::from, ValueHost.ReadBlock::length, ValueHost.ReadBlock::request, ValueHost.ReadBlock::replyTo);
+    pin(
+        BlobHost.Pull.class,
+        BlobHost.Pull::chunk,
+        BlobHost.Pull::alsoIn,
+        BlobHost.Pull::value,
+        BlobHost.Pull::from,
+        BlobHost.Pull::forPut,
+        BlobHost.Pull::replyTo);
+    pin(
+        BlobHost.ReadBlock.class,
+        BlobHost.ReadBlock::chunk,
+        BlobHost.ReadBlock::alsoIn,
+        BlobHost.ReadBlock::name,
+        BlobHost.ReadBlock::from,
+        BlobHost.ReadBlock::length,
+        BlobHost.ReadBlock::request,
+        BlobHost.ReadBlock::replyTo);
   }
 
   private ComponentOrder() {}

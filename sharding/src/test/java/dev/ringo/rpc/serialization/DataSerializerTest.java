@@ -10,37 +10,33 @@ import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.replica.Replica;
-import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
-import dev.ringo.format.Frame;
-import dev.ringo.format.IdempotencyKey;
-import dev.ringo.format.TimeSpan;
-import dev.ringo.format.ValueDigest;
-import dev.ringo.format.file.EntrySerializer;
-import dev.ringo.storage.log.EntryIds;
-import dev.ringo.storage.log.PersistedEvent;
-import dev.ringo.storage.log.ReplicaEventSerializer;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.storage.log.StoredLog.Identity;
-import dev.ringo.storage.log.TableEntry;
-import dev.ringo.storage.log.TableLog;
-import dev.ringo.storage.log.TablePlace;
-import dev.ringo.storage.log.TableSnapshot;
-import dev.ringo.entity.AskForNodes;
-import dev.ringo.entity.AskForTable;
 import dev.ringo.entity.ChunkOwner;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.GetReplicaNodes;
+import dev.ringo.entity.GetTableInfo;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableStatus;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.entity.TableWritten;
-import dev.ringo.replica.CopyReader;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.format.ValueDigest;
+import dev.ringo.format.file.EntrySerializer;
+import dev.ringo.replica.BlobHost;
+import dev.ringo.replica.DiskForecast;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.OwnedReadRequest;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.StoreHealth;
 import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableScanRequest;
@@ -48,13 +44,12 @@ import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableValues;
 import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
+import dev.ringo.replica.TreeRoot;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -62,17 +57,22 @@ import dev.ringo.replication.Protocol;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
-import dev.ringo.replica.DiskForecast;
-import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.ReplicaHost.CopyList;
-import dev.ringo.replica.StoreHealth;
-import dev.ringo.replica.TreeRoot;
-import dev.ringo.replica.ValueHost;
+import dev.ringo.storage.log.EntryIds;
+import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.ReplicaEventSerializer;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.StoredLog.Identity;
+import dev.ringo.storage.log.TableEntry;
+import dev.ringo.storage.log.TableLog;
+import dev.ringo.storage.log.TableSnapshot;
+import dev.ringo.storage.log.WatchPosition;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -109,9 +109,9 @@ final class DataSerializerTest {
     Epoch epoch = new Epoch(7, -9);
     ReplicaId replica = new ReplicaId(NodeId.random(), -1, 3);
     LogPosition position = new LogPosition(epoch, 12);
-    CopiesAt copies = new CopiesAt(position, new Copies(List.of(replica)), position);
+    ReplicaSetAt replicas = new ReplicaSetAt(position, new ReplicaSet(List.of(replica)), position);
     EpochRuns log = EpochRuns.EMPTY.plus(new Epoch(1, 2), 3).plus(epoch, 4);
-    Batch batch = new Batch(epoch, 5, 2, Batch.Kind.COPIES, new byte[] {1, 2, 3});
+    Batch batch = new Batch(epoch, 5, 2, Batch.Kind.REPLICA_SET, new byte[] {1, 2, 3});
     NodeName node = new NodeName(NodeId.random(), "host.example");
     IdempotencyKey key = IdempotencyKey.of(new byte[] {1});
     ChunkInfo partition = ChunkInfo.ofTable(domain, 3, ChunkInfo.ALL, 8);
@@ -129,19 +129,19 @@ final class DataSerializerTest {
             ids);
     ReplicaLog.Snapshot promises =
         new ReplicaLog.Snapshot(
-            replica, partition, epoch, log, 4, ChunkEnd.NONE, false, List.of(copies));
+            replica, partition, epoch, log, 4, ChunkEnd.NONE, false, List.of(replicas));
     return Stream.of(
         new Replica.Append(new Protocol.Append(epoch, position, List.of(batch), 3), ref()),
         new Replica.AppendReply(new Protocol.Accepted(epoch, 4, 3, true)),
         new Replica.AppendReply(new Protocol.Mismatch(epoch, log)),
         new Replica.AppendReply(new Protocol.AppendRefused(epoch, epoch)),
-        new Replica.AppendReply(new Protocol.NoRoom(epoch)),
+        new Replica.AppendReply(new Protocol.StoreFull(epoch)),
         new Replica.ClaimReply(
-            new Protocol.Granted(epoch, 7, log, copies, 2, new ChunkEnd(3, 4)), ref()),
+            new Protocol.Granted(epoch, 7, log, replicas, 2, new ChunkEnd(3, 4)), ref()),
         new Replica.ClaimReply(new Protocol.ClaimRefused(epoch, Epoch.NONE), ref()),
-        new CopyReader.ConfirmEpoch(replica, chunk, new Protocol.Confirm(epoch, 8), ref()),
-        new CopyReader.EpochConfirmed(replica, new Protocol.Confirmed(epoch, 8)),
-        new CopyReader.Read(
+        new ReplicaReader.ConfirmEpoch(replica, chunk, new Protocol.Confirm(epoch, 8), ref()),
+        new ReplicaReader.EpochConfirmed(replica, new Protocol.Confirmed(epoch, 8)),
+        new ReplicaReader.Read(
             Optional.of(replica),
             chunk,
             Selection.ofKey(new byte[] {4}, TimeSpan.ALWAYS),
@@ -152,7 +152,7 @@ final class DataSerializerTest {
             6,
             77,
             ref()),
-        new CopyReader.Read(
+        new ReplicaReader.Read(
             Optional.empty(),
             chunk,
             Selection.ofKey(new byte[] {4}, TimeSpan.ALWAYS),
@@ -163,11 +163,17 @@ final class DataSerializerTest {
             6,
             77,
             ref()),
-        new CopyReader.Read(Optional.empty(), chunk, Selection.ALL, 1, -1, 9, 8, 6, 77, ref()),
-        new CopyReader.ReadReply(
-            77, CopyReader.ReadStatus.DAMAGED, List.of(new byte[] {5}, new byte[0]), 6, 9, 2, true),
-        new CopyReader.Fetch(replica, chunk, 1, 2, 3, 4, ref()),
-        new CopyReader.Fetched(1, List.of(batch)),
+        new ReplicaReader.Read(Optional.empty(), chunk, Selection.ALL, 1, -1, 9, 8, 6, 77, ref()),
+        new ReplicaReader.ReadReply(
+            77,
+            ReplicaReader.ReadStatus.DAMAGED,
+            List.of(new byte[] {5}, new byte[0]),
+            6,
+            9,
+            2,
+            true),
+        new ReplicaReader.Fetch(replica, chunk, 1, 2, 3, 4, ref()),
+        new ReplicaReader.Fetched(1, List.of(batch)),
         new IdentitiesRequest(Optional.of(replica), chunk, 1, 2, 3, 4, true, 5, ref()),
         new IdentitiesRequest.Identified(
             5,
@@ -190,27 +196,27 @@ final class DataSerializerTest {
             6),
         TableReadRequest.now(5, chunk, List.of(new byte[] {1}, new byte[0]), ref()),
         new TableReadRequest(Optional.of(replica), chunk, List.of(new byte[] {1}), 5, 6, 7, ref()),
-        new TableValues(7, CopyReader.ReadStatus.OK, List.of(new TableValue(8, frame))),
+        new TableValues(7, ReplicaReader.ReadStatus.OK, List.of(new TableValue(8, frame))),
         new OwnedReadRequest(
             chunk, List.of(new byte[] {1}, new byte[0]), 7, ref(), OptionalInt.empty()),
         new OwnedReadRequest(chunk, List.of(new byte[] {1}), 7, ref(), OptionalInt.of(1)),
-        OwnedReadRequest.ofClosedCopy(chunk, List.of(new byte[] {1}), 2, 1024, 7, ref()),
+        OwnedReadRequest.ofClosedReplica(chunk, List.of(new byte[] {1}), 2, 1024, 7, ref()),
         new OwnedReadRequest.OwnedValues(
             7,
-            Optional.of(new ConfirmedRead.Standing(epoch, replica, copies.copies())),
+            Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas.replicas())),
             List.of(new TableValue(8, frame))),
         new OwnedReadRequest.OwnedValues(7, Optional.empty(), List.of()),
         new OwnedReadRequest.OwnedEntries(
             7,
-            Optional.of(new ConfirmedRead.Standing(epoch, replica, copies.copies())),
+            Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas.replicas())),
             List.of(
-                new CopyReader.ReadReply(
-                    7, CopyReader.ReadStatus.OK, List.of(frame), 0, 9, 1, false))),
+                new ReplicaReader.ReadReply(
+                    7, ReplicaReader.ReadStatus.OK, List.of(frame), 0, 9, 1, false))),
         new TableScanRequest(Optional.empty(), chunk, 0, 0, false, 6, 0, 5, ref()),
         new TableScanRequest(Optional.of(replica), chunk, 5, 6, true, 7, 8, 9, ref()),
         new TablePage(
             7,
-            CopyReader.ReadStatus.OK,
+            ReplicaReader.ReadStatus.OK,
             Optional.of(replica),
             8,
             9,
@@ -219,7 +225,7 @@ final class DataSerializerTest {
         new TableWatchRequest(
             Optional.empty(),
             chunk,
-            new TablePlace(3, 9),
+            new WatchPosition(3, 9),
             Optional.of(frame),
             6,
             true,
@@ -227,46 +233,55 @@ final class DataSerializerTest {
             5,
             ref()),
         new TableWatchRequest(
-            Optional.of(replica), chunk, TablePlace.NOW, Optional.empty(), 6, false, 7, 8, ref()),
+            Optional.of(replica),
+            chunk,
+            WatchPosition.NOW,
+            Optional.empty(),
+            6,
+            false,
+            7,
+            8,
+            ref()),
         new TableWatchReply(
             7,
-            CopyReader.ReadStatus.OK,
+            ReplicaReader.ReadStatus.OK,
             true,
             List.of(new TableValue(8, frame)),
-            new TablePlace(3, 9),
+            new WatchPosition(3, 9),
             true),
         new TableSnapshot(promises, table),
-        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition, copies)),
+        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition, replicas)),
         new CreateChunk(5, partition, ref()),
-        new AskForTable(5, chunk, ref()),
-        new AskForTable.TableFound(5, Optional.of(PutStatus.NO_COPY), Optional.of(partition)),
+        new GetTableInfo(5, chunk, ref()),
+        new GetTableInfo.TableFound(5, Optional.of(PutStatus.NO_REPLICA), Optional.of(partition)),
         new PutBatch(5, chunk, true, Origin.WRITER, new byte[] {1, 2}, ref()),
-        new PutBatch(5, chunk, false, Origin.COPY, new byte[] {1, 2}, ref()),
+        new PutBatch(5, chunk, false, Origin.REPLICA, new byte[] {1, 2}, ref()),
         new PutReply(
             5, node, new PutStatus[] {PutStatus.STORED, PutStatus.FULL}, new long[] {4, 5}, 6, 7),
         new PersistedEvent(new ReplicaLog.Appended(4, List.of(batch))),
-        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, info, copies)),
+        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, info, replicas)),
         new PersistedEvent(new ReplicaLog.Closed(new ChunkEnd(8, 9))),
         new CreateChunk(5, info, ref()),
         new CreateReply(5, CreateStatus.EXISTS, node, 3, Optional.empty()),
-        new ReplicaHost.AskForCopy(chunk, 4, Optional.of(epoch), ref()),
-        new ReplicaHost.Answered(
+        new ReplicaHost.FindReplica(chunk, 4, Optional.of(epoch), ref()),
+        new ReplicaHost.FindReplicaReply(
             4,
             new Survey.Answer(
-                replica, Optional.of(new Survey.Found(info, copies, epoch)), Epoch.NONE),
+                replica, Optional.of(new Survey.Found(info, replicas, epoch)), Epoch.NONE),
             3),
-        new ReplicaHost.ClaimCopy(new Protocol.Claim(replica, epoch, info, copies, 3), ref()),
-        new ReplicaHost.DropCopy(replica, chunk, epoch),
-        new ReplicaHost.PutAside(
-            chunk, Optional.of(new ReplicaHost.PutAside.Rival(replica, partition, epoch))),
-        new ChunkOwner.LookAfter(chunk, replica, epoch, log, log.lastPosition(), true),
-        new ReplicaHost.ListCopies(Optional.empty(), Optional.of(chunk), ref()),
-        new CopyList(
+        new ReplicaHost.ClaimReplica(new Protocol.Claim(replica, epoch, info, replicas, 3), ref()),
+        new ReplicaHost.DropReplica(replica, chunk, epoch),
+        new ReplicaHost.QuarantineReplica(
+            chunk,
+            Optional.of(new ReplicaHost.QuarantineReplica.Conflict(replica, partition, epoch))),
+        new ChunkOwner.Reconcile(chunk, replica, epoch, log, log.lastPosition(), true),
+        new ReplicaHost.ListReplicas(Optional.empty(), Optional.of(chunk), ref()),
+        new ReplicaList(
             List.of(
-                new CopyList.Copy(
+                new ReplicaList.ReplicaStatus(
                     info,
                     true,
-                    copies,
+                    replicas,
                     true,
                     false,
                     4,
@@ -279,18 +294,17 @@ final class DataSerializerTest {
                     9,
                     List.of(new TreeRoot(10, 11, "0c")))),
             true),
-        new AskForNodes(5, chunk, ref()),
-        new AskForNodes.CopiesOn(
-            5, Optional.of(PutStatus.NO_COPY), List.of(NodeId.random(), NodeId.random()), 4),
-        new ValueHost.ReadBlock(chunk, List.of(chunk), "value-1-2", 3, 4, -5, ref()),
-        new ValueHost.BlockRead(-5, new byte[] {1, 2}, true),
-        new ValueHost.Pull(
-            chunk, List.of(chunk), external(), List.of(NodeId.random()), true, ref()),
-        new ValueHost.Pulled(NodeId.random(), chunk, "value-1-2", ValueHost.Outcome.NO_ROOM),
-        new ValueHost.Check(chunk, external(), ref()),
-        new ValueHost.Checked(chunk, "value-1-2", ValueHost.State.MENDED),
-        new ReplicaHost.AskForFigures(ref()),
-        new ReplicaHost.Figures(
+        new GetReplicaNodes(5, chunk, ref()),
+        new GetReplicaNodes.ReplicaNodes(
+            5, Optional.of(PutStatus.NO_REPLICA), List.of(NodeId.random(), NodeId.random()), 4),
+        new BlobHost.ReadBlock(chunk, List.of(chunk), "value-1-2", 3, 4, -5, ref()),
+        new BlobHost.BlockRead(-5, new byte[] {1, 2}, true),
+        new BlobHost.Pull(chunk, List.of(chunk), external(), List.of(NodeId.random()), true, ref()),
+        new BlobHost.Pulled(NodeId.random(), chunk, "value-1-2", BlobHost.Outcome.NO_SPACE),
+        new BlobHost.Check(chunk, external(), ref()),
+        new BlobHost.Checked(chunk, "value-1-2", BlobHost.State.REPAIRED),
+        new ReplicaHost.GetStats(ref()),
+        new ReplicaHost.NodeStats(
             1,
             2,
             3,
@@ -300,7 +314,7 @@ final class DataSerializerTest {
             Optional.of(new DiskForecast(12, Optional.of(13L)))));
   }
 
-  private static ExternalValue external() {
+  private static BlobRef external() {
     ValueDigest digest = new ValueDigest();
     digest.add(ByteBuffer.wrap(new byte[600_000]));
     return digest.describe(new EntryId(77));
@@ -347,7 +361,7 @@ final class DataSerializerTest {
   }
 
   @Test
-  void aLengthBeyondTheMessageIsRefusedBeforeMemoryIsTakenForIt() {
+  void aLengthBeyondTheMessageIsRefusedBeforeMemoryIsMistakenForIt() {
     byte[] numberAndLength = ByteBuffer.allocate(12).putLong(1).putInt(0xffffff7f).array();
     assertThatThrownBy(() -> SERIALIZATION.deserialize(numberAndLength, 7464, "F").get())
         .hasMessageContaining("bytes are left");

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Checks replica events, snapshots and data messages against the files in {@code golden/}. A failure
- * means that a format has changed: see "Changing a format" in {@code docs/disk-format.md}.
+ * Checks replica events, snapshots and data messages against the files in {@code golden/}. A
+ * failure means that a format has changed: see "Changing a format" in {@code docs/disk-format.md}.
  */
 final class GoldenFileTest {
 
@@ -44,9 +44,11 @@ final class GoldenFileTest {
   private static final ActorTestKit TESTKIT =
       ActorTestKit.create("golden", ConfigFactory.parseString("akka.actor.provider = local"));
 
-  private static final DataSerializer WIRE = new DataSerializer((ExtendedActorSystem) TESTKIT.system().classicSystem());
+  private static final DataSerializer WIRE =
+      new DataSerializer((ExtendedActorSystem) TESTKIT.system().classicSystem());
   private static final ReplicaEventSerializer DISK = new ReplicaEventSerializer();
-  private static final Map<String, Object> WIRE_SAMPLES = GoldenSamples.wire(TESTKIT.system().deadLetters());
+  private static final Map<String, Object> WIRE_SAMPLES =
+      GoldenSamples.wire(TESTKIT.system().deadLetters());
   private static final Map<String, Object> DISK_SAMPLES = GoldenSamples.disk();
 
   /** A line of a golden file without the sample name. */
@@ -54,7 +56,10 @@ final class GoldenFileTest {
 
     static Encoded parse(String line) {
       String[] fields = line.split(" ", -1);
-      return new Encoded(Integer.parseInt(fields[0]), fields[1], Stream.of(fields).skip(2).map(HexFormat.of()::parseHex).toList());
+      return new Encoded(
+          Integer.parseInt(fields[0]),
+          fields[1],
+          Stream.of(fields).skip(2).map(HexFormat.of()::parseHex).toList());
     }
 
     String line() {
@@ -73,7 +78,8 @@ final class GoldenFileTest {
     return compare("wire.txt", WIRE_SAMPLES);
   }
 
-  private static Stream<DynamicTest> compare(String file, Map<String, Object> samples) throws IOException {
+  private static Stream<DynamicTest> compare(String file, Map<String, Object> samples)
+      throws IOException {
     Map<String, String> golden = new LinkedHashMap<>();
     try (InputStream in = GoldenFileTest.class.getResourceAsStream("/golden/" + file)) {
       new String(in.readAllBytes(), StandardCharsets.UTF_8)
@@ -87,7 +93,9 @@ final class GoldenFileTest {
         samples.keySet().stream(),
         name -> name,
         name -> {
-          assertThat(encode(samples.get(name)).line()).as("%s: %s", file, name).isEqualTo(golden.get(name));
+          assertThat(encode(samples.get(name)).line())
+              .as("%s: %s", file, name)
+              .isEqualTo(golden.get(name));
           assertThat(decode(Encoded.parse(golden.get(name))))
               .hasSameClassAs(samples.get(name))
               .usingRecursiveComparison()
@@ -108,7 +116,9 @@ final class GoldenFileTest {
       parts.addAll(split.entries());
       return new Encoded(DISK.identifier(), DISK.manifest(persisted), parts);
     }
-    DISK.parts(sample).ifPresentOrElse(all -> all.forEachRemaining(parts::add), () -> parts.add(DISK.toBinary(sample)));
+    DISK.parts(sample)
+        .ifPresentOrElse(
+            all -> all.forEachRemaining(parts::add), () -> parts.add(DISK.toBinary(sample)));
     return new Encoded(DISK.identifier(), DISK.manifest(sample), parts);
   }
 
@@ -133,17 +143,22 @@ final class GoldenFileTest {
   @Test
   void anUnknownManifestIsRejected() {
     List<byte[]> parts = List.of(new byte[64]);
-    assertThatThrownBy(() -> decode(new Encoded(DISK.identifier(), "future", parts))).hasMessageEndingWith("manifest: future");
-    assertThatThrownBy(() -> DISK.fromBinary(parts.get(0), "future")).hasMessageEndingWith("manifest: future");
-    assertThatThrownBy(() -> DISK.join(parts.iterator(), "future")).hasMessageEndingWith("manifest: future");
-    assertThatThrownBy(() -> WIRE.fromBinary(parts.get(0), "future")).hasMessageEndingWith("future");
+    assertThatThrownBy(() -> decode(new Encoded(DISK.identifier(), "future", parts)))
+        .hasMessageEndingWith("manifest: future");
+    assertThatThrownBy(() -> DISK.fromBinary(parts.get(0), "future"))
+        .hasMessageEndingWith("manifest: future");
+    assertThatThrownBy(() -> DISK.join(parts.iterator(), "future"))
+        .hasMessageEndingWith("manifest: future");
+    assertThatThrownBy(() -> WIRE.fromBinary(parts.get(0), "future"))
+        .hasMessageEndingWith("future");
   }
 
   @Test
   void everyTypeAndEveryTagHasASample() throws ReflectiveOperationException {
     Set<Object> required = new HashSet<>(DataSerializer.TYPES.values());
     required.addAll(List.of(ReplicaLog.Event.class.getPermittedSubclasses()));
-    var bindings = ConfigFactory.defaultReference().getObject("akka.actor.serialization-bindings").unwrapped();
+    var bindings =
+        ConfigFactory.defaultReference().getObject("akka.actor.serialization-bindings").unwrapped();
     for (Map.Entry<String, Object> binding : bindings.entrySet()) {
       if (binding.getValue().equals("ringo-replica-event")) {
         required.add(Class.forName(binding.getKey()));
@@ -177,7 +192,9 @@ final class GoldenFileTest {
       for (int i = 0; i < declared.length; i++) {
         for (int j = 0; j < i; j++) {
           if (declared[i].getType().equals(declared[j].getType())) {
-            assertThat(actual).as("%s in ComponentOrder", value.getClass()).containsExactlyElementsOf(ComponentOrder.expected(value));
+            assertThat(actual)
+                .as("%s in ComponentOrder", value.getClass())
+                .containsExactlyElementsOf(ComponentOrder.expected(value));
             String pair = value.getClass() + ": " + declared[j] + ", " + declared[i];
             pairs.add(pair);
             if (!Objects.deepEquals(actual.get(i), actual.get(j))) {

@@ -6,16 +6,17 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableStatus;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.entity.TableWritten;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.ValueDigest;
-import dev.ringo.replica.CopyReader;
+import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableScanRequest;
@@ -23,14 +24,11 @@ import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableValues;
 import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
-import dev.ringo.replica.ValueHost;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -38,6 +36,8 @@ import dev.ringo.replication.Protocol;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -50,8 +50,8 @@ import dev.ringo.storage.log.Selection;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.log.TableEntry;
 import dev.ringo.storage.log.TableLog;
-import dev.ringo.storage.log.TablePlace;
 import dev.ringo.storage.log.TableSnapshot;
+import dev.ringo.storage.log.WatchPosition;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,14 +74,17 @@ final class GoldenSamples {
   private static final Epoch OLD_EPOCH = new Epoch(0x21, 0x22);
   private static final Epoch EPOCH = new Epoch(0x23, -0x24);
   private static final LogPosition POSITION = new LogPosition(EPOCH, 0x25);
-  private static final Copies MEMBERS = new Copies(List.of(REPLICA, new ReplicaId(NODE, 0x17, 0x18)));
-  private static final CopiesAt REPLICA_SET = new CopiesAt(POSITION, MEMBERS, new LogPosition(OLD_EPOCH, 0x26));
+  private static final ReplicaSet MEMBERS =
+      new ReplicaSet(List.of(REPLICA, new ReplicaId(NODE, 0x17, 0x18)));
+  private static final ReplicaSetAt REPLICA_SET =
+      new ReplicaSetAt(POSITION, MEMBERS, new LogPosition(OLD_EPOCH, 0x26));
   private static final EpochRuns EPOCHS = EpochRuns.EMPTY.plus(OLD_EPOCH, 3).plus(EPOCH, 4);
   private static final ChunkEnd END = new ChunkEnd(0x31, 0x32);
   private static final byte[] KEY = {0x41, 0x42};
   private static final byte[] FRAME = Frame.encode(new EntryId(0x43), 0, KEY, new byte[] {0x44});
   private static final Batch BATCH = new Batch(EPOCH, 0x45, 1, Batch.Kind.DATA, FRAME);
-  private static final StoredLog.Identity IDENTITY = new StoredLog.Identity(0x51, new EntryId(0x52), -0x53, Optional.empty());
+  private static final StoredLog.Identity IDENTITY =
+      new StoredLog.Identity(0x51, new EntryId(0x52), -0x53, Optional.empty());
 
   private GoldenSamples() {}
 
@@ -92,7 +95,13 @@ final class GoldenSamples {
     ChunkInfo unindexed = new ChunkInfo(name, 3, 2, false, true, -5);
     ChunkInfo partition = ChunkInfo.ofTable(name, 3, ChunkInfo.ALL, 8);
     List<Batch> batches =
-        Stream.of(Batch.Kind.DATA, Batch.Kind.BARRIER, Batch.Kind.COPIES, Batch.Kind.SEAL, Batch.Kind.NEXT, Batch.Kind.COMPACTED)
+        Stream.of(
+                Batch.Kind.DATA,
+                Batch.Kind.BARRIER,
+                Batch.Kind.REPLICA_SET,
+                Batch.Kind.SEAL,
+                Batch.Kind.NEXT,
+                Batch.Kind.COMPACTED)
             .map(kind -> new Batch(EPOCH, 5, 3, kind, KEY))
             .toList();
     Map<String, Object> samples = new LinkedHashMap<>();
@@ -102,15 +111,24 @@ final class GoldenSamples {
     samples.put("appended", new ReplicaLog.Appended(4, batches));
     samples.put("closed", new ReplicaLog.Closed(END));
     LogRuns runs = new LogRuns(List.of(new LogRuns.Run(1, OLD_EPOCH, Batch.Kind.SEAL)));
-    samples.put("sealed-snapshot", new ReplicaSnapshot(state(cached, true), runs, 2, 3, new long[] {4, 5}));
+    samples.put(
+        "sealed-snapshot", new ReplicaSnapshot(state(cached, true), runs, 2, 3, new long[] {4, 5}));
     TableLog.Content content =
-        new TableLog.Content(4, 6, 2, List.of(batches.get(2)), List.of(TableEntry.of(3, FRAME)), List.of(BATCH), EntryIds.of(7, 8, 9, List.of(IDENTITY)));
+        new TableLog.Content(
+            4,
+            6,
+            2,
+            List.of(batches.get(2)),
+            List.of(TableEntry.of(3, FRAME)),
+            List.of(BATCH),
+            EntryIds.of(7, 8, 9, List.of(IDENTITY)));
     samples.put("table-snapshot", new TableSnapshot(state(partition, false), content));
     return samples;
   }
 
   private static ReplicaLog.Snapshot state(ChunkInfo info, boolean closed) {
-    return new ReplicaLog.Snapshot(REPLICA, info, EPOCH, EPOCHS, 6, END, closed, List.of(REPLICA_SET));
+    return new ReplicaLog.Snapshot(
+        REPLICA, info, EPOCH, EPOCHS, 6, END, closed, List.of(REPLICA_SET));
   }
 
   /** Returns the data messages. */
@@ -124,68 +142,174 @@ final class GoldenSamples {
   }
 
   private static void addReplication(Map<String, Object> samples, ActorRef<Object> ref) {
-    samples.put("claim-granted", new Replica.ClaimReply(new Protocol.Granted(EPOCH, 1, EPOCHS, REPLICA_SET, 2, END), ref.narrow()));
-    samples.put("claim-refused", new Replica.ClaimReply(new Protocol.ClaimRefused(OLD_EPOCH, EPOCH), ref.narrow()));
-    samples.put("claim-gone", new Replica.ClaimReply(new Protocol.CopyGone(EPOCH), ref.narrow()));
-    samples.put("append", new Replica.Append(new Protocol.Append(EPOCH, POSITION, List.of(BATCH), 2, 1), ref.narrow()));
-    samples.put("append-accepted", new Replica.AppendReply(new Protocol.Accepted(EPOCH, 4, 3, true)));
+    samples.put(
+        "claim-granted",
+        new Replica.ClaimReply(
+            new Protocol.Granted(EPOCH, 1, EPOCHS, REPLICA_SET, 2, END), ref.narrow()));
+    samples.put(
+        "claim-refused",
+        new Replica.ClaimReply(new Protocol.ClaimRefused(OLD_EPOCH, EPOCH), ref.narrow()));
+    samples.put(
+        "claim-gone", new Replica.ClaimReply(new Protocol.ReplicaGone(EPOCH), ref.narrow()));
+    samples.put(
+        "append",
+        new Replica.Append(
+            new Protocol.Append(EPOCH, POSITION, List.of(BATCH), 2, 1), ref.narrow()));
+    samples.put(
+        "append-accepted", new Replica.AppendReply(new Protocol.Accepted(EPOCH, 4, 3, true)));
     samples.put("append-mismatch", new Replica.AppendReply(new Protocol.Mismatch(EPOCH, EPOCHS)));
-    samples.put("append-refused", new Replica.AppendReply(new Protocol.AppendRefused(OLD_EPOCH, EPOCH)));
-    samples.put("append-full", new Replica.AppendReply(new Protocol.NoRoom(EPOCH)));
-    samples.put("confirm", new CopyReader.ConfirmEpoch(REPLICA, CHUNK, new Protocol.Confirm(EPOCH, 1), ref.narrow()));
-    samples.put("confirm-reply", new CopyReader.EpochConfirmed(REPLICA, new Protocol.Confirmed(EPOCH, 1)));
-    samples.put("fetch", new CopyReader.Fetch(REPLICA, CHUNK, 1, 2, 3, 4, ref.narrow()));
-    samples.put("fetch-reply", new CopyReader.Fetched(2, List.of(BATCH)));
-    samples.put("ids", new IdentitiesRequest(Optional.empty(), CHUNK, 2, 3, 4, 5, true, 6, ref.narrow()));
-    StoredLog.Identity keyed = new StoredLog.Identity(1, new EntryId(2), 3, Optional.of(new IdempotencyKey(4, 5)));
-    samples.put("ids-reply", new IdentitiesRequest.Identified(6, List.of(IDENTITY, keyed), 7, 8, 9, 10, 11, true));
+    samples.put(
+        "append-refused", new Replica.AppendReply(new Protocol.AppendRefused(OLD_EPOCH, EPOCH)));
+    samples.put("append-full", new Replica.AppendReply(new Protocol.StoreFull(EPOCH)));
+    samples.put(
+        "confirm",
+        new ReplicaReader.ConfirmEpoch(
+            REPLICA, CHUNK, new Protocol.Confirm(EPOCH, 1), ref.narrow()));
+    samples.put(
+        "confirm-reply",
+        new ReplicaReader.EpochConfirmed(REPLICA, new Protocol.Confirmed(EPOCH, 1)));
+    samples.put("fetch", new ReplicaReader.Fetch(REPLICA, CHUNK, 1, 2, 3, 4, ref.narrow()));
+    samples.put("fetch-reply", new ReplicaReader.Fetched(2, List.of(BATCH)));
+    samples.put(
+        "ids", new IdentitiesRequest(Optional.empty(), CHUNK, 2, 3, 4, 5, true, 6, ref.narrow()));
+    StoredLog.Identity keyed =
+        new StoredLog.Identity(1, new EntryId(2), 3, Optional.of(new IdempotencyKey(4, 5)));
+    samples.put(
+        "ids-reply",
+        new IdentitiesRequest.Identified(6, List.of(IDENTITY, keyed), 7, 8, 9, 10, 11, true));
   }
 
   private static void addDomains(Map<String, Object> samples, ActorRef<Object> ref) {
-    addEach(samples, "put", List.of(Appender.Origin.WRITER, Appender.Origin.COPY, Appender.Origin.NEW), origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
-    PutStatus[] statuses = {PutStatus.STORED, PutStatus.NO_SUCH_DOMAIN, PutStatus.BUSY, PutStatus.TOO_MANY_IDEMPOTENCY_KEYS, PutStatus.FULL, PutStatus.FORGOTTEN, PutStatus.ID_TAKEN, PutStatus.DAMAGED, PutStatus.SEALED, PutStatus.UNAVAILABLE, PutStatus.NO_COPY, PutStatus.IDEMPOTENCY_KEY_REUSED, PutStatus.EQUAL_HAS_ID};
+    addEach(
+        samples,
+        "put",
+        List.of(Appender.Origin.WRITER, Appender.Origin.REPLICA, Appender.Origin.NEW),
+        origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
+    PutStatus[] statuses = {
+      PutStatus.STORED,
+      PutStatus.NO_SUCH_DOMAIN,
+      PutStatus.BUSY,
+      PutStatus.TOO_MANY_IDEMPOTENCY_KEYS,
+      PutStatus.FULL,
+      PutStatus.FORGOTTEN,
+      PutStatus.ID_TAKEN,
+      PutStatus.DAMAGED,
+      PutStatus.SEALED,
+      PutStatus.UNAVAILABLE,
+      PutStatus.NO_REPLICA,
+      PutStatus.IDEMPOTENCY_KEY_REUSED,
+      PutStatus.ID_TAKEN_BY_IDENTICAL
+    };
     samples.put("put-reply", new PutReply(1, OWNER, statuses, new long[] {2, 3}, 4, 5));
-    addEach(samples, "read", List.of(Selection.Kind.KEY, Selection.Kind.ALL, Selection.Kind.KEYS), kind -> new CopyReader.Read(Optional.of(REPLICA), CHUNK, new Selection(kind, KEY, new byte[] {9}, new TimeSpan(7, 8)), 1, 2, 3, 4, 5, 6, ref.narrow()));
-    addEach(samples, "read-reply", List.of(CopyReader.ReadStatus.OK, CopyReader.ReadStatus.NO_COPY, CopyReader.ReadStatus.NO_SUCH_DOMAIN, CopyReader.ReadStatus.BUSY, CopyReader.ReadStatus.UNAVAILABLE, CopyReader.ReadStatus.DAMAGED, CopyReader.ReadStatus.UNSORTED), GoldenSamples::readReply);
-    samples.put("owner-read", new OwnedReadRequest(CHUNK, List.of(KEY), 2, ref.narrow(), OptionalInt.of(3), OptionalInt.empty()));
-    samples.put("owner-read-reply", new OwnedReadRequest.OwnedEntries(2, Optional.empty(), List.of(readReply(CopyReader.ReadStatus.OK))));
+    addEach(
+        samples,
+        "read",
+        List.of(Selection.Kind.KEY, Selection.Kind.ALL, Selection.Kind.KEYS),
+        kind ->
+            new ReplicaReader.Read(
+                Optional.of(REPLICA),
+                CHUNK,
+                new Selection(kind, KEY, new byte[] {9}, new TimeSpan(7, 8)),
+                1,
+                2,
+                3,
+                4,
+                5,
+                6,
+                ref.narrow()));
+    addEach(
+        samples,
+        "read-reply",
+        List.of(
+            ReplicaReader.ReadStatus.OK,
+            ReplicaReader.ReadStatus.NO_REPLICA,
+            ReplicaReader.ReadStatus.NO_SUCH_DOMAIN,
+            ReplicaReader.ReadStatus.BUSY,
+            ReplicaReader.ReadStatus.UNAVAILABLE,
+            ReplicaReader.ReadStatus.DAMAGED,
+            ReplicaReader.ReadStatus.UNSORTED),
+        GoldenSamples::readReply);
+    samples.put(
+        "owner-read",
+        new OwnedReadRequest(
+            CHUNK, List.of(KEY), 2, ref.narrow(), OptionalInt.of(3), OptionalInt.empty()));
+    samples.put(
+        "owner-read-reply",
+        new OwnedReadRequest.OwnedEntries(
+            2, Optional.empty(), List.of(readReply(ReplicaReader.ReadStatus.OK))));
   }
 
-  private static CopyReader.ReadReply readReply(CopyReader.ReadStatus status) {
-    return new CopyReader.ReadReply(7, status, List.of(KEY, new byte[0]), 8, 9, 10, true);
+  private static ReplicaReader.ReadReply readReply(ReplicaReader.ReadStatus status) {
+    return new ReplicaReader.ReadReply(7, status, List.of(KEY, new byte[0]), 8, 9, 10, true);
   }
 
   private static void addTables(Map<String, Object> samples, ActorRef<Object> ref) {
     Optional<ReplicaId> replica = Optional.of(REPLICA);
     List<TableValue> values = List.of(new TableValue(0x61, FRAME));
-    TablePlace position = new TablePlace(0x62, 0x63);
-    CopyReader.ReadStatus status = CopyReader.ReadStatus.DAMAGED;
-    TableStatus[] statuses = {TableStatus.STORED, TableStatus.CONFLICT, TableStatus.NO_SUCH_TABLE, TableStatus.BUSY, TableStatus.FULL, TableStatus.FORGOTTEN, TableStatus.ID_TAKEN, TableStatus.DAMAGED, TableStatus.UNAVAILABLE, TableStatus.NO_COPY};
+    WatchPosition position = new WatchPosition(0x62, 0x63);
+    ReplicaReader.ReadStatus status = ReplicaReader.ReadStatus.DAMAGED;
+    TableStatus[] statuses = {
+      TableStatus.STORED,
+      TableStatus.CONFLICT,
+      TableStatus.NO_SUCH_TABLE,
+      TableStatus.BUSY,
+      TableStatus.FULL,
+      TableStatus.FORGOTTEN,
+      TableStatus.ID_TAKEN,
+      TableStatus.DAMAGED,
+      TableStatus.UNAVAILABLE,
+      TableStatus.NO_REPLICA
+    };
     samples.put("table-write", new TableWrite(1, CHUNK, FRAME, new long[] {-1, 2}, ref.narrow()));
-    samples.put("table-write-reply", new TableWritten(1, OWNER, statuses, new long[] {2, 3}, new long[] {4}, 5));
-    samples.put("table-read", new TableReadRequest(replica, CHUNK, List.of(KEY), 2, 3, 4, ref.narrow()));
+    samples.put(
+        "table-write-reply",
+        new TableWritten(1, OWNER, statuses, new long[] {2, 3}, new long[] {4}, 5));
+    samples.put(
+        "table-read", new TableReadRequest(replica, CHUNK, List.of(KEY), 2, 3, 4, ref.narrow()));
     samples.put("table-read-reply", new TableValues(2, status, values));
-    samples.put("table-owner-read-reply", new OwnedReadRequest.OwnedValues(2, Optional.of(new ConfirmedRead.Standing(EPOCH, REPLICA, MEMBERS)), values));
-    samples.put("table-scan", new TableScanRequest(replica, CHUNK, 2, 3, true, 4, 5, 6, ref.narrow()));
+    samples.put(
+        "table-owner-read-reply",
+        new OwnedReadRequest.OwnedValues(
+            2, Optional.of(new ConfirmedRead.ReadBasis(EPOCH, REPLICA, MEMBERS)), values));
+    samples.put(
+        "table-scan", new TableScanRequest(replica, CHUNK, 2, 3, true, 4, 5, 6, ref.narrow()));
     samples.put("table-scan-reply", new TablePage(2, status, replica, 3, 4, 6, values));
-    samples.put("table-watch", new TableWatchRequest(replica, CHUNK, position, Optional.of(KEY), 2, true, 3, 4, ref.narrow()));
+    samples.put(
+        "table-watch",
+        new TableWatchRequest(
+            replica, CHUNK, position, Optional.of(KEY), 2, true, 3, 4, ref.narrow()));
     samples.put("table-watch-reply", new TableWatchReply(2, status, true, values, position, false));
   }
 
   private static void addBlobs(Map<String, Object> samples, ActorRef<Object> ref) {
     ValueDigest digest = new ValueDigest();
     digest.add(ByteBuffer.wrap(FRAME));
-    ExternalValue blob = digest.describe(new EntryId(0x71));
+    BlobRef blob = digest.describe(new EntryId(0x71));
     List<ChunkId> others = List.of(new ChunkId(new RingPosition(0x72, 0x73)));
-    samples.put("blob-read", new ValueHost.ReadBlock(CHUNK, others, "value-1-2", 3, 4, 5, ref.narrow()));
-    samples.put("blob-read-reply", new ValueHost.BlockRead(3, KEY, true));
-    samples.put("blob-check", new ValueHost.Check(CHUNK, blob, ref.narrow()));
-    addEach(samples, "blob-check-reply", List.of(ValueHost.State.INTACT, ValueHost.State.MENDED, ValueHost.State.DAMAGED, ValueHost.State.BUSY), state -> new ValueHost.Checked(CHUNK, "value-1-2", state));
-    samples.put("blob-pull", new ValueHost.Pull(CHUNK, others, blob, List.of(NODE), true, ref.narrow()));
-    addEach(samples, "blob-pull-reply", List.of(ValueHost.Outcome.WHOLE, ValueHost.Outcome.NOT_FOUND, ValueHost.Outcome.NO_ROOM), outcome -> new ValueHost.Pulled(NODE, CHUNK, "value-1-2", outcome));
+    samples.put(
+        "blob-read", new BlobHost.ReadBlock(CHUNK, others, "value-1-2", 3, 4, 5, ref.narrow()));
+    samples.put("blob-read-reply", new BlobHost.BlockRead(3, KEY, true));
+    samples.put("blob-check", new BlobHost.Check(CHUNK, blob, ref.narrow()));
+    addEach(
+        samples,
+        "blob-check-reply",
+        List.of(
+            BlobHost.State.INTACT,
+            BlobHost.State.REPAIRED,
+            BlobHost.State.DAMAGED,
+            BlobHost.State.BUSY),
+        state -> new BlobHost.Checked(CHUNK, "value-1-2", state));
+    samples.put(
+        "blob-pull", new BlobHost.Pull(CHUNK, others, blob, List.of(NODE), true, ref.narrow()));
+    addEach(
+        samples,
+        "blob-pull-reply",
+        List.of(BlobHost.Outcome.COMPLETE, BlobHost.Outcome.NOT_FOUND, BlobHost.Outcome.NO_SPACE),
+        outcome -> new BlobHost.Pulled(NODE, CHUNK, "value-1-2", outcome));
   }
 
-  private static <T> void addEach(Map<String, Object> samples, String name, List<T> variants, Function<T, Object> sample) {
+  private static <T> void addEach(
+      Map<String, Object> samples, String name, List<T> variants, Function<T, Object> sample) {
     for (int i = 0; i < variants.size(); i++) {
       samples.put(name + "-" + i, sample.apply(variants.get(i)));
     }

@@ -42,8 +42,7 @@ public final class AcceptanceCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description =
-          "Seed for the node ids and the nodes to kill (default: random, and printed).")
+      description = "Seed for the node ids and the nodes to kill (default: random, and printed).")
   private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
   @Option(
@@ -51,7 +50,7 @@ public final class AcceptanceCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description =
           "Parent directory for each run's node logs and data (default: the temporary"
-            + " directory).")
+              + " directory).")
   private Path logs;
 
   @Spec private CommandSpec spec;
@@ -74,14 +73,14 @@ public final class AcceptanceCommand implements Callable<Integer> {
             ? Files.createTempDirectory("ringo-acceptance-")
             : Files.createTempDirectory(Files.createDirectories(logs), "run-");
     RunLog log = new RunLog(out);
-    log.say("seed " + seed + ", node logs and data in " + directory);
+    log.info("seed " + seed + ", node logs and data in " + directory);
     int failed = 0;
     for (Scenario scenario : chosen) {
       boolean isRight = run(scenario, directory.resolve(scenario.toString()), out);
       failed += isRight ? 0 : 1;
-      log.say(scenario + (isRight ? ": ok" : ": FAILED, see above"));
+      log.info(scenario + (isRight ? ": ok" : ": FAILED, see above"));
     }
-    log.say("%d of %d failed, seed %d".formatted(failed, chosen.size(), seed));
+    log.info("%d of %d failed, seed %d".formatted(failed, chosen.size(), seed));
     return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -98,7 +97,7 @@ public final class AcceptanceCommand implements Callable<Integer> {
 
   /** Runs a scenario. Returns whether it succeeded. */
   private boolean run(Scenario scenario, Path directory, PrintWriter out) {
-    try (Stage stage = new Stage(directory, seed)) {
+    try (ScenarioCluster stage = new ScenarioCluster(directory, seed)) {
       scenario.run(stage);
       return true;
     } catch (Exception | AssertionError e) {

@@ -29,10 +29,7 @@ enum Scenario {
   EMPTY_OWNER(
       Scenario::emptyOwner, "gets while a new owner's replica is still catching up", "redirget"),
   RESTARTS(Scenario::restarts, "four nodes restarted one at a time under puts", "simcodeupdate"),
-  REUNION(
-      Scenario::reunion,
-      "two divergent replicas merge and fill a chunk",
-      "resyncfull"),
+  REUNION(Scenario::reunion, "two divergent replicas merge and fill a chunk", "resyncfull"),
   DISTANT_OWNER(
       Scenario::distantOwner, "the owner returns after all its replicas have moved", "distantsync"),
   NEW_NODES(Scenario::newNodes, "ten nodes join ten others", "ring10", "ring_newnodes"),
@@ -42,18 +39,18 @@ enum Scenario {
       Scenario::replicaOnEveryNode, "a domain on all of twenty nodes", "replication50");
 
   /** The steps of a scenario, which throw if the cluster is not as expected. */
-  private interface Course {
-    void run(Stage stage) throws IOException;
+  private interface Steps {
+    void run(ScenarioCluster stage) throws IOException;
   }
 
-  private final Course course;
-  private final String words;
+  private final Steps steps;
+  private final String summary;
   private final List<String> originals;
 
   /** Creates a scenario. The last arguments are the original tests that it stands for. */
-  Scenario(Course course, String words, String... originals) {
-    this.course = course;
-    this.words = words;
+  Scenario(Steps steps, String summary, String... originals) {
+    this.steps = steps;
+    this.summary = summary;
     this.originals = List.of(originals);
   }
 
@@ -62,12 +59,12 @@ enum Scenario {
     return toString().equals(other) || originals.contains(other);
   }
 
-  void run(Stage stage) throws IOException {
-    course.run(stage);
+  void run(ScenarioCluster stage) throws IOException {
+    steps.run(stage);
   }
 
   String description() {
-    return words + " " + originals;
+    return summary + " " + originals;
   }
 
   @Override
@@ -81,54 +78,54 @@ enum Scenario {
     }
   }
 
-  private static void oneReplica(Stage stage) throws IOException {
+  private static void oneReplica(ScenarioCluster stage) throws IOException {
     stage.start(2);
     replicate(stage, 1, 100);
   }
 
-  private static void replicaOnEveryNode(Stage stage) throws IOException {
+  private static void replicaOnEveryNode(ScenarioCluster stage) throws IOException {
     stage.start(20);
     stage.awaitRing();
     replicate(stage, 19, 50);
   }
 
-  private static void replicate(Stage stage, int nrepl, int puts) throws IOException {
-    Contents contents = stage.create("copied", nrepl);
+  private static void replicate(ScenarioCluster stage, int nrepl, int puts) throws IOException {
+    TestDomain contents = stage.create("copied", nrepl);
     contents.put(puts, 100);
-    stage.checkEachCopy(contents, nrepl + 1);
+    stage.checkEachReplica(contents, nrepl + 1);
   }
 
-  private static void addReplica(Stage stage) throws IOException {
+  private static void addReplica(ScenarioCluster stage) throws IOException {
     ProcessNode first = stage.start(1).get(0);
-    Contents contents = stage.create("add-replica", 1);
+    TestDomain contents = stage.create("add-replica", 1);
     contents.put(500, 200);
     stage.start(1);
-    stage.checkEachCopy(contents, 2);
+    stage.checkEachReplica(contents, 2);
     first.kill();
     contents.check();
   }
 
-  private static void addOwner(Stage stage) throws IOException {
+  private static void addOwner(ScenarioCluster stage) throws IOException {
     stage.start(3);
-    Contents contents = stage.create("add-owner", 2);
+    TestDomain contents = stage.create("add-owner", 2);
     contents.put(500, 200);
     NodeId owner = futureOwner(stage, contents);
     stage.start(owner);
     stage.awaitOwner(contents, owner);
     contents.put(500, 200);
-    stage.checkEachCopy(contents, 3);
+    stage.checkEachReplica(contents, 3);
   }
 
   private static Ring ring(Stream<NodeId> nodes) {
     return Ring.of(nodes.collect(Collectors.toMap(node -> node, node -> "127.0.0.1")), 64);
   }
 
-  private static ChunkId firstChunk(Contents contents) {
+  private static ChunkId firstChunk(TestDomain contents) {
     return ChunkId.of(0, DomainName.of(contents.name()));
   }
 
   /** Returns an id with which a new node would own the domain's first chunk. */
-  private static NodeId futureOwner(Stage stage, Contents contents) {
+  private static NodeId futureOwner(ScenarioCluster stage, TestDomain contents) {
     while (true) {
       NodeId node = stage.newId();
       Ring after = ring(Stream.concat(stage.ids(), Stream.of(node)));
@@ -138,9 +135,9 @@ enum Scenario {
     }
   }
 
-  private static void emptyOwner(Stage stage) throws IOException {
+  private static void emptyOwner(ScenarioCluster stage) throws IOException {
     stage.with("ringo.replication.catch-up-bytes-per-second=1MiB").start(3);
-    Contents contents = stage.create("empty-owner", 2);
+    TestDomain contents = stage.create("empty-owner", 2);
     contents.put(4_000, 4_000);
     NodeId owner = futureOwner(stage, contents);
     stage.start(owner);
@@ -151,18 +148,19 @@ enum Scenario {
     during(
         () -> contents.get(client, keys.get(gets.incrementAndGet() % keys.size())),
         () -> {
-          Stage.await(
+          ScenarioCluster.await(
               owner + " has its replica",
               () -> {
                 int before = gets.get();
-                boolean isFilled = stage.holders(contents).contains(owner);
-                whileEmpty.set(isFilled ? whileEmpty.get() : before);
-                return isFilled;
+                boolean isCaughtUp = stage.holders(contents).contains(owner);
+                whileEmpty.set(isCaughtUp ? whileEmpty.get() : before);
+                return isCaughtUp;
               });
           stage.awaitOwner(contents, owner);
         });
-    expect(whileEmpty.get() >= 100, "only " + whileEmpty + " gets while the replica was catching up");
-    stage.awaitWhole(contents, 3);
+    expect(
+        whileEmpty.get() >= 100, "only " + whileEmpty + " gets while the replica was catching up");
+    stage.awaitFullyReplicated(contents, 3);
     contents.check();
   }
 
@@ -184,9 +182,9 @@ enum Scenario {
     repeated.join();
   }
 
-  private static void restarts(Stage stage) throws IOException {
+  private static void restarts(ScenarioCluster stage) throws IOException {
     List<NodeId> ids = stage.onDisk().start(4).stream().map(ProcessNode::id).toList();
-    Contents contents = stage.create("restarts", 2);
+    TestDomain contents = stage.create("restarts", 2);
     contents.put(100, 200);
     GatewayClient client = contents.client();
     during(
@@ -197,17 +195,20 @@ enum Scenario {
             int exitCode = stage.node(id).terminate();
             expect(exitCode == ExitCode.OK, id + " ended with " + exitCode);
             stage.start(id);
-            stage.awaitInOrder();
+            stage.awaitHealthy();
             expect(contents.entries() > before, "no put while " + id + " restarted");
           }
         });
-    stage.checkEachCopy(contents, 3);
+    stage.checkEachReplica(contents, 3);
   }
 
-  /** Loses the only complete copy twice. Each time, the other one goes on with other contents. */
-  private static void reunion(Stage stage) throws IOException {
-    // The third copy is filled so slowly that it cannot reunite the other two before that. A chunk
-    // has room for 140 to 150 values.
+  /**
+   * Loses the only complete replica twice. Each time, the other one continues with different
+   * contents.
+   */
+  private static void reunion(ScenarioCluster stage) throws IOException {
+    // The third replica catches up so slowly that it cannot reunite the other two before that. A
+    // chunk holds 140 to 150 values.
     stage
         .onDisk()
         .with(
@@ -215,10 +216,10 @@ enum Scenario {
             "ringo.replication.forced-recovery-after=8s",
             "ringo.replication.catch-up-bytes-per-second=16KiB")
         .start(3);
-    Contents contents = stage.create("reunion", 1);
+    TestDomain contents = stage.create("reunion", 1);
     contents.put(100, 3_000);
     NodeId one = stage.awaitOwner(contents);
-    stage.awaitWhole(contents, 2);
+    stage.awaitFullyReplicated(contents, 2);
     NodeId other =
         stage.holders(contents).stream()
             .filter(node -> !node.equals(one))
@@ -231,29 +232,29 @@ enum Scenario {
     contents.put(30, 3_000);
     expect(contents.countAt(back) < contents.entries(), "the replicas never differed");
     stage.start(one);
-    expect(stage.awaitWhole(contents, 2) > 0, "no chunk is full");
+    expect(stage.awaitFullyReplicated(contents, 2) > 0, "no chunk is full");
     contents.check();
   }
 
-  private static void distantOwner(Stage stage) throws IOException {
+  private static void distantOwner(ScenarioCluster stage) throws IOException {
     stage.onDisk().with("ringo.replication.replace-after=3s").start(4);
-    Contents contents = stage.create("distant", 2);
+    TestDomain contents = stage.create("distant", 2);
     contents.put(500, 200);
     NodeId owner = stage.awaitOwner(contents);
-    stage.awaitWhole(contents, 3);
+    stage.awaitFullyReplicated(contents, 3);
     List<NodeId> others = newHolders(stage, contents, owner);
     stage.node(owner).kill();
     stage.start(others);
     contents.put(500, 200);
-    stage.awaitWhole(contents, 3);
+    stage.awaitFullyReplicated(contents, 3);
     expect(others.containsAll(stage.holders(contents)), "an old node has a replica");
     stage.start(owner);
     stage.awaitOwner(contents, owner);
-    stage.checkEachCopy(contents, 3);
+    stage.checkEachReplica(contents, 3);
   }
 
-  /** Returns new nodes that would hold all copies of the first chunk if its owner were gone. */
-  private static List<NodeId> newHolders(Stage stage, Contents contents, NodeId owner) {
+  /** Returns new nodes that would hold all replicas of the first chunk if its owner were gone. */
+  private static List<NodeId> newHolders(ScenarioCluster stage, TestDomain contents, NodeId owner) {
     ChunkId chunk = firstChunk(contents);
     while (true) {
       List<NodeId> more = Stream.generate(stage::newId).limit(10).toList();
@@ -266,28 +267,28 @@ enum Scenario {
     }
   }
 
-  private static void newNodes(Stage stage) throws IOException {
+  private static void newNodes(ScenarioCluster stage) throws IOException {
     stage.start(10);
     stage.awaitRing();
-    Contents contents = stage.create("new-nodes", 2);
+    TestDomain contents = stage.create("new-nodes", 2);
     contents.put(500, 200);
     stage.start(10);
     stage.awaitRing();
-    stage.awaitWhole(contents, 3);
+    stage.awaitFullyReplicated(contents, 3);
     contents.check();
   }
 
-  private static void randomKill(Stage stage) throws IOException {
+  private static void randomKill(ScenarioCluster stage) throws IOException {
     stage.with("ringo.replication.replace-after=3s").start(20);
     stage.awaitRing();
-    Contents contents = stage.create("random-kill", 2);
+    TestDomain contents = stage.create("random-kill", 2);
     contents.put(200, 200);
     for (int i = 0; i < 10; i++) {
       List<ProcessNode> nodes = stage.nodes();
       nodes.get(stage.random().nextInt(nodes.size())).kill();
       contents.put(20, 200);
       stage.awaitRing();
-      stage.awaitWhole(contents, 3);
+      stage.awaitFullyReplicated(contents, 3);
       contents.check();
     }
   }

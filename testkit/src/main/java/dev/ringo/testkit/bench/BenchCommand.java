@@ -40,8 +40,8 @@ public final class BenchCommand {
     options.run(
         "get",
         load -> {
-          load.fill(keys, options.connections());
-          return load.gets(Load.someOf(keys), options.connections(), options.measurement());
+          load.preload(keys, options.connections());
+          return load.gets(Load.randomKeys(keys), options.connections(), options.measurement());
         });
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The stores that keep three copies on disk, beside the logs, until they are closed. */
+/** The stores that keep three replicas on disk, beside the logs, until they are closed. */
 final class DiskPeers {
   private DiskPeers() {}
 
@@ -43,7 +43,7 @@ final class DiskPeers {
   }
 
   private static CompletionStage<?> write(Path directory, byte[] value) {
-    for (int copy = 0; copy < Processes.NODES; copy++) {
+    for (int replica = 0; replica < Processes.NODES; replica++) {
       try (var file = new FileOutputStream(Files.createTempFile(directory, "value", "").toFile())) {
         file.write(value);
         file.getFD().sync();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/** A measurement of failovers: nodes of one cluster are killed in turn, each with a new domain. */
+/** Measures failover time: nodes of one cluster are killed in turn, each with a new domain. */
 final class Failover {
 
   /** The node to kill. It owns the domain that the writers use. */
@@ -28,8 +28,8 @@ final class Failover {
   }
 
   private static final Duration WARM_UP = Duration.ofSeconds(3);
-  private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final int MOST_DOMAINS = 1_000;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int MAX_DOMAINS = 1_000;
   private static final int WRITERS = 4;
   private static final String KILL = "kill";
 
@@ -52,7 +52,7 @@ final class Failover {
   /** Restarts the last victim, and kills a node. Returns the longest wait of a writer. */
   Duration run() {
     killed.map(spec::withId).ifPresent(cluster::start);
-    cluster.awaitInOrder();
+    cluster.awaitHealthy();
     ProcessNode victim = createDomain();
     AckGaps gaps = new AckGaps(System::nanoTime);
     AtomicBoolean isOver = new AtomicBoolean();
@@ -74,7 +74,7 @@ final class Failover {
   private void write(String writer, ProcessNode victim, AckGaps gaps, AtomicBoolean isOver) {
     List<URI> others = new ArrayList<>(cluster.nodes().stream().map(ProcessNode::gateway).toList());
     others.remove(victim.gateway());
-    GatewayClient client = new GatewayClient(() -> others, domain(), new DomainHistory(), LIMIT);
+    GatewayClient client = new GatewayClient(() -> others, domain(), new DomainHistory(), TIMEOUT);
     gaps.begin(List.of(writer));
     for (int i = 0; !isOver.get(); i++) {
       if (client.put(writer + "-" + i, "value " + i) == Outcome.STORED) {
@@ -102,18 +102,18 @@ final class Failover {
   /** Creates domains until the node to kill owns one, and returns that node. */
   private ProcessNode createDomain() {
     List<ProcessNode> nodes = cluster.nodes();
-    List<ProcessNode> right =
+    List<ProcessNode> candidates =
         kind == Victim.COORDINATOR ? nodes.subList(0, 1) : nodes.subList(1, nodes.size());
-    for (int i = 0; i < MOST_DOMAINS; i++) {
+    for (int i = 0; i < MAX_DOMAINS; i++) {
       domains++;
       Optional<NodeId> owner =
-          GatewayClient.of(cluster, domain(), new DomainHistory(), LIMIT).create();
-      for (ProcessNode node : right) {
+          GatewayClient.of(cluster, domain(), new DomainHistory(), TIMEOUT).create();
+      for (ProcessNode node : candidates) {
         if (owner.equals(Optional.of(node.id()))) {
           return node;
         }
       }
     }
-    throw CommandFailure.failed("the " + kind + " owns none of " + MOST_DOMAINS + " domains");
+    throw CommandFailure.failed("the " + kind + " owns none of " + MAX_DOMAINS + " domains");
   }
 }

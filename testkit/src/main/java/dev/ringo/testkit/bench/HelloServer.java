@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The server of {@link PeerKind#AKKA_HTTP}. Its answers have the form of a gateway's. */
+/** The server of {@link PeerKind#AKKA_HTTP}. Its responses have the format of a gateway's. */
 final class HelloServer {
 
   private static final String HOST = "127.0.0.1";

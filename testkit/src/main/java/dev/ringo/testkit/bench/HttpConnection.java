@@ -18,7 +18,7 @@ import java.util.Optional;
 /** A persistent connection with a minimal client for HTTP/1.1, so that the server is measured. */
 final class HttpConnection implements Closeable {
 
-  record Answer(int status, byte[] body) {
+  record Response(int status, byte[] body) {
 
     String text() {
       return new String(body, StandardCharsets.UTF_8);
@@ -27,14 +27,14 @@ final class HttpConnection implements Closeable {
 
   private static final int BUFFER = 16 * 1024;
   private static final int CONNECT_MILLIS = 5_000;
-  private static final int ANSWER_MILLIS = 70_000;
+  private static final int READ_TIMEOUT_MILLIS = 70_000;
 
   private final Socket socket;
   private final String common;
   private final InputStream in;
   private final OutputStream out;
   private final StringBuilder line = new StringBuilder();
-  private boolean ended;
+  private boolean isClosing;
 
   HttpConnection(URI url, Optional<Access> access) throws IOException {
     String authorization =
@@ -44,7 +44,7 @@ final class HttpConnection implements Closeable {
         access.isPresent() ? access.get().trust().getSocketFactory().createSocket() : new Socket();
     try {
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(ANSWER_MILLIS);
+      socket.setSoTimeout(READ_TIMEOUT_MILLIS);
       socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), CONNECT_MILLIS);
       this.in = new BufferedInputStream(socket.getInputStream(), BUFFER);
       this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
@@ -54,20 +54,20 @@ final class HttpConnection implements Closeable {
     }
   }
 
-  Answer get(String path) throws IOException {
-    return ask("GET", path, "", new byte[0]);
+  Response get(String path) throws IOException {
+    return send("GET", path, "", new byte[0]);
   }
 
-  Answer post(String path, byte[] body) throws IOException {
-    return ask("POST", path, "Content-Length: " + body.length + "\r\n", body);
+  Response post(String path, byte[] body) throws IOException {
+    return send("POST", path, "Content-Length: " + body.length + "\r\n", body);
   }
 
   /** Whether the server closes the connection. */
-  boolean ended() {
-    return ended;
+  boolean isClosing() {
+    return isClosing;
   }
 
-  private Answer ask(String method, String path, String header, byte[] body) throws IOException {
+  private Response send(String method, String path, String header, byte[] body) throws IOException {
     String head = method + " " + path + common + header + "\r\n";
     out.write(head.getBytes(StandardCharsets.ISO_8859_1));
     out.write(body);
@@ -81,14 +81,14 @@ final class HttpConnection implements Closeable {
       } else if (lower.startsWith("transfer-encoding:")) {
         throw new IOException("the response has no Content-Length");
       } else if (lower.startsWith("connection:")) {
-        ended = lower.contains("close");
+        isClosing = lower.contains("close");
       }
     }
     byte[] answer = in.readNBytes(length);
     if (answer.length < length) {
       throw new EOFException("the response is truncated");
     }
-    return new Answer(status, answer);
+    return new Response(status, answer);
   }
 
   private String line() throws IOException {

@@ -1,6 +1,6 @@
 package dev.ringo.testkit.bench;
 
-import dev.ringo.testkit.bench.HttpConnection.Answer;
+import dev.ringo.testkit.bench.HttpConnection.Response;
 import dev.ringo.testkit.harness.Access;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -20,11 +20,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A domain behind gateways, or a bare HTTP server. Each request under way has a connection. */
+/** A domain behind gateways, or a bare HTTP server. Each request in flight has a connection. */
 final class HttpPeer {
 
-  private static final Duration CREATE_LIMIT = Duration.ofMinutes(1);
-  private static final int MOST_LETTERS = 60;
+  private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(1);
+  private static final int MAX_ERROR_CHARS = 60;
   private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
 
   private final List<URI> gateways;
@@ -51,27 +51,27 @@ final class HttpPeer {
 
   /** Creates the domain unless it exists. */
   static Peer create(List<URI> urls, String domain) {
-    new GatewayClient(() -> urls, domain, new DomainHistory(), CREATE_LIMIT).create();
+    new GatewayClient(() -> urls, domain, new DomainHistory(), CREATE_TIMEOUT).create();
     return of(urls, domain);
   }
 
   /** Creates the domain unless it exists. Uses the gateways of all nodes. */
   static Peer create(ProcessHarness cluster, String domain) {
-    GatewayClient.of(cluster, domain, new DomainHistory(), CREATE_LIMIT).create();
+    GatewayClient.of(cluster, domain, new DomainHistory(), CREATE_TIMEOUT).create();
     return of(
         cluster.nodes().stream().map(ProcessNode::gateway).toList(), cluster.access(), domain);
   }
 
   private interface Request {
-    Answer over(HttpConnection connection) throws IOException;
+    Response over(HttpConnection connection) throws IOException;
   }
 
   private CompletionStage<?> put(byte[] key, byte[] value) {
     return ask(connection -> connection.post(path + text(key), value))
         .thenAccept(
-            answer -> {
-              if (answer.status() != 200 || !answer.text().startsWith("[\"ok\"")) {
-                throw new IllegalStateException(kindOf(answer));
+            response -> {
+              if (response.status() != 200 || !response.text().startsWith("[\"ok\"")) {
+                throw new IllegalStateException(kindOf(response));
               }
             });
   }
@@ -79,11 +79,11 @@ final class HttpPeer {
   private CompletionStage<byte[]> get(byte[] key) {
     return ask(connection -> connection.get(path + text(key) + "?single"))
         .thenApply(
-            answer -> {
-              if (answer.status() != 200 && answer.status() != 404) {
-                throw new IllegalStateException(kindOf(answer));
+            response -> {
+              if (response.status() != 200 && response.status() != 404) {
+                throw new IllegalStateException(kindOf(response));
               }
-              return answer.status() == 200 ? answer.body() : null;
+              return response.status() == 200 ? response.body() : null;
             });
   }
 
@@ -91,19 +91,21 @@ final class HttpPeer {
     return new String(key, StandardCharsets.ISO_8859_1);
   }
 
-  private static String kindOf(Answer answer) {
-    String text = answer.text();
+  private static String kindOf(Response response) {
+    String text = response.text();
     Matcher code = CODE.matcher(text);
-    return answer.status()
+    return response.status()
         + " "
-        + (code.find() ? code.group(1) : text.substring(0, Math.min(text.length(), MOST_LETTERS)));
+        + (code.find()
+            ? code.group(1)
+            : text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
   }
 
-  private CompletionStage<Answer> ask(Request request) {
-    HttpConnection kept = idle.poll();
+  private CompletionStage<Response> ask(Request request) {
+    HttpConnection pooled = idle.poll();
     try {
-      if (kept != null) {
-        return CompletableFuture.completedFuture(ask(kept, request));
+      if (pooled != null) {
+        return CompletableFuture.completedFuture(ask(pooled, request));
       }
     } catch (IOException e) {
       // A gateway closes connections that were idle for long.
@@ -117,15 +119,15 @@ final class HttpPeer {
     }
   }
 
-  private Answer ask(HttpConnection connection, Request request) throws IOException {
+  private Response ask(HttpConnection connection, Request request) throws IOException {
     try {
-      Answer answer = request.over(connection);
-      if (connection.ended()) {
+      Response response = request.over(connection);
+      if (connection.isClosing()) {
         connection.close();
       } else {
         idle.push(connection);
       }
-      return answer;
+      return response;
     } catch (IOException e) {
       connection.close();
       throw e;

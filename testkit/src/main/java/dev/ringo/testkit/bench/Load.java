@@ -18,12 +18,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A load of puts and gets with a constant number of requests under way. */
+/** A closed-loop load generator: keeps a constant number of puts or gets in flight. */
 final class Load {
 
   private static final long SEED = 42;
-  private static final int MOST_TRIES = 100;
-  private static final Executor PAUSE =
+  private static final int MAX_ATTEMPTS = 100;
+  private static final Executor BACKOFF =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
   private final Peer peer;
@@ -48,7 +48,7 @@ final class Load {
   }
 
   /** Returns a source of random key numbers below a limit. */
-  static LongSupplier someOf(long keys) {
+  static LongSupplier randomKeys(long keys) {
     return () -> ThreadLocalRandom.current().nextLong(keys);
   }
 
@@ -83,20 +83,21 @@ final class Load {
   }
 
   /** Puts a value under each key, unless the last key has a value already. */
-  void fill(long keys, int outstanding) {
+  void preload(long keys, int outstanding) {
     CompletionStage<byte[]> last = peer.get().apply(key(keys - 1)).exceptionally(error -> null);
     if (Arrays.equals(last.toCompletableFuture().join(), value)) {
       return;
     }
     AtomicLong next = new AtomicLong();
-    Measurement filling =
+    Measurement preloading =
         run(
             outstanding,
             new Measurement(Duration.ZERO, Duration.ofDays(1)),
             () -> next.get() >= keys,
-            () -> put(key(next.getAndIncrement()), MOST_TRIES));
-    if (filling.failures() > 0) {
-      throw CommandFailure.failed("not all values could be put: " + filling.report(value.length));
+            () -> put(key(next.getAndIncrement()), MAX_ATTEMPTS));
+    if (preloading.failures() > 0) {
+      throw CommandFailure.failed(
+          "not all values could be put: " + preloading.report(value.length));
     }
   }
 
@@ -108,7 +109,7 @@ final class Load {
             error ->
                 tries == 1
                     ? CompletableFuture.failedStage(error)
-                    : CompletableFuture.runAsync(() -> {}, PAUSE)
+                    : CompletableFuture.runAsync(() -> {}, BACKOFF)
                         .thenCompose(paused -> put(key, tries - 1)));
   }
 

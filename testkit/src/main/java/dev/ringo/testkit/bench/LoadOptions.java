@@ -18,7 +18,7 @@ final class LoadOptions {
       defaultValue = "${env:RINGO_URL:-http://127.0.0.1:15000}",
       description =
           "Gateways to spread the connections over (default: RINGO_URL, or"
-            + " http://127.0.0.1:15000).")
+              + " http://127.0.0.1:15000).")
   private List<URI> urls;
 
   @Option(
@@ -65,7 +65,7 @@ final class LoadOptions {
     if (connections < 1 || connections > 10_000 || valueSize < 0 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
           "--connections must be 1 to 10000, --seconds 1 or more, --value-size and"
-            + " --warm-up 0 or more");
+              + " --warm-up 0 or more");
     }
     if (!urls.stream().allMatch(url -> "http".equals(url.getScheme()) && url.getPort() > 0)) {
       throw CommandFailure.usage("--url must be http://HOST:PORT");

@@ -29,7 +29,7 @@ final class Measurement {
   private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
   private final long from;
   private volatile long until;
-  private final double switchesBefore = switchesOfMachine();
+  private final double switchesBefore = contextSwitches();
   private volatile double switches;
 
   Measurement(Duration warmUp, Duration measured) {
@@ -37,21 +37,21 @@ final class Measurement {
     this.until = from + measured.toNanos();
   }
 
-  /** Ends the measurement, also before its time. */
+  /** Ends the measurement, early if necessary. */
   void end() {
     until = isOver() ? until : System.nanoTime();
-    switches = switchesOfMachine() - switchesBefore;
+    switches = contextSwitches() - switchesBefore;
   }
 
   /**
-   * Returns the machine's switches between threads for each request, those of the warm-up included;
-   * NaN except on Linux.
+   * Returns the machine's context switches per request, those of the warm-up included; NaN except
+   * on Linux.
    */
   double switches() {
     return switches / nanos.getTotalCount();
   }
 
-  private static double switchesOfMachine() {
+  private static double contextSwitches() {
     try (Scanner counts = new Scanner(Path.of("/proc/stat"), StandardCharsets.US_ASCII)) {
       return counts.findWithinHorizon("ctxt", 0) == null ? Double.NaN : (double) counts.nextLong();
     } catch (IOException e) {

@@ -7,16 +7,16 @@ import java.util.function.Function;
 /**
  * A client of a running store. Servers that a benchmark started end with its process.
  *
- * @param put fails if the value may have fewer copies than the store promises by default
+ * @param put fails if the value may have fewer replicas than the store promises by default
  * @param get returns the value of a key, or null if it has none
- * @param isBlocking whether a call blocks until the answer, so that each request needs a thread
- * @param end closes the client
+ * @param isBlocking whether a call blocks until the reply, so that each request needs a thread
+ * @param onClose closes the client
  */
 record Peer(
     BiFunction<byte[], byte[], CompletionStage<?>> put,
     Function<byte[], CompletionStage<byte[]>> get,
     boolean isBlocking,
-    Runnable end)
+    Runnable onClose)
     implements AutoCloseable {
 
   /** Returns a client that does not block and need not be closed. */
@@ -28,6 +28,6 @@ record Peer(
 
   @Override
   public void close() {
-    end.run();
+    onClose.run();
   }
 }

@@ -28,7 +28,7 @@ final class PeersBench implements Callable<Integer> {
 
   static final int VALUE_SIZE = 100;
   private static final int LARGE_SIZE = 1_000_000;
-  private static final int LARGE_UNDER_WAY = 8;
+  private static final int BLOB_PARALLELISM = 8;
 
   @Option(
       names = "--systems",
@@ -37,8 +37,8 @@ final class PeersBench implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "Systems to measure: ringo-http, ringo-https, ringo-domains, ringo-tables,"
-            + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk and"
-            + " files with values of 1 MB. By default all but ringo-https and Ratis.")
+              + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk and"
+              + " files with values of 1 MB. By default all but ringo-https and Ratis.")
   private List<PeerKind> systems;
 
   @Option(
@@ -84,18 +84,21 @@ final class PeersBench implements Callable<Integer> {
   @Mixin private Processes processes;
 
   /** The store to measure in this process. The command starts a process for each store. */
-  @Option(names = "--here", hidden = true, description = "Generate the load for this system in this process.")
+  @Option(
+      names = "--here",
+      hidden = true,
+      description = "Generate the load for this system in this process.")
   private PeerKind here;
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    boolean isRight = outstanding.stream().allMatch(n -> n >= 1 && n <= 10_000);
-    if (!isRight || keys < 1 || largeValues < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
+    boolean isValid = outstanding.stream().allMatch(n -> n >= 1 && n <= 10_000);
+    if (!isValid || keys < 1 || largeValues < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
           "--outstanding must be 1 to 10000, --warm-up 0 or more, the other numbers 1 or"
-            + " more");
+              + " more");
     }
     if (here != null) {
       try (Peer peer = here.start(processes)) {
@@ -120,24 +123,24 @@ final class PeersBench implements Callable<Integer> {
 
   private void measureLarge(Peer peer) {
     Load load = new Load(peer, LARGE_SIZE);
-    load.puts(5L * largeValues, LARGE_UNDER_WAY);
+    load.puts(5L * largeValues, BLOB_PARALLELISM);
     List<Measurement> all =
-        Stream.generate(() -> load.puts(largeValues, LARGE_UNDER_WAY)).limit(runs).toList();
+        Stream.generate(() -> load.puts(largeValues, BLOB_PARALLELISM)).limit(runs).toList();
     all.forEach(run -> check(run, LARGE_SIZE));
-    System.out.println(PeersTable.line("put 1 MB, " + LARGE_UNDER_WAY, median(all)));
+    System.out.println(PeersTable.line("put 1 MB, " + BLOB_PARALLELISM, median(all)));
   }
 
   private void measure(Peer peer) {
     Load load = new Load(peer, VALUE_SIZE);
-    int most = Collections.max(outstanding);
-    load.fill(keys, most);
+    int max = Collections.max(outstanding);
+    load.preload(keys, max);
     for (int second = 0; second < warmUp; second += 2) {
-      measure(load, most, 1);
+      measure(load, max, 1);
     }
     Map<String, List<Measurement>> measured = new LinkedHashMap<>();
     for (int run = 0; run < runs; run++) {
-      for (int underWay : outstanding) {
-        measure(load, underWay, seconds)
+      for (int inFlight : outstanding) {
+        measure(load, inFlight, seconds)
             .forEach(
                 (what, measurement) -> {
                   System.err.printf(
@@ -149,14 +152,14 @@ final class PeersBench implements Callable<Integer> {
     measured.forEach((what, all) -> System.out.println(PeersTable.line(what, median(all))));
   }
 
-  private Map<String, Measurement> measure(Load load, int underWay, int time) {
-    LongSupplier some = Load.someOf(keys);
+  private Map<String, Measurement> measure(Load load, int inFlight, int time) {
+    LongSupplier some = Load.randomKeys(keys);
     Duration duration = Duration.ofSeconds(time);
     Map<String, Measurement> measured = new LinkedHashMap<>();
     measured.put(
-        "put, " + underWay, load.puts(some, underWay, new Measurement(Duration.ZERO, duration)));
+        "put, " + inFlight, load.puts(some, inFlight, new Measurement(Duration.ZERO, duration)));
     measured.put(
-        "get, " + underWay, load.gets(some, underWay, new Measurement(Duration.ZERO, duration)));
+        "get, " + inFlight, load.gets(some, inFlight, new Measurement(Duration.ZERO, duration)));
     measured.values().forEach(measurement -> check(measurement, VALUE_SIZE));
     return measured;
   }

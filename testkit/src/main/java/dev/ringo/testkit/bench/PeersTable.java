@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** A table that compares the rates and latencies of stores. */
 final class PeersTable {
 
-  private record Figures(double rate, double micros, double switches) {
+  private record Result(double rate, double micros, double switches) {
 
     @Override
     public String toString() {
@@ -25,7 +25,7 @@ final class PeersTable {
   private static final Pattern LINE =
       Pattern.compile("(.+): rate (\\S+), p50 (\\S+), switches (\\S+)");
 
-  private final Map<PeerKind, Map<String, Figures>> rows = new EnumMap<>(PeerKind.class);
+  private final Map<PeerKind, Map<String, Result>> rows = new EnumMap<>(PeerKind.class);
 
   /** Returns the line in which a child process reports a result. */
   static String line(String what, Measurement measured) {
@@ -45,31 +45,31 @@ final class PeersTable {
       double rate = Double.parseDouble(matcher.group(2));
       double micros = Double.parseDouble(matcher.group(3));
       rows.computeIfAbsent(system, first -> new LinkedHashMap<>())
-          .put(matcher.group(1), new Figures(rate, micros, Double.parseDouble(matcher.group(4))));
+          .put(matcher.group(1), new Result(rate, micros, Double.parseDouble(matcher.group(4))));
     }
   }
 
   @Override
   public String toString() {
-    Map<Set<String>, Map<PeerKind, Map<String, Figures>>> byColumns = new LinkedHashMap<>();
+    Map<Set<String>, Map<PeerKind, Map<String, Result>>> byColumns = new LinkedHashMap<>();
     rows.forEach(
-        (system, figures) ->
+        (system, results) ->
             byColumns
-                .computeIfAbsent(figures.keySet(), first -> new EnumMap<>(PeerKind.class))
-                .put(system, figures));
+                .computeIfAbsent(results.keySet(), first -> new EnumMap<>(PeerKind.class))
+                .put(system, results));
     StringJoiner tables = new StringJoiner(System.lineSeparator());
     byColumns.forEach((columns, some) -> tables.add(table(columns, some)));
     return tables.toString();
   }
 
-  private static String table(Set<String> columns, Map<PeerKind, Map<String, Figures>> rows) {
+  private static String table(Set<String> columns, Map<PeerKind, Map<String, Result>> rows) {
     StringBuilder text = new StringBuilder();
     append(text, "operations/s (p50)", columns, column -> column);
     rows.forEach(
-        (system, figures) ->
-            append(text, system.toString(), columns, column -> figures.get(column).toString()));
+        (system, results) ->
+            append(text, system.toString(), columns, column -> results.get(column).toString()));
     rows.forEach(
-        (ringo, figures) ->
+        (ringo, results) ->
             rows.forEach(
                 (other, others) -> {
                   if (ringo.isComparedWith(other)) {
@@ -77,20 +77,20 @@ final class PeersTable {
                         text,
                         ringo + " / " + other,
                         columns,
-                        column -> ratio(figures.get(column), others.get(column)));
+                        column -> ratio(results.get(column), others.get(column)));
                   }
                 }));
     rows.forEach(
-        (system, figures) ->
+        (system, results) ->
             append(
                 text,
                 "context switches, " + system,
                 columns,
-                column -> String.format(Locale.ROOT, "%.1f", figures.get(column).switches())));
+                column -> String.format(Locale.ROOT, "%.1f", results.get(column).switches())));
     return text.toString();
   }
 
-  private static String ratio(Figures ringo, Figures other) {
+  private static String ratio(Result ringo, Result other) {
     return String.format(Locale.ROOT, "%.0f %%", 100 * ringo.rate() / other.rate());
   }
 

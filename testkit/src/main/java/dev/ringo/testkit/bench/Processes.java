@@ -42,10 +42,7 @@ final class Processes {
       description = "Changes a setting of Ringo's nodes. May be repeated.")
   private List<String> settings = List.of();
 
-  @Option(
-      names = "--logs",
-      paramLabel = "DIR",
-      description = "Log directory (${DEFAULT-VALUE}).")
+  @Option(names = "--logs", paramLabel = "DIR", description = "Log directory (${DEFAULT-VALUE}).")
   private Path logs = Path.of("target/bench");
 
   private List<String> jvmOptions() {

@@ -2,20 +2,20 @@ package dev.ringo.testkit.bench;
 
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.CreateFailed;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.node.server.Endpoint;
-import dev.ringo.client.GetOptions;
-import dev.ringo.ring.DomainName;
 import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.FetchResult.NotFetched;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.node.server.Endpoint;
+import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.harness.ApplicationMember;
 import java.time.Duration;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Ringo's Java client as a {@link Peer}, in a member of the cluster without copies. */
+/** Ringo's Java client as a {@link Peer}, in a member of the cluster without replicas. */
 final class RingoPeers {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

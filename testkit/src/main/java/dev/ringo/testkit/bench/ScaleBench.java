@@ -8,8 +8,8 @@ import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.InParallel;
 import dev.ringo.testkit.history.DomainChecker;
-import dev.ringo.testkit.history.DomainHistory.Outcome;
 import dev.ringo.testkit.history.DomainHistory;
+import dev.ringo.testkit.history.DomainHistory.Outcome;
 import dev.ringo.testkit.history.DomainReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ final class ScaleBench implements Callable<Integer> {
     String[] all = Stream.concat(RELAXED.stream(), settings.stream()).toArray(String[]::new);
     try (RingoCluster started = RingoCluster.start(count, all)) {
       cluster = started;
-      await("all members up", () -> isEverywhere(count));
+      await("all members up", () -> hasConverged(count));
       report(count + " nodes started, and each sees all of them up", began);
       reportIdle("without domains");
       fill();
@@ -123,17 +123,17 @@ final class ScaleBench implements Callable<Integer> {
           }
         });
     report(domains + " domains created, with an entry each", began);
-    await("order", () -> isInOrder(count));
+    await("order", () -> isHealthy(count));
     report("all domains are fully replicated", began);
     reportIdle("with " + domains + " domains");
   }
 
-  /** Ends a tenth of the nodes abruptly, all at once. */
+  /** Crashes a tenth of the nodes simultaneously. */
   private void kill() {
     int left = count - count / 10;
     long began = System.nanoTime();
     InParallel.run(count - left, count - left, victim -> cluster.crash(left + victim));
-    await("removal of the killed nodes", () -> isEverywhere(left));
+    await("removal of the killed nodes", () -> hasConverged(left));
     report(count - left + " nodes killed simultaneously, and removed by all others", began);
     AtomicInteger lostDomains = new AtomicInteger();
     InParallel.run(
@@ -145,7 +145,7 @@ final class ScaleBench implements Callable<Integer> {
           lostDomains.addAndGet(isThere ? 0 : 1);
         });
     report("every domain read, " + lostDomains + " without its entry", began);
-    await("order", () -> isInOrder(left) || lostDomains.get() > 0);
+    await("order", () -> isHealthy(left) || lostDomains.get() > 0);
     report("all domains are fully replicated", began);
   }
 
@@ -154,7 +154,7 @@ final class ScaleBench implements Callable<Integer> {
   }
 
   /** Whether each of the first nodes sees exactly this number of members. */
-  private boolean isEverywhere(int members) {
+  private boolean hasConverged(int members) {
     return IntStream.range(0, members).allMatch(node -> membersSeenBy(node) == members);
   }
 
@@ -168,14 +168,14 @@ final class ScaleBench implements Callable<Integer> {
     return all.stream().allMatch(MemberStatus.up()::equals) ? all.size() : -1;
   }
 
-  /** Whether all copies and owners are on the right nodes. */
-  private boolean isInOrder(int nodes) {
+  /** Whether all replicas and owners are on the right nodes. */
+  private boolean isHealthy(int nodes) {
     ClusterHealth health =
         cluster.client(0).health(Duration.ofSeconds(30)).toCompletableFuture().join();
     return health.state() == ClusterHealth.State.OK
         && health.nodes() == nodes
         && health.chunks() == domains
-        && health.filling() + health.leaving() + health.ownersElsewhere() == 0;
+        && health.catchingUp() + health.leaving() + health.misplacedOwners() == 0;
   }
 
   private static void await(String what, Callable<Boolean> condition) {

@@ -89,7 +89,8 @@ final class YcsbBench implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (records < 1 || operations < 1 || threads < 1 || threads > 10_000) {
-      throw CommandFailure.usage("--records and --operations must be 1 or more, --threads 1 to 10000");
+      throw CommandFailure.usage(
+          "--records and --operations must be 1 or more, --threads 1 to 10000");
     }
     List<Endpoint> nodes = join.isEmpty() ? Processes.endpoints(processes.startNodes(false)) : join;
     run("-load", nodes, records);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The command that runs a cluster under faults. Its exit code is 1 if a promise was broken. */
+/** The command that runs a cluster under faults. Its exit code is 1 if a guarantee was violated. */
 @Command(
     name = "ringo chaos",
     description =

@@ -9,8 +9,11 @@ import picocli.CommandLine.Option;
 
 final class ChaosOptions {
 
-  /** Exceeds the seconds in which the cluster notices a silent node, and decides to remove it. */
-  private static final int LEAST_SETTLE_OF_TABLES = 10;
+  /**
+   * Exceeds the seconds in which the cluster notices an unresponsive node, and decides to remove
+   * it.
+   */
+  private static final int MIN_TABLE_SETTLE_SECONDS = 10;
 
   @Option(
       names = "--minutes",
@@ -23,8 +26,7 @@ final class ChaosOptions {
       names = "--seed",
       paramLabel = "S",
       description = {
-        "Seed for the faults, their timing and the node ids (default: random, and"
-            + " printed).",
+        "Seed for the faults, their timing and the node ids (default: random, and" + " printed).",
         "It does not make the nodes or the network deterministic."
       })
   long seed = ThreadLocalRandom.current().nextInt(1_000_000);
@@ -80,8 +82,7 @@ final class ChaosOptions {
       defaultValue = "400",
       paramLabel = "N",
       description =
-          "Puts per second; also the rate of gets and of table operations"
-            + " (${DEFAULT-VALUE}).")
+          "Puts per second; also the rate of gets and of table operations" + " (${DEFAULT-VALUE}).")
   int rate;
 
   @Option(
@@ -90,7 +91,7 @@ final class ChaosOptions {
       paramLabel = "KIND",
       description =
           "Faults to inject: ${COMPLETION-CANDIDATES}; by default all that this machine"
-            + " allows.")
+              + " allows.")
   Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
 
   @Option(
@@ -141,12 +142,14 @@ final class ChaosOptions {
     if (nodes < 3) {
       return "--nodes must be at least 3, so that a minority can fail";
     }
-    if (tables && settle < LEAST_SETTLE_OF_TABLES) {
+    if (tables && settle < MIN_TABLE_SETTLE_SECONDS) {
       return "--settle must be at least "
-          + LEAST_SETTLE_OF_TABLES
+          + MIN_TABLE_SETTLE_SECONDS
           + " with --tables: a node may be removed a few seconds after a network partition"
-            + " heals, and a table does not survive a second failure in that time";
+          + " heals, and a table does not survive a second failure in that time";
     }
-    return every < 1 || settle < 0 ? "--every must be positive, and --settle must not be negative" : "";
+    return every < 1 || settle < 0
+        ? "--every must be positive, and --settle must not be negative"
+        : "";
   }
 }

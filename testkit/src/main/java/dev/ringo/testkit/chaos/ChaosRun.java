@@ -22,7 +22,7 @@ final class ChaosRun {
   /** Options with enough memory for ten minutes of puts, even with only three nodes. */
   private static final NodeSpec SPEC = NodeSpec.small("768m");
 
-  private static final List<String> FOR_GOOD =
+  private static final List<String> PERMANENT_LOSS_SETTINGS =
       List.of(
           "ringo.leave.hand-over-on-shutdown=on",
           "ringo.replication.replace-after=10s",
@@ -36,20 +36,20 @@ final class ChaosRun {
     this.log = log;
   }
 
-  /** Runs the cluster, and prints a report. Returns whether all promises were kept. */
+  /** Runs the cluster, and prints a report. Returns whether all guarantees held. */
   boolean run() {
     try (ProcessHarness cluster = ProcessHarness.inNamespaces(options.logs)) {
-      ProcessHarness.whyNoNamespaces().ifPresent(why -> log.say("no network partitions: " + why));
+      ProcessHarness.whyNoNamespaces().ifPresent(why -> log.info("no network partitions: " + why));
       Random random = new Random(options.seed);
       Duration settle = Duration.ofSeconds(options.settle);
       Fleet fleet = new Fleet(cluster, spec(), random, settle, log);
       fleet.start(options.nodes);
-      List<Work> works = works(cluster);
+      List<Workload> workloads = workloads(cluster);
       try {
-        Faults faults = new Faults(cluster, fleet, works, log, random, options);
-        return run(fleet, faults, random, works);
+        Faults faults = new Faults(cluster, fleet, workloads, log, random, options);
+        return run(fleet, faults, random, workloads);
       } finally {
-        works.forEach(Work::close);
+        workloads.forEach(Workload::close);
       }
     }
   }
@@ -59,66 +59,66 @@ final class ChaosRun {
       return SPEC.withSettings(options.settings);
     }
     // Nodes that leave or are replaced never come back. Nodes that are restarted come back soon.
-    List<String> settings = new ArrayList<>(FOR_GOOD);
+    List<String> settings = new ArrayList<>(PERMANENT_LOSS_SETTINGS);
     settings.addAll(List.of(options.settings));
     return SPEC.withSettings(settings.toArray(String[]::new)).withData(options.data);
   }
 
-  private List<Work> works(ProcessHarness cluster) {
-    List<Work> works = new ArrayList<>();
-    // The members of this work join before there is any load.
+  private List<Workload> workloads(ProcessHarness cluster) {
+    List<Workload> workloads = new ArrayList<>();
+    // The members of this workload join before there is any load.
     if (options.tables) {
-      works.add(new TableWork(options, cluster, log));
+      workloads.add(new TableWorkload(options, cluster, log));
     }
     if (options.domains > 0) {
-      works.add(new DomainWork(options, cluster));
+      workloads.add(new DomainWorkload(options, cluster));
     }
-    return works;
+    return workloads;
   }
 
-  private boolean run(Fleet fleet, Faults faults, Random random, List<Work> works) {
+  private boolean run(Fleet fleet, Faults faults, Random random, List<Workload> workloads) {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     Future<?> progress =
         timer.scheduleAtFixedRate(
-            () -> works.forEach(work -> log.say("  " + work)),
+            () -> workloads.forEach(workload -> log.info("  " + workload)),
             PROGRESS_SECONDS,
             PROGRESS_SECONDS,
             TimeUnit.SECONDS);
     try {
-      works.forEach(Work::start);
-      injectFaults(faults, random, works);
-      log.say("the faults are over");
+      workloads.forEach(Workload::start);
+      injectFaults(faults, random, workloads);
+      log.info("the faults are over");
       faults.end();
-      works.forEach(Work::stop);
+      workloads.forEach(Workload::stop);
     } finally {
       progress.cancel(true);
       timer.shutdownNow();
     }
-    log.say("reading all keys and checking the history");
-    List<Work.Findings> findings = works.stream().map(Work::check).toList();
+    log.info("reading all keys and checking the history");
+    List<Workload.Findings> findings = workloads.stream().map(Workload::check).toList();
     boolean isClean =
-        fleet.problems().isEmpty() && findings.stream().allMatch(Work.Findings::isClean);
+        fleet.problems().isEmpty() && findings.stream().allMatch(Workload.Findings::isClean);
     StringBuilder report = new StringBuilder("the report\nfaults:  ").append(faults.done());
     fleet.problems().forEach(problem -> report.append("\nPROBLEM: ").append(problem));
     findings.forEach(found -> report.append(found.summary()));
-    log.say(report + "\nverdict: " + (isClean ? "all guarantees held" : "GUARANTEES VIOLATED"));
+    log.info(report + "\nverdict: " + (isClean ? "all guarantees held" : "GUARANTEES VIOLATED"));
     return isClean;
   }
 
-  private void injectFaults(Faults faults, Random random, List<Work> works) {
+  private void injectFaults(Faults faults, Random random, List<Workload> workloads) {
     long end = System.nanoTime() + (long) (options.minutes * TimeUnit.MINUTES.toNanos(1));
-    long next = System.nanoTime() + pause(random);
-    while (System.nanoTime() < end && works.stream().noneMatch(Work::isEnough)) {
+    long next = System.nanoTime() + nextDelay(random);
+    while (System.nanoTime() < end && workloads.stream().noneMatch(Workload::isHistoryFull)) {
       faults.tick();
-      if (System.nanoTime() >= next && faults.strike()) {
-        next = System.nanoTime() + pause(random);
+      if (System.nanoTime() >= next && faults.inject()) {
+        next = System.nanoTime() + nextDelay(random);
       }
       LockSupport.parkNanos(TICK);
     }
   }
 
   /** Returns a random time, from half the mean pause to one and a half times the mean. */
-  private long pause(Random random) {
+  private long nextDelay(Random random) {
     return (long) ((0.5 + random.nextDouble()) * TimeUnit.SECONDS.toNanos(options.every));
   }
 }

@@ -8,18 +8,18 @@ enum FaultKind {
   JOIN("an additional node"),
   CUT("one node isolated for a few seconds");
 
-  private final String words;
+  private final String description;
 
-  FaultKind(String words) {
-    this.words = words;
+  FaultKind(String description) {
+    this.description = description;
   }
 
-  /** Whether a node may end for good, and with it the data on its disk. */
+  /** Whether a node may end permanently, and with it the data on its disk. */
   boolean losesDisk() {
     return this == REPLACE || this == LEAVE || this == JOIN;
   }
 
-  String words() {
-    return words;
+  String description() {
+    return description;
   }
 }

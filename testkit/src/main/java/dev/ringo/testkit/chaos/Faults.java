@@ -10,19 +10,22 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Random faults, one at a time. For one thread. */
+/** Random faults, one at a time. Not thread-safe. */
 final class Faults {
 
-  /** Longest cut or stop. Some are so short that the other nodes do not notice them. */
-  private static final int LONGEST_SECONDS = 15;
+  /**
+   * Maximum duration of a network partition or pause. Some are so short that the other nodes do not
+   * notice them.
+   */
+  private static final int MAX_FAULT_SECONDS = 15;
 
-  private static final int LONGEST_DOWN_SECONDS = 6;
+  private static final int MAX_DOWN_SECONDS = 6;
 
-  private record Ending(long at, Runnable end) {}
+  private record Recovery(long at, Runnable end) {}
 
   private final ProcessHarness cluster;
   private final Fleet fleet;
-  private final List<Work> works;
+  private final List<Workload> workloads;
   private final RunLog log;
   private final Random random;
   private final int size;
@@ -31,54 +34,58 @@ final class Faults {
   private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
 
   /** The end of the current fault. */
-  private Optional<Ending> ending = Optional.empty();
+  private Optional<Recovery> recovery = Optional.empty();
 
-  /** A fault that was chosen, and waits until the copies are complete. */
+  /** A fault that was chosen, and waits until the replicas are complete. */
   private Optional<FaultKind> next = Optional.empty();
 
   Faults(
       ProcessHarness cluster,
       Fleet fleet,
-      List<Work> works,
+      List<Workload> workloads,
       RunLog log,
       Random random,
       ChaosOptions options) {
     this.cluster = cluster;
     this.fleet = fleet;
-    this.works = works;
+    this.workloads = workloads;
     this.log = log;
     this.random = random;
     // With a joined node, there is one more for some time.
     this.size = options.nodes;
     this.isInMemory = options.data == null;
     this.kinds =
-        options.kinds.stream().filter(kind -> kind != FaultKind.CUT || cluster.canCut()).toList();
+        options.kinds.stream()
+            .filter(kind -> kind != FaultKind.CUT || cluster.canPartition())
+            .toList();
   }
 
-  /** Ends a fault that has lasted long enough, and then restarts nodes that have ended. */
+  /** Ends a fault that has lasted long enough, and then restarts nodes that have terminated. */
   void tick() {
-    // Nodes are restarted after a cut has ended, as a start behind a cut would fail.
-    if (ending.filter(fault -> fault.at - System.nanoTime() > 0).isEmpty()) {
+    // Restart nodes only after a network partition has healed, because an isolated node would fail
+    // to start.
+    if (recovery.filter(fault -> fault.at - System.nanoTime() > 0).isEmpty()) {
       end();
     }
   }
 
-  /** Begins a fault. Returns false if the last one is not over or copies are still incomplete. */
-  boolean strike() {
-    if (ending.isPresent() || !fleet.isSettled()) {
+  /** Begins a fault. Returns false if the last one is not over or replicas are still incomplete. */
+  boolean inject() {
+    if (recovery.isPresent() || !fleet.isSettled()) {
       return false;
     }
     FaultKind kind = next.orElseGet(() -> kinds.get(random.nextInt(kinds.size())));
     next = Optional.of(kind);
     int nodes = fleet.nodes().size();
-    if ((isInMemory || kind.losesDisk()) && !works.stream().allMatch(w -> w.isInOrder(nodes))) {
+    if ((isInMemory || kind.losesDisk())
+        && !workloads.stream().allMatch(w -> w.toleratesLoss(nodes))) {
       return false;
     }
     next = Optional.empty();
     ProcessNode node = fleet.any();
-    works.forEach(work -> work.gaps.fault(kind.name()));
+    workloads.forEach(work -> work.gaps.fault(kind.name()));
     done.merge(kind, 1, Integer::sum);
-    log.say(kind + ": " + kind.words() + (kind == FaultKind.JOIN ? "" : ", " + node));
+    log.info(kind + ": " + kind.description() + (kind == FaultKind.JOIN ? "" : ", " + node));
     begin(kind, node);
     return true;
   }
@@ -87,67 +94,68 @@ final class Faults {
     switch (kind) {
       case RESTART -> {
         fleet.kill(node);
-        later(random.nextInt(LONGEST_DOWN_SECONDS), () -> fleet.restart(node.id()));
+        later(random.nextInt(MAX_DOWN_SECONDS), () -> fleet.restart(node.id()));
       }
       case REPLACE -> {
         fleet.kill(node);
-        later(random.nextInt(LONGEST_DOWN_SECONDS), this::fillUp);
+        later(random.nextInt(MAX_DOWN_SECONDS), this::restoreSize);
       }
       case LEAVE -> {
         fleet.leave(node);
-        fillUp();
+        restoreSize();
       }
       case JOIN -> {
         if (fleet.nodes().size() <= size) {
           fleet.startNew();
         } else {
-          log.say("there is already an additional node: " + node + " leaves");
+          log.info("there is already an additional node: " + node + " leaves");
           fleet.leave(node);
-          fleet.isBack();
+          fleet.markUp();
         }
       }
       case STOP -> {
-        fleet.isDown();
+        fleet.markDown();
         node.stop();
-        later(1 + random.nextInt(LONGEST_SECONDS), () -> resume(node));
+        later(1 + random.nextInt(MAX_FAULT_SECONDS), () -> resume(node));
       }
       case CUT -> {
-        fleet.isDown();
+        fleet.markDown();
         List<ProcessNode> others =
             fleet.nodes().stream().filter(other -> !other.equals(node)).toList();
-        cluster.cut(List.of(node), others);
-        later(1 + random.nextInt(LONGEST_SECONDS), this::heal);
+        cluster.partition(List.of(node), others);
+        later(1 + random.nextInt(MAX_FAULT_SECONDS), this::heal);
       }
     }
   }
 
   private void later(int seconds, Runnable end) {
-    ending = Optional.of(new Ending(System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), end));
+    recovery =
+        Optional.of(new Recovery(System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), end));
   }
 
-  private void fillUp() {
+  private void restoreSize() {
     if (fleet.nodes().size() < size) {
       fleet.replace();
     } else {
-      fleet.isBack();
+      fleet.markUp();
     }
   }
 
   private void resume(ProcessNode node) {
-    log.say("SIGCONT, " + node);
+    log.info("SIGCONT, " + node);
     node.resume();
-    fleet.isBack();
+    fleet.markUp();
   }
 
   private void heal() {
-    log.say("the network partition is healed");
+    log.info("the network partition is healed");
     cluster.heal();
-    fleet.isBack();
+    fleet.markUp();
   }
 
   void end() {
-    ending.ifPresent(fault -> fault.end.run());
-    ending = Optional.empty();
+    recovery.ifPresent(fault -> fault.end.run());
+    recovery = Optional.empty();
     fleet.revive();
   }
 

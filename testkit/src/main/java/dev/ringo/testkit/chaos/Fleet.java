@@ -15,12 +15,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * The nodes of a run. A node that ended by itself is restarted. Unless the cluster had removed the
- * node, its end counts as a problem.
+ * The nodes of a run. A node that exits on its own is restarted. Unless the cluster had removed the
+ * node, its exit counts as a problem.
  */
 final class Fleet {
 
-  private static final Duration AT_ONCE = Duration.ofSeconds(10);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final ProcessHarness cluster;
   private final NodeSpec spec;
@@ -38,7 +38,7 @@ final class Fleet {
    * Prepares the nodes.
    *
    * @param settle the time after the return or replacement of a node in which it counts as down, as
-   *     its copies have to be filled
+   *     its replicas have to catch up
    */
   Fleet(ProcessHarness cluster, NodeSpec spec, Random random, Duration settle, RunLog log) {
     this.cluster = cluster;
@@ -51,7 +51,7 @@ final class Fleet {
   void start(int count) {
     List<NodeSpec> specs = IntStream.range(0, count).mapToObj(i -> spec.withId(newId())).toList();
     nodes.addAll(cluster.start(specs));
-    nodes.forEach(node -> log.say("started " + node));
+    nodes.forEach(node -> log.info("started " + node));
   }
 
   private NodeId newId() {
@@ -69,12 +69,12 @@ final class Fleet {
     return settledAt.isPresent() && System.nanoTime() - settledAt.getAsLong() >= 0;
   }
 
-  void isDown() {
+  void markDown() {
     settledAt = OptionalLong.empty();
   }
 
   /** Records that a node serves again, or its replacement. */
-  void isBack() {
+  void markUp() {
     settledAt = OptionalLong.of(System.nanoTime() + settleNanos);
   }
 
@@ -84,13 +84,13 @@ final class Fleet {
 
   void kill(ProcessNode node) {
     nodes.remove(node);
-    isDown();
+    markDown();
     node.kill();
   }
 
   void leave(ProcessNode node) {
     nodes.remove(node);
-    isDown();
+    markDown();
     int code = node.terminate();
     if (code != ExitCode.OK) {
       problem("node " + node.id() + " was asked to leave and exited with " + code);
@@ -99,7 +99,7 @@ final class Fleet {
 
   void replace() {
     if (startNew()) {
-      isBack();
+      markUp();
     }
   }
 
@@ -109,9 +109,9 @@ final class Fleet {
 
   /** Restarts a node with its former id. */
   void restart(NodeId id) {
-    isDown();
+    markDown();
     if (start(id)) {
-      isBack();
+      markUp();
     }
   }
 
@@ -119,7 +119,7 @@ final class Fleet {
     try {
       ProcessNode node = cluster.start(spec.withId(id));
       nodes.add(node);
-      log.say("started " + node);
+      log.info("started " + node);
       return true;
     } catch (IllegalStateException e) {
       problem("node " + id + " could not be started: " + e.getMessage());
@@ -128,16 +128,16 @@ final class Fleet {
     }
   }
 
-  /** Restarts the nodes that have ended by themselves, or that could not be started before. */
+  /** Restarts the nodes that have terminated by themselves, or that could not be started before. */
   void revive() {
     for (ProcessNode node : nodes()) {
       if (!node.isAlive()) {
         nodes.remove(node);
         missing.add(node.id());
-        int code = node.awaitEnd(AT_ONCE);
+        int code = node.awaitExit(EXIT_TIMEOUT);
         String ended = "node " + node.id() + " exited with " + code;
         if (code == ExitCode.DOWNED) {
-          log.say(ended + ": the others had removed it");
+          log.info(ended + ": the others had removed it");
         } else {
           problem(ended + ", see " + node.logFile());
         }
@@ -150,7 +150,7 @@ final class Fleet {
 
   private void problem(String what) {
     problems.add(what);
-    log.say("PROBLEM: " + what);
+    log.info("PROBLEM: " + what);
   }
 
   List<String> problems() {

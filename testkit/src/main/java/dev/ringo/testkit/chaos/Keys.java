@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The keys of a domain. Puts go to a moving window of keys, so that each key gets about 20 values,
- * spread over time, and no answer becomes too long.
+ * spread over time, and no reply becomes too long.
  */
 final class Keys {
 

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 
 /**
- * Members of the cluster without copies, whose Java clients a run uses. A member that the cluster
- * removed, which happens on a busy machine, is replaced. Thread-safe.
+ * Client members, whose Java clients a run uses. A member that the cluster removed, which happens
+ * on a busy machine, is replaced. Thread-safe.
  */
 final class Members implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final int MOST_JOINS = 5;
+  private static final int MAX_JOINS = 5;
 
   private final ProcessHarness cluster;
   private final Config settings;
@@ -44,16 +44,16 @@ final class Members implements AutoCloseable {
   }
 
   private ApplicationMember join() {
-    for (int i = 0; i < MOST_JOINS; i++) {
+    for (int i = 0; i < MAX_JOINS; i++) {
       ApplicationMember member = ApplicationMember.join(settings.withFallback(cluster.joining()));
       CompletableFuture<Boolean> found = member.client().awaitNodes(LIMIT).toCompletableFuture();
       Awaitility.await()
           .atMost(LIMIT.multipliedBy(2))
-          .until(() -> found.isDone() || member.hasEnded());
+          .until(() -> found.isDone() || member.isTerminated());
       if (found.getNow(false)) {
         return member;
       }
-      log.say("a client did not find the cluster, or was removed immediately");
+      log.info("a client did not find the cluster, or was removed immediately");
       member.close();
     }
     throw new IllegalStateException("a client cannot join the cluster");
@@ -63,10 +63,10 @@ final class Members implements AutoCloseable {
     return member(number).client();
   }
 
-  /** Returns a member. If it has ended, a new one joins first. */
+  /** Returns a member. If it has terminated, a new one joins first. */
   synchronized ApplicationMember member(int number) {
-    if (members.get(number).hasEnded()) {
-      log.say("the others removed the client " + number + ": it rejoins");
+    if (members.get(number).isTerminated()) {
+      log.info("the others removed the client " + number + ": it rejoins");
       members.set(number, join());
     }
     return members.get(number);

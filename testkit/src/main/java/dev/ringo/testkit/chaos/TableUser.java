@@ -12,7 +12,7 @@ import dev.ringo.client.WriteResult.Written;
 import dev.ringo.testkit.harness.RecordingTable;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A client that reads and changes one key of a table with all operations. For one thread. */
+/** A client that reads and changes one key of a table with all operations. Not thread-safe. */
 final class TableUser {
 
   enum Outcome {
@@ -27,7 +27,7 @@ final class TableUser {
   private final String key;
   private long number;
 
-  /** The last version that an answer showed, or 0 for no value. */
+  /** The last version that a reply showed, or 0 for no value. */
   private long version;
 
   /**

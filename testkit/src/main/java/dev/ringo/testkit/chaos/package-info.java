@@ -1,5 +1,5 @@
 /**
- * {@code ./ringo chaos}: a cluster of processes under load and random faults, and the check that no
- * promise was broken.
+ * {@code ./ringo chaos}: runs a cluster of processes under load and random faults, and checks that
+ * no guarantee is violated.
  */
 package dev.ringo.testkit.chaos;

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 
-/** A member of a cluster without copies, in the test's JVM. */
+/** A client member of a cluster, in the test's JVM. */
 public final class ApplicationMember implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -102,13 +102,13 @@ public final class ApplicationMember implements AutoCloseable {
   }
 
   /** Whether the member has left or was removed. */
-  public boolean hasEnded() {
+  public boolean isTerminated() {
     return system.getWhenTerminated().toCompletableFuture().isDone();
   }
 
   @Override
   public void close() {
     system.terminate();
-    Awaitility.await().atMost(LIMIT).until(this::hasEnded);
+    Awaitility.await().atMost(LIMIT).until(this::isTerminated);
   }
 }

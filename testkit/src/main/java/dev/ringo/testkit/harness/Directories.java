@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** The removal of the directories that tests and benchmarks leave. */
+/** Removes the directories that tests and benchmarks leave. */
 public final class Directories {
   private Directories() {}
 

@@ -26,19 +26,19 @@ public final class FreePorts {
   /** First ports of nodes that people or documented commands start. */
   private static final List<Integer> DEFAULTS = List.of(15_000, 25_520);
 
-  private static final int NODES_BY_HAND = 20;
-  private static final Set<Integer> GIVEN = new HashSet<>();
+  private static final int RESERVED_PORTS = 20;
+  private static final Set<Integer> ALLOCATED = new HashSet<>();
 
   private FreePorts() {}
 
   private static boolean isFree(int port) {
-    return !GIVEN.contains(port)
-        && DEFAULTS.stream().noneMatch(first -> port >= first && port < first + NODES_BY_HAND);
+    return !ALLOCATED.contains(port)
+        && DEFAULTS.stream().noneMatch(first -> port >= first && port < first + RESERVED_PORTS);
   }
 
   public static synchronized int[] choose(int count) {
-    if (GIVEN.size() > (HIGHEST - LOWEST) / 4) {
-      GIVEN.clear();
+    if (ALLOCATED.size() > (HIGHEST - LOWEST) / 4) {
+      ALLOCATED.clear();
     }
     List<ServerSocket> sockets = new ArrayList<>();
     try {
@@ -49,7 +49,7 @@ public final class FreePorts {
         try {
           if (isFree(port)) {
             sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-            GIVEN.add(port);
+            ALLOCATED.add(port);
           }
         } catch (IOException taken) {
           // The loop tries another port.

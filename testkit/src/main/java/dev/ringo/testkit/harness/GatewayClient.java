@@ -28,24 +28,25 @@ import java.util.regex.Pattern;
 
 /**
  * A client that puts and gets in a domain over HTTP. Retries through other gateways until there is
- * a clear answer, and records both. For one thread; clients can share a history.
+ * a clear answer, and records both. Not thread-safe; clients can share a history.
  */
 public final class GatewayClient {
 
-  private static final Duration CONNECT = Duration.ofSeconds(1);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /** Shorter than the client's own timeout, so that the gateway can report the outcome of a put. */
   private static final Duration ATTEMPT_AT_GATEWAY = Duration.ofSeconds(3);
 
-  private static final Duration MORE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
   /** Longer, as a new cluster is slow, and a second attempt finds the domain of the first. */
   private static final Duration CREATE_AT_GATEWAY = Duration.ofSeconds(40);
 
-  private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final Pattern OWNER = Pattern.compile("ringo-(\\p{XDigit}{32})@");
-  private static final GatewayTransport PLAIN = new GatewayTransport(Optional.empty(), CONNECT);
+  private static final GatewayTransport PLAIN =
+      new GatewayTransport(Optional.empty(), CONNECT_TIMEOUT);
 
   private final Supplier<List<URI>> gateways;
   private final String domain;
@@ -55,7 +56,7 @@ public final class GatewayClient {
   private final GatewayTransport transport;
   private int next = ThreadLocalRandom.current().nextInt(1_000);
 
-  /** Creates a client. Each attempt asks for the gateways, and each operation has a time limit. */
+  /** Creates a client. Each attempt asks for the gateways, and each operation has a timeout. */
   public GatewayClient(
       Supplier<List<URI>> gateways, String domain, DomainHistory history, Duration limit) {
     this(gateways, domain, history, limit, Optional.empty());
@@ -68,7 +69,10 @@ public final class GatewayClient {
       Duration limit,
       Optional<Access> access) {
     this.access = access;
-    this.transport = access.map(client -> new GatewayTransport(Optional.of(client.trust()), CONNECT)).orElse(PLAIN);
+    this.transport =
+        access
+            .map(client -> new GatewayTransport(Optional.of(client.trust()), CONNECT_TIMEOUT))
+            .orElse(PLAIN);
     this.gateways = gateways;
     this.domain = domain;
     this.history = history;
@@ -111,7 +115,7 @@ public final class GatewayClient {
       } catch (IOException e) {
         last = e.toString();
       }
-      moveOn();
+      nextGateway();
     }
     throw new IllegalStateException("no domain within " + limit + ", last: " + last);
   }
@@ -148,7 +152,7 @@ public final class GatewayClient {
       } catch (IOException e) {
         clear = false;
       }
-      moveOn();
+      nextGateway();
     }
     return clear ? Outcome.NOT_STORED : Outcome.UNKNOWN;
   }
@@ -160,7 +164,7 @@ public final class GatewayClient {
 
   /** Returns all values of a key. If they cannot be read, returns empty and records nothing. */
   public Optional<List<String>> get(String key) {
-    return repeat(
+    return retry(
         () -> {
           DomainHistory.PendingGet get = history.get(inHistory(key));
           Optional<List<String>> values = tryToGet(key, "");
@@ -171,16 +175,16 @@ public final class GatewayClient {
 
   /** Gets a key without recording it, with parameters such as {@code read=any}. */
   public Optional<List<String>> peek(String key, String parameters) {
-    return repeat(() -> tryToGet(key, parameters));
+    return retry(() -> tryToGet(key, parameters));
   }
 
-  private <T> Optional<T> repeat(Supplier<Optional<T>> attempt) {
+  private <T> Optional<T> retry(Supplier<Optional<T>> attempt) {
     long deadline = deadline();
     Optional<T> result = Optional.empty();
     while (result.isEmpty() && System.nanoTime() < deadline) {
       result = attempt.get();
       if (result.isEmpty()) {
-        moveOn();
+        nextGateway();
       }
     }
     return result;
@@ -218,9 +222,9 @@ public final class GatewayClient {
     return System.nanoTime() + limit.toNanos();
   }
 
-  private void moveOn() {
+  private void nextGateway() {
     next++;
-    LockSupport.parkNanos(PAUSE);
+    LockSupport.parkNanos(BACKOFF_NANOS);
   }
 
   private GatewayRequest request(String method, String key, String parameters) {
@@ -240,7 +244,7 @@ public final class GatewayClient {
     }
     URI gateway = known.get(next % known.size());
     GatewayRequest timed = request.with("timeout", Long.toString(atGateway.toMillis()));
-    return transport.send(gateway, timed, atGateway.plus(MORE));
+    return transport.send(gateway, timed, atGateway.plus(TIMEOUT_MARGIN));
   }
 
   private static String encoded(String name) {

@@ -20,22 +20,22 @@ import java.util.stream.IntStream;
  *                         \--- place 1, .11 ...
  * </pre>
  *
- * A cut adds an entry to the neighbour tables of both sides, which maps the other's address to an
- * unused hardware address. So packets are lost silently, as in a broken network. To refuse
- * connections, a node's namespace gets the other's address too, at which no port is open.
+ * A network partition adds an entry to the neighbour tables of both sides, which maps the other's
+ * address to an unused hardware address. So packets are lost silently, as in a broken network. To
+ * refuse connections, a node's namespace gets the other's address too, at which no port is open.
  */
 final class Namespaces implements AutoCloseable {
 
   private static final int PORT = 25520;
   private static final int HTTP_PORT = 15000;
-  private static final int FIRST_PLACE = 10;
+  private static final int FIRST_HOST = 10;
 
   /** Number of subnets in 198.18.0.0/15, the addresses for tests of networks (RFC 2544). */
   private static final int SUBNETS = 128;
 
   private static final String BITS = "/22";
 
-  private static final String NOBODY = "02:00:00:00:00:01";
+  private static final String UNUSED_MAC = "02:00:00:00:00:01";
 
   /**
    * Beginning of all names. In those of namespaces, the test's process id follows, so that a later
@@ -46,18 +46,18 @@ final class Namespaces implements AutoCloseable {
   private static final Pattern LEFTOVER = Pattern.compile(PREFIX + "(\\d+)-\\d+-\\S+");
   private static final AtomicInteger COUNT = new AtomicInteger();
 
-  /** A change in the namespace of a place, and the command that undoes it. */
-  private record Cut(Place from, String begin, String end) {}
+  /** A change in a node's namespace, and the command that undoes it. */
+  private record Fault(NodeLocation from, String begin, String end) {}
 
   private final int number = COUNT.incrementAndGet();
   private final String name = PREFIX + ProcessHandle.current().pid() + "-" + number;
   private final String hub = name + "-hub";
   private final int subnet;
-  private final Set<Cut> cuts = new LinkedHashSet<>();
-  private int places;
+  private final Set<Fault> faults = new LinkedHashSet<>();
+  private int locations;
 
   /** Returns the reason if this machine does not support namespaces. */
-  static Optional<String> whyNot() {
+  static Optional<String> unsupportedReason() {
     return Attempt.FAILURE;
   }
 
@@ -67,9 +67,9 @@ final class Namespaces implements AutoCloseable {
 
     private static Optional<String> failure() {
       try (Namespaces attempt = new Namespaces()) {
-        Place place = attempt.newPlace();
+        NodeLocation location = attempt.newLocation();
         SystemCommand.ip(
-            String.join(" ", place.prefix().subList(1, place.prefix().size())) + " true");
+            String.join(" ", location.prefix().subList(1, location.prefix().size())) + " true");
         return Optional.empty();
       } catch (IllegalStateException | UncheckedIOException e) {
         return Optional.of(
@@ -130,21 +130,21 @@ final class Namespaces implements AutoCloseable {
     return "198.%d.%d.%d".formatted(18 + subnet / 64, subnet % 64 * 4 + host / 256, host % 256);
   }
 
-  synchronized Place newPlace() {
-    int place = places++;
-    String host = address(subnet, FIRST_PLACE + place);
-    String namespace = name + "-" + place;
+  synchronized NodeLocation newLocation() {
+    int location = locations++;
+    String host = address(subnet, FIRST_HOST + location);
+    String namespace = name + "-" + location;
     SystemCommand.ip("netns add " + namespace);
     SystemCommand.ipIn(
         hub,
-        "link add p" + place + " type veth peer name eth0 netns " + namespace,
-        "link set p" + place + " master switch",
-        "link set p" + place + " up");
+        "link add p" + location + " type veth peer name eth0 netns " + namespace,
+        "link set p" + location + " master switch",
+        "link set p" + location + " up");
     SystemCommand.ipIn(
         namespace, "link set lo up", "addr add " + host + BITS + " dev eth0", "link set eth0 up");
-    // An address that is only there to refuse connections must stay invisible to other places.
+    // An address that is only there to refuse connections must stay invisible to other nodes.
     SystemCommand.ip("netns exec " + namespace + " sysctl -qw net.ipv4.conf.all.arp_ignore=1");
-    return new Place(host, PORT, HTTP_PORT, List.of("ip", "netns", "exec", namespace));
+    return new NodeLocation(host, PORT, HTTP_PORT, List.of("ip", "netns", "exec", namespace));
   }
 
   /** Returns the address of the test's own process. */
@@ -152,52 +152,52 @@ final class Namespaces implements AutoCloseable {
     return address(subnet, 1);
   }
 
-  private static String namespaceOf(Place place) {
-    return place.prefix().get(place.prefix().size() - 1);
+  private static String namespaceOf(NodeLocation location) {
+    return location.prefix().get(location.prefix().size() - 1);
   }
 
-  void cut(Place one, Place other) {
-    cutOneWay(one, other);
-    cutOneWay(other, one);
+  void partition(NodeLocation one, NodeLocation other) {
+    partitionOneWay(one, other);
+    partitionOneWay(other, one);
   }
 
-  void cutOneWay(Place from, Place to) {
+  void partitionOneWay(NodeLocation from, NodeLocation to) {
     begin(
-        new Cut(
+        new Fault(
             from,
-            "neigh replace " + to.host() + " lladdr " + NOBODY + " dev eth0 nud permanent",
+            "neigh replace " + to.host() + " lladdr " + UNUSED_MAC + " dev eth0 nud permanent",
             "neigh del " + to.host() + " dev eth0"));
   }
 
-  /** Ends the connections between two places, and refuses new ones. */
-  void refuse(Place one, Place other) {
+  /** Closes the connections between two nodes, and refuses new ones. */
+  void refuse(NodeLocation one, NodeLocation other) {
     begin(refusal(one, other));
     begin(refusal(other, one));
-    endConnections(one, other);
-    endConnections(other, one);
+    closeConnections(one, other);
+    closeConnections(other, one);
   }
 
-  /** Ends the connections to a place, as idle ones would not notice the refusal. */
-  private static void endConnections(Place from, Place to) {
+  /** Closes the connections to a node, as idle ones would not notice the refusal. */
+  private static void closeConnections(NodeLocation from, NodeLocation to) {
     SystemCommand.ip("netns exec " + namespaceOf(from) + " ss -K dst " + to.host());
   }
 
-  private static Cut refusal(Place from, Place to) {
+  private static Fault refusal(NodeLocation from, NodeLocation to) {
     String address = to.host() + "/32 dev lo";
-    return new Cut(from, "addr add " + address, "addr del " + address);
+    return new Fault(from, "addr add " + address, "addr del " + address);
   }
 
-  private synchronized void begin(Cut cut) {
-    if (cuts.add(cut)) {
-      SystemCommand.ipIn(namespaceOf(cut.from), cut.begin);
+  private synchronized void begin(Fault partition) {
+    if (faults.add(partition)) {
+      SystemCommand.ipIn(namespaceOf(partition.from), partition.begin);
     }
   }
 
   synchronized void heal() {
-    for (Cut cut : cuts) {
-      SystemCommand.ipIn(namespaceOf(cut.from), cut.end);
+    for (Fault partition : faults) {
+      SystemCommand.ipIn(namespaceOf(partition.from), partition.end);
     }
-    cuts.clear();
+    faults.clear();
   }
 
   @Override
@@ -205,7 +205,7 @@ final class Namespaces implements AutoCloseable {
     remove(namespace -> namespace.startsWith(name + "-"));
   }
 
-  /** Removes the namespaces of tests that have ended, with the processes in them. */
+  /** Removes the namespaces of tests that have terminated, with the processes in them. */
   private static void removeLeftovers() {
     remove(
         name -> {

@@ -1,8 +1,8 @@
 package dev.ringo.testkit.harness;
 
 import dev.ringo.node.Main;
-import dev.ringo.ring.NodeId;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,11 +14,12 @@ import java.util.Optional;
 /**
  * The options for the start of a node.
  *
- * @param id empty for a random id. With the id of an ended node, the new one gets its addresses.
+ * @param id empty for a random id. With the id of a terminated node, the new one gets its
+ *     addresses.
  * @param data parent of the directories of nodes on disk; empty for nodes in memory
- * @param first whether the node may begin a cluster if it reaches no other node
- * @param launcher the script {@code ringo} that starts the node, with its archive of classes; empty
- *     for the classes of this JVM. By default, the system property {@code ringo.test.launcher}
+ * @param first whether the node may form a new cluster if it reaches no other node
+ * @param launcher the script {@code ringo} that starts the node, with its CDS archive; empty for
+ *     the classes of this JVM. By default, the system property {@code ringo.test.launcher}
  */
 public record NodeSpec(
     Optional<NodeId> id,
@@ -77,7 +78,7 @@ public record NodeSpec(
     return new NodeSpec(id, jvmOptions, settings, Optional.of(parent), first, launcher);
   }
 
-  /** Returns the options for a node that may begin a cluster if it reaches no other node. */
+  /** Returns the options for a node that may form a new cluster if it reaches no other node. */
   public NodeSpec asFirst() {
     return new NodeSpec(id, jvmOptions, settings, data, true, launcher);
   }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.ringo.node.server.tls.OwnCertificates;
 import dev.ringo.ring.NodeId;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Pem;
 import dev.ringo.rpc.tls.Trust;
 import java.io.IOException;
@@ -24,33 +24,34 @@ import org.awaitility.Awaitility;
 
 /**
  * A cluster of nodes in processes on this machine, which get real signals. If possible, each node
- * has a network namespace, so that it can be cut off. The nodes end with the test. Faults may be
+ * has a network namespace, so that it can be isolated. The nodes end with the test. Faults may be
  * injected in one thread while others use the nodes.
  */
 public final class ProcessHarness implements AutoCloseable {
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(6);
-  private static final Duration ORDER_LIMIT = Duration.ofMinutes(6);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(6);
+  private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(6);
   private static final String LOOPBACK = "127.0.0.1";
   private static final String TOKEN = "the-token-of-an-administrator-of-tests";
 
   private final Path logs;
   private final Optional<Namespaces> network;
-  private final Optional<Authority> authority;
-  private final Map<NodeId, Place> places = new HashMap<>();
+  private final Optional<CertificateAuthority> authority;
+  private final Map<NodeId, NodeLocation> locations = new HashMap<>();
   private final List<ProcessNode> nodes = new ArrayList<>();
-  private final Thread atExit = new Thread(this::endAll, "ringo-harness-end");
+  private final Thread atExit = new Thread(this::killAll, "ringo-harness-end");
   private int started;
   private boolean ended;
 
-  private ProcessHarness(Path logs, Optional<Namespaces> network, Optional<Authority> authority) {
+  private ProcessHarness(
+      Path logs, Optional<Namespaces> network, Optional<CertificateAuthority> authority) {
     this.logs = logs;
     this.network = network;
     this.authority = authority;
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
-  /** Returns a cluster at 127.0.0.1, whose nodes cannot be cut off. */
+  /** Returns a cluster at 127.0.0.1, whose nodes cannot be isolated. */
   public static ProcessHarness onLoopback(Path logs) {
     return new ProcessHarness(logs, Optional.empty(), Optional.empty());
   }
@@ -64,16 +65,16 @@ public final class ProcessHarness implements AutoCloseable {
     }
   }
 
-  /** Returns a cluster whose nodes can be cut off, or one at 127.0.0.1 if that is impossible. */
+  /** Returns a cluster whose nodes can be isolated, or one at 127.0.0.1 if that is impossible. */
   public static ProcessHarness inNamespaces(Path logs) {
     boolean isPossible = whyNoNamespaces().isEmpty();
     return new ProcessHarness(
         logs, isPossible ? Optional.of(new Namespaces()) : Optional.empty(), Optional.empty());
   }
 
-  /** Returns the reason if nodes cannot be cut off on this machine. */
+  /** Returns the reason if nodes cannot be isolated on this machine. */
   public static Optional<String> whyNoNamespaces() {
-    return Namespaces.whyNot();
+    return Namespaces.unsupportedReason();
   }
 
   /** Starts a number of nodes with the same options. */
@@ -85,7 +86,7 @@ public final class ProcessHarness implements AutoCloseable {
   public List<ProcessNode> start(List<NodeSpec> specs) {
     List<ProcessNode> fresh = specs.stream().map(this::launch).toList();
     try {
-      fresh.forEach(node -> node.awaitReady(START_LIMIT));
+      fresh.forEach(node -> node.awaitReady(START_TIMEOUT));
       return fresh;
     } catch (RuntimeException e) {
       fresh.forEach(ProcessNode::kill);
@@ -111,32 +112,33 @@ public final class ProcessHarness implements AutoCloseable {
         spec.directoryOf(id)
             .map(directory -> List.of("--data", directory.toString()))
             .orElse(List.of("--id", id.toString())));
-    Place place = places.computeIfAbsent(id, first -> newPlace());
-    List<String> join = new ArrayList<>(spec.first() ? List.of(place.cluster()) : List.of());
-    others.forEach(node -> join.add(node.place().cluster()));
+    NodeLocation location = locations.computeIfAbsent(id, first -> newLocation());
+    List<String> join = new ArrayList<>(spec.first() ? List.of(location.cluster()) : List.of());
+    others.forEach(node -> join.add(node.location().cluster()));
     if (!join.isEmpty()) {
       arguments.addAll(List.of("--join", String.join(",", join)));
     }
     // All nodes start at the same time, and may have to wait for each other.
-    arguments.addAll(List.of("--set", "ringo.node.join-timeout=" + START_LIMIT.toSeconds() + "s"));
+    arguments.addAll(
+        List.of("--set", "ringo.node.join-timeout=" + START_TIMEOUT.toSeconds() + "s"));
     arguments.addAll(
         authority
-            .map(trusted -> protection(directoryWith(trusted, id)))
+            .map(trusted -> securityArguments(directoryWith(trusted, id)))
             .orElse(network.isPresent() ? List.of("--insecure") : List.of()));
     spec.settings().forEach(setting -> arguments.addAll(List.of("--set", setting)));
     ProcessNode node =
-        ProcessNode.start(logs, "node-" + started++, id, place, access(), spec, arguments);
+        ProcessNode.start(logs, "node-" + started++, id, location, access(), spec, arguments);
     nodes.add(node);
     return node;
   }
 
-  private static List<String> protection(Path certificates) {
+  private static List<String> securityArguments(Path certificates) {
     String token = "ringo.http.admin-token-file=" + certificates.resolve("token");
     return List.of("--tls", certificates.toString(), "--set", token);
   }
 
   /** Returns the directory for a node's certificates, which the node creates, with the token. */
-  private Path directoryWith(Authority trusted, NodeId id) {
+  private Path directoryWith(CertificateAuthority trusted, NodeId id) {
     Path directory = certificatesOf(id);
     try {
       if (!Files.exists(directory)) {
@@ -166,12 +168,12 @@ public final class ProcessHarness implements AutoCloseable {
         });
   }
 
-  private Place newPlace() {
+  private NodeLocation newLocation() {
     if (network.isPresent()) {
-      return network.get().newPlace();
+      return network.get().newLocation();
     }
     int[] ports = FreePorts.choose(2);
-    return new Place(LOOPBACK, ports[0], ports[1], List.of());
+    return new NodeLocation(LOOPBACK, ports[0], ports[1], List.of());
   }
 
   /** Returns the running nodes in the order of their starts. */
@@ -179,21 +181,21 @@ public final class ProcessHarness implements AutoCloseable {
     return nodes.stream().filter(ProcessNode::isAlive).toList();
   }
 
-  /** Waits until every node reports that all nodes are running and all copies are complete. */
-  public void awaitInOrder() {
-    awaitInOrder(ORDER_LIMIT);
+  /** Waits until every node reports that all nodes are running and all replicas are complete. */
+  public void awaitHealthy() {
+    awaitHealthy(HEALTHY_TIMEOUT);
   }
 
-  public void awaitInOrder(Duration limit) {
+  public void awaitHealthy(Duration limit) {
     Awaitility.await("order")
         .atMost(limit)
         // For its answer, each node asks all others.
         .pollInterval(Duration.ofMillis(500))
-        .until(this::nodesNotInOrder, List::isEmpty);
+        .until(this::unhealthyNodes, List::isEmpty);
   }
 
   /** Returns the nodes that report otherwise, each with its answer. */
-  private List<String> nodesNotInOrder() {
+  private List<String> unhealthyNodes() {
     List<ProcessNode> all = nodes();
     return all.stream().flatMap(node -> trouble(node, all.size()).stream()).toList();
   }
@@ -201,16 +203,16 @@ public final class ProcessHarness implements AutoCloseable {
   private static Optional<String> trouble(ProcessNode node, int nodes) {
     try {
       JsonNode health = node.get("/mon/ring/health");
-      boolean isInOrder =
+      boolean isHealthy =
           health.path("state").asText().equals("ok") && health.path("nodes").asInt() == nodes;
-      return isInOrder ? Optional.empty() : Optional.of(node + ": " + health);
+      return isHealthy ? Optional.empty() : Optional.of(node + ": " + health);
     } catch (IOException e) {
       // A node that the cluster removed restarts by itself.
       return Optional.of(node + ": " + e);
     }
   }
 
-  public boolean canCut() {
+  public boolean canPartition() {
     return network.isPresent();
   }
 
@@ -219,40 +221,42 @@ public final class ProcessHarness implements AutoCloseable {
         () ->
             new UnsupportedOperationException(
                 "network partitions are not supported: the harness was created with onLoopback,"
-            + " or the machine does not allow it, see whyNoNamespaces"));
+                    + " or the machine does not allow it, see whyNoNamespaces"));
   }
 
   /** Drops all packets between two sets of nodes until {@link #heal}. Clients reach both sides. */
-  public void cut(Collection<ProcessNode> some, Collection<ProcessNode> others) {
-    some.forEach(one -> others.forEach(other -> network().cut(one.place(), other.place())));
+  public void partition(Collection<ProcessNode> some, Collection<ProcessNode> others) {
+    some.forEach(
+        one -> others.forEach(other -> network().partition(one.location(), other.location())));
   }
 
   /** Drops the packets from one node to another. */
-  public void cutOneWay(ProcessNode from, ProcessNode to) {
-    network().cutOneWay(from.place(), to.place());
+  public void partitionOneWay(ProcessNode from, ProcessNode to) {
+    network().partitionOneWay(from.location(), to.location());
   }
 
   /** Makes two nodes refuse each other's connections, as a firewall may do. */
   public void refuse(ProcessNode one, ProcessNode other) {
-    network().refuse(one.place(), other.place());
+    network().refuse(one.location(), other.location());
   }
 
-  /** Undoes all cuts. */
+  /** Heals all network partitions. */
   public void heal() {
     network.ifPresent(Namespaces::heal);
   }
 
   /**
    * Returns the configuration with which an application's actor system joins this cluster, as
-   * {@link ApplicationMember} does. The system is called {@code ringo}. Cuts do not affect it.
+   * {@link ApplicationMember} does. The system is called {@code ringo}. Network partitions do not
+   * affect it.
    */
   public Config joining() {
     return ApplicationMember.joining(
         network.map(Namespaces::hostOfTest).orElse(LOOPBACK),
-        nodes().stream().map(node -> node.place().cluster()).toList());
+        nodes().stream().map(node -> node.location().cluster()).toList());
   }
 
-  private synchronized void endAll() {
+  private synchronized void killAll() {
     ended = true;
     nodes().forEach(ProcessNode::kill);
     network.ifPresent(Namespaces::close);
@@ -266,6 +270,6 @@ public final class ProcessHarness implements AutoCloseable {
       // The JVM is ending, and the shutdown hook ends the nodes.
       return;
     }
-    endAll();
+    killAll();
   }
 }

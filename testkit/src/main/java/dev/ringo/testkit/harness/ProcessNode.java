@@ -21,20 +21,20 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A run of a node in a process, which ends with the test's. A restarted node is another object.
- * Methods throw an {@link IllegalStateException} after a time limit. Thread-safe.
+ * Methods throw an {@link IllegalStateException} after a timeout. Thread-safe.
  */
 public final class ProcessNode {
 
-  private static final Duration KILL_LIMIT = Duration.ofMinutes(1);
+  private static final Duration KILL_TIMEOUT = Duration.ofMinutes(1);
 
   /** Exceeds ringo.node.stop-timeout. */
-  private static final Duration TERMINATE_LIMIT = Duration.ofMinutes(3);
+  private static final Duration TERMINATE_TIMEOUT = Duration.ofMinutes(3);
 
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(30);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final NodeId id;
-  private final Place place;
+  private final NodeLocation location;
   private final Optional<Access> access;
   private final GatewayTransport transport;
   private final Process process;
@@ -42,9 +42,14 @@ public final class ProcessNode {
   private final Path log;
 
   private ProcessNode(
-      NodeId id, Place place, Optional<Access> access, Process process, Path output, Path log) {
+      NodeId id,
+      NodeLocation location,
+      Optional<Access> access,
+      Process process,
+      Path output,
+      Path log) {
     this.id = id;
-    this.place = place;
+    this.location = location;
     this.access = access;
     this.transport = new GatewayTransport(access.map(Access::trust), HTTP_TIMEOUT);
     this.process = process;
@@ -61,22 +66,22 @@ public final class ProcessNode {
       Path directory,
       String name,
       NodeId id,
-      Place place,
+      NodeLocation location,
       Optional<Access> access,
       NodeSpec spec,
       List<String> arguments) {
     List<String> command = new ArrayList<>(List.of("start", "--until-stdin-ends"));
-    command.addAll(List.of("--host", place.host(), "--port", Integer.toString(place.port())));
-    command.addAll(List.of("--http-port", Integer.toString(place.httpPort())));
+    command.addAll(List.of("--host", location.host(), "--port", Integer.toString(location.port())));
+    command.addAll(List.of("--http-port", Integer.toString(location.httpPort())));
     command.addAll(arguments);
     ProcessBuilder program = spec.program(command);
-    program.command().addAll(0, place.prefix());
+    program.command().addAll(0, location.prefix());
     try {
       Files.createDirectories(directory);
       Path output = directory.resolve(name + ".out");
       Path log = directory.resolve(name + ".log");
       Process process = program.redirectOutput(output.toFile()).redirectError(log.toFile()).start();
-      return new ProcessNode(id, place, access, process, output, log);
+      return new ProcessNode(id, location, access, process, output, log);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -99,11 +104,11 @@ public final class ProcessNode {
 
   /** Returns the address for other nodes, as HOST:PORT. */
   public String cluster() {
-    return place.cluster();
+    return location.cluster();
   }
 
-  Place place() {
-    return place;
+  NodeLocation location() {
+    return location;
   }
 
   public NodeId id() {
@@ -113,10 +118,13 @@ public final class ProcessNode {
   /** Returns the URL of the node's gateway, for instance {@code http://127.0.0.1:15000}. */
   public URI gateway() {
     return URI.create(
-        (access.isPresent() ? "https://" : "http://") + place.host() + ":" + place.httpPort());
+        (access.isPresent() ? "https://" : "http://")
+            + location.host()
+            + ":"
+            + location.httpPort());
   }
 
-  /** Sends a GET to the node's gateway, and returns the JSON in the answer. */
+  /** Sends a GET to the node's gateway, and returns the JSON in the reply. */
   public JsonNode get(String path) throws IOException {
     GatewayRequest anonymous = GatewayRequest.of("GET", path);
     GatewayRequest request = access.map(Access::token).map(anonymous::withToken).orElse(anonymous);
@@ -156,7 +164,7 @@ public final class ProcessNode {
   /** Kills the process: the node does not leave the cluster. */
   public void kill() {
     process.destroyForcibly();
-    awaitEnd(KILL_LIMIT);
+    awaitExit(KILL_TIMEOUT);
   }
 
   /** Suspends the process until {@link #resume}. Its connections stay open. */
@@ -177,11 +185,11 @@ public final class ProcessNode {
   /** Makes the node leave the cluster. Returns its {@link dev.ringo.node.cli.ExitCode}. */
   public int terminate() {
     process.destroy();
-    return awaitEnd(TERMINATE_LIMIT);
+    return awaitExit(TERMINATE_TIMEOUT);
   }
 
-  /** Waits until the process has ended, and returns its exit code. */
-  public int awaitEnd(Duration limit) {
+  /** Waits until the process has terminated, and returns its exit code. */
+  public int awaitExit(Duration limit) {
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IllegalStateException("the node did not exit within " + limit + ", see " + log);

@@ -1,21 +1,21 @@
 package dev.ringo.testkit.harness;
 
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.Absent;
 import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.GetOptions.Read;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.GetOptions.Read;
 import dev.ringo.client.Table;
+import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.NotUpdated;
 import dev.ringo.client.UpdateResult.Updated;
-import dev.ringo.client.UpdateResult;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Conflict;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.client.WriteResult;
 import dev.ringo.testkit.history.Register;
-import dev.ringo.testkit.history.RegisterHistory.Pending;
 import dev.ringo.testkit.history.RegisterHistory;
+import dev.ringo.testkit.history.RegisterHistory.Pending;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * A client that reads and changes keys of a table, and records requests and answers. Clients in
  * several threads can share a history. No two changes may set the same value. Throws an {@link
- * IllegalStateException} if an answer does not come some time after its deadline.
+ * IllegalStateException} if a reply does not come some time after its deadline.
  */
 public final class RecordingTable {
 
@@ -61,35 +61,35 @@ public final class RecordingTable {
 
   public WriteResult put(String key, String value) {
     Pending pending = history.invoke(key, new Register.Write(value));
-    return written(pending, table.put(key, value));
+    return recordWrite(pending, table.put(key, value));
   }
 
   public WriteResult delete(String key) {
     Pending pending = history.invoke(key, new Register.Delete());
-    return written(pending, table.delete(key));
+    return recordWrite(pending, table.delete(key));
   }
 
   public WriteResult putIfAbsent(String key, String value) {
     Pending pending = history.invoke(key, new Register.SetIfVersion(0, value));
-    return written(pending, table.putIfAbsent(key, value));
+    return recordWrite(pending, table.putIfAbsent(key, value));
   }
 
   /** Sets a key if it has a given version above 0. */
   public WriteResult compareAndSet(String key, long version, String value) {
     Pending pending = history.invoke(key, new Register.SetIfVersion(version, value));
-    return written(pending, table.compareAndSet(key, version, value));
+    return recordWrite(pending, table.compareAndSet(key, version, value));
   }
 
   /** Deletes a key if it has a given version above 0. */
   public WriteResult compareAndDelete(String key, long version) {
     Pending pending = history.invoke(key, new Register.DeleteIfVersion(version));
-    return written(pending, table.compareAndDelete(key, version));
+    return recordWrite(pending, table.compareAndDelete(key, version));
   }
 
-  private WriteResult written(Pending pending, CompletionStage<WriteResult> stage) {
+  private WriteResult recordWrite(Pending pending, CompletionStage<WriteResult> stage) {
     WriteResult result = await(stage);
-    if (result instanceof Written written) {
-      pending.returned(new Register.Changed(written.version()));
+    if (result instanceof Written recordWrite) {
+      pending.returned(new Register.Changed(recordWrite.version()));
     } else if (result instanceof Conflict conflict) {
       pending.returned(new Register.RefusedAt(conflict.version()));
     } else if (result instanceof NotWritten) {

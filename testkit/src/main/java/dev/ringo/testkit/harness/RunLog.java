@@ -13,7 +13,7 @@ public final class RunLog {
     this.out = out;
   }
 
-  public synchronized void say(String what) {
+  public synchronized void info(String what) {
     out.printf(Locale.ROOT, "[%7.1f s] %s%n", (System.nanoTime() - began) / 1e9, what);
     out.flush();
   }

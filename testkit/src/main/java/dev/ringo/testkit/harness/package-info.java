@@ -1,5 +1,5 @@
 /**
- * Clusters of processes for tests, which can be killed, suspended and cut off from each other, and
+ * Clusters of processes for tests, which can be killed, suspended and isolated from each other, and
  * clients that record their requests and answers. See docs/testing.md.
  */
 package dev.ringo.testkit.harness;

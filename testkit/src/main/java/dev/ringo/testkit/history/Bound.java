@@ -3,9 +3,9 @@ package dev.ringo.testkit.history;
 import java.time.Duration;
 
 /**
- * The limits after which a search is given up.
+ * The limits at which a search is abandoned.
  *
- * @param states most steps that the search may remember, at about 200 bytes each
+ * @param states maximum number of cached states, at about 200 bytes each
  */
 public record Bound(Duration time, int states) {
 

@@ -39,7 +39,7 @@ public final class DomainChecker {
     Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
     for (Put put : puts) {
       if (byValue.put(put.value(), put) != null) {
-        throw new IllegalArgumentException("put twice: " + Words.quoted(put.value()));
+        throw new IllegalArgumentException("put twice: " + ReportText.quoted(put.value()));
       }
       putsOfKey.computeIfAbsent(put.key(), first -> new ArrayList<>()).add(put);
       outcomes.merge(put.outcome(), 1, Integer::sum);

@@ -46,7 +46,7 @@ public final class DomainHistory {
   }
 
   /**
-   * @param limit most operations that the history takes
+   * @param limit maximum number of operations
    */
   public DomainHistory(int limit) {
     this.limit = limit;
@@ -62,7 +62,7 @@ public final class DomainHistory {
     count();
     PendingPut put = new PendingPut(key, value);
     if (puts.putIfAbsent(value, put) != null) {
-      throw new IllegalArgumentException("a value is put once only: " + Words.quoted(value));
+      throw new IllegalArgumentException("a value is put once only: " + ReportText.quoted(value));
     }
     return put;
   }
@@ -87,7 +87,7 @@ public final class DomainHistory {
     return operations.get();
   }
 
-  /** Returns all puts so far, including those under way. */
+  /** Returns all puts so far, including those in flight. */
   public List<Put> puts() {
     List<Put> all = new ArrayList<>(puts.size());
     puts.values().forEach(put -> all.add(put.done));
@@ -102,7 +102,7 @@ public final class DomainHistory {
     return System.nanoTime() - began;
   }
 
-  /** A put under way. One thread reports its outcome, once. */
+  /** A put in flight. One thread reports its outcome, once. */
   public final class PendingPut {
 
     private volatile Put done;
@@ -129,7 +129,7 @@ public final class DomainHistory {
     }
   }
 
-  /** A get under way. */
+  /** A get in flight. */
   public final class PendingGet {
 
     private final String key;

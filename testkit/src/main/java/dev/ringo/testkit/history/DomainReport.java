@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of a check of a domain's history. Its string is a report for people.
+ * The result of a check of a domain's history. Its string is a human-readable report.
  *
- * @param violations empty if all promises were kept
+ * @param violations empty if all guarantees held
  */
 public record DomainReport(
     int keys, Map<Outcome, Integer> puts, int gets, List<Violation> violations) {
 
-  private static final int MOST_LINES = 50;
+  private static final int MAX_LINES = 50;
 
   public DomainReport {
     puts = Map.copyOf(puts);
@@ -40,9 +40,9 @@ public record DomainReport(
       return "all guarantees held";
     }
     StringBuilder text = new StringBuilder().append(violations.size()).append(" violations");
-    violations.stream().limit(MOST_LINES).forEach(each -> text.append("\n  ").append(each));
-    if (violations.size() > MOST_LINES) {
-      text.append("\n  and ").append(violations.size() - MOST_LINES).append(" more");
+    violations.stream().limit(MAX_LINES).forEach(each -> text.append("\n  ").append(each));
+    if (violations.size() > MAX_LINES) {
+      text.append("\n  and ").append(violations.size() - MAX_LINES).append(" more");
     }
     return text.toString();
   }

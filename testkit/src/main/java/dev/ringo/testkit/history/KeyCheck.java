@@ -45,7 +45,7 @@ final class KeyCheck {
     }
   }
 
-  private static final int LOOKS_ALIKE = 12;
+  private static final int SIMILARITY_LENGTH = 12;
 
   private final Map<String, Put> byValue;
   private final List<Put> puts;
@@ -90,10 +90,10 @@ final class KeyCheck {
     Get longest = null;
     List<Get> wellFormed = new ArrayList<>();
     for (Answer answer : answers) {
-      boolean fine = eachValueIsAsPut(answer);
-      fine &= nothingIsMissing(answer, due);
-      fine &= ordersAreKept(answer);
-      if (fine) {
+      boolean valid = eachValueIsAsPut(answer);
+      valid &= nothingIsMissing(answer, due);
+      valid &= ordersAreKept(answer);
+      if (valid) {
         wellFormed.add(answer.get);
         longest = longest == null || isLonger(answer.get, longest) ? answer.get : longest;
       }
@@ -108,53 +108,56 @@ final class KeyCheck {
   }
 
   private boolean eachValueIsAsPut(Answer answer) {
-    boolean fine = true;
+    boolean valid = true;
     for (Item item : answer.items) {
       if (answer.shows(item)) {
-        String twice = "shows " + Words.quoted(item.value) + " more than once";
-        fine = found(Kind.DOUBLED, answer.get, item.value, twice);
+        String twice = "shows " + ReportText.quoted(item.value) + " more than once";
+        valid = report(Kind.DOUBLED, answer.get, item.value, twice);
       }
       item.seenIn = answer.number;
-      fine &= isAsPut(answer.get, item);
+      valid &= isAsPut(answer.get, item);
     }
-    return fine;
+    return valid;
   }
 
   private boolean isAsPut(Get get, Item item) {
     Put put = item.put;
     if (put == null) {
-      return isOfNoPut(get, item.value);
+      return reportUnknownValue(get, item.value);
     }
     if (!put.key().equals(get.key())) {
-      String elsewhere = ", which was put under the key " + Words.quoted(put.key());
-      return found(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + elsewhere);
+      String elsewhere = ", which was put under the key " + ReportText.quoted(put.key());
+      return report(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + elsewhere);
     }
     if (get.span().isBefore(put.span())) {
       String early = " before it was put";
-      return found(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + early);
+      return report(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + early);
     }
     if (put.outcome() == Outcome.NOT_STORED) {
       String reported = ", of which its writer was told that it is not stored";
-      return found(Kind.NOT_STORED_BUT_SHOWN, get, item.value, "shows " + named(put) + reported);
+      return report(Kind.NOT_STORED_BUT_SHOWN, get, item.value, "shows " + named(put) + reported);
     }
     return true;
   }
 
-  private boolean isOfNoPut(Get get, String value) {
+  private boolean reportUnknownValue(Get get, String value) {
     for (Put put : puts) {
       if (looksLike(value, put.value())) {
         String what =
-            "shows " + Words.quoted(value) + ", which is not all of " + Words.quoted(put.value());
-        return found(Kind.BROKEN, get, value, what + " (put " + put.span() + ")");
+            "shows "
+                + ReportText.quoted(value)
+                + ", which is not all of "
+                + ReportText.quoted(put.value());
+        return report(Kind.BROKEN, get, value, what + " (put " + put.span() + ")");
       }
     }
-    return found(
-        Kind.FROM_NOWHERE, get, value, "shows " + Words.quoted(value) + ", which nobody put");
+    return report(
+        Kind.FROM_NOWHERE, get, value, "shows " + ReportText.quoted(value) + ", which nobody put");
   }
 
   /** Whether one text has the beginning or the end of the other. */
   private static boolean looksLike(String shown, String put) {
-    int letters = Math.min(LOOKS_ALIKE, Math.min(shown.length(), (put.length() + 1) / 2));
+    int letters = Math.min(SIMILARITY_LENGTH, Math.min(shown.length(), (put.length() + 1) / 2));
     return letters == 0
         || shown.startsWith(put.substring(0, letters))
         || shown.endsWith(put.substring(put.length() - letters));
@@ -166,7 +169,7 @@ final class KeyCheck {
     Put newest = newest(answer);
     long began = get.span().invoked();
     long dueBefore = newest == null ? began : Math.max(began, newest.span().invoked());
-    boolean fine = true;
+    boolean valid = true;
     for (Item item : due) {
       if (item.due() >= dueBefore) {
         break;
@@ -177,16 +180,16 @@ final class KeyCheck {
       String misses = "misses " + named(item.put);
       if (item.put.span().isBefore(get.span())) {
         String why = ", acknowledged before it began";
-        fine = found(Kind.LOST, get, item.value, misses + why);
+        valid = report(Kind.LOST, get, item.value, misses + why);
       } else if (item.due() < began) {
         String why = ", which an earlier get (" + item.shownFirst.span() + ") had shown";
-        fine = found(Kind.VANISHED, get, item.value, misses + why);
+        valid = report(Kind.VANISHED, get, item.value, misses + why);
       } else {
         String why = " but shows the later " + named(newest);
-        fine = found(Kind.REORDERED, get, item.value, misses + why);
+        valid = report(Kind.REORDERED, get, item.value, misses + why);
       }
     }
-    return fine;
+    return valid;
   }
 
   /** Returns the put that began last among those in an answer. */
@@ -203,7 +206,7 @@ final class KeyCheck {
 
   /** Whether no value follows one whose put began after the follower was acknowledged. */
   private boolean ordersAreKept(Answer answer) {
-    boolean fine = true;
+    boolean valid = true;
     Put firstEnded = null;
     for (int i = answer.items.size() - 1; i >= 0; i--) {
       Put put = answer.items.get(i).put;
@@ -213,18 +216,18 @@ final class KeyCheck {
       if (firstEnded != null && firstEnded.span().isBefore(put.span())) {
         String pair = put.value() + '\n' + firstEnded.value();
         String what = "shows " + named(put) + " before " + named(firstEnded);
-        fine = found(Kind.REORDERED, answer.get, pair, what + ", acknowledged earlier");
+        valid = report(Kind.REORDERED, answer.get, pair, what + ", acknowledged earlier");
       }
       if (put.outcome() == Outcome.STORED
           && (firstEnded == null || put.span().returned() < firstEnded.span().returned())) {
         firstEnded = put;
       }
     }
-    return fine;
+    return valid;
   }
 
   private static String named(Put put) {
-    return Words.quoted(put.value()) + " (put " + put.span() + ")";
+    return ReportText.quoted(put.value()) + " (put " + put.span() + ")";
   }
 
   private void agrees(Get get, Get longest) {
@@ -234,15 +237,20 @@ final class KeyCheck {
       if (!value.equals(other)) {
         String at = " at position " + (i + 1);
         String what =
-            "shows " + Words.quoted(value) + at + ", where another get (" + longest.span() + ")";
-        found(Kind.CONTRADICTION, get, value, what + " shows " + Words.quoted(other));
+            "shows "
+                + ReportText.quoted(value)
+                + at
+                + ", where another get ("
+                + longest.span()
+                + ")";
+        report(Kind.CONTRADICTION, get, value, what + " shows " + ReportText.quoted(other));
         return;
       }
     }
   }
 
-  /** Adds a violation. Always returns false, for "not fine". */
-  private boolean found(Kind kind, Get get, String value, String what) {
+  /** Records a violation and returns false. */
+  private boolean report(Kind kind, Get get, String value, String what) {
     findings.add(kind, get, value, what);
     return false;
   }

@@ -41,17 +41,17 @@ public final class Linearizability<S, I, O> {
    * @param firstOpen the index of the first that is not in the order, sorted by invocation
    * @param beyond later ones that are in the order, by their distance from the first
    */
-  private record Placed(int firstOpen, BitSet beyond) {
+  private record Linearized(int firstOpen, BitSet beyond) {
 
     int nextOpen(int from) {
       return firstOpen + beyond.nextClearBit(from - firstOpen);
     }
 
-    Placed with(int operation) {
+    Linearized with(int operation) {
       BitSet more = (BitSet) beyond.clone();
       more.set(operation - firstOpen);
       int done = more.nextClearBit(0);
-      return new Placed(firstOpen + done, more.get(done, more.length()));
+      return new Linearized(firstOpen + done, more.get(done, more.length()));
     }
 
     int count() {
@@ -82,15 +82,16 @@ public final class Linearizability<S, I, O> {
    * @param used the numbers of operations without an answer and without a rank, by their requests
    * @param rank the highest rank of an operation in the order
    */
-  private record Place<S, I, O>(
-      Placed placed, S state, Map<I, Integer> used, long rank, Order<I, O> order) {}
+  private record SearchNode<S, I, O>(
+      Linearized linearized, S state, Map<I, Integer> used, long rank, Order<I, O> order) {}
 
   /** A step of the search: to extend an order by an operation with an answer, or by one without. */
-  private record Task<S, I, O>(Place<S, I, O> place, boolean withLost, int answered, int number) {
+  private record Task<S, I, O>(
+      SearchNode<S, I, O> node, boolean withLost, int answered, int number) {
 
     /** Returns the number of operations without an answer in the orders after this step. */
     int lost() {
-      return place.order.length - answered + (withLost ? 1 : 0);
+      return node.order.length - answered + (withLost ? 1 : 0);
     }
   }
 
@@ -100,9 +101,9 @@ public final class Linearizability<S, I, O> {
    * @param until the first return of an open operation; those invoked later cannot follow yet
    * @param rank the lowest rank of all answered operations that are not in the order
    */
-  private record Turn(List<Integer> open, long until, long rank) {}
+  private record Frontier(List<Integer> open, long until, long rank) {}
 
-  private static final int STEPS_BETWEEN_LOOKS = 256;
+  private static final int DEADLINE_CHECK_INTERVAL = 256;
   private static final long NO_RANK = Long.MIN_VALUE;
 
   private final Model<S, I, O> model;
@@ -124,7 +125,7 @@ public final class Linearizability<S, I, O> {
           Comparator.<Task<S, I, O>>comparingInt(task -> -task.answered)
               .thenComparingInt(Task::lost)
               .thenComparingInt(Task::number));
-  private final Map<Placed, List<Place<S, I, O>>> tried = new HashMap<>();
+  private final Map<Linearized, List<SearchNode<S, I, O>>> tried = new HashMap<>();
   private int states;
   private Task<S, I, O> longest;
 
@@ -175,76 +176,78 @@ public final class Linearizability<S, I, O> {
   private Verdict<I, O> run() {
     long deadline = System.nanoTime() + bound.time().toNanos();
     Order<I, O> nothing = new Order<>(null, null, 0);
-    visit(new Place<>(new Placed(0, new BitSet()), model.initial(), Map.of(), NO_RANK, nothing));
+    visit(
+        new SearchNode<>(
+            new Linearized(0, new BitSet()), model.initial(), Map.of(), NO_RANK, nothing));
     for (long steps = 1; !tasks.isEmpty(); steps++) {
       Task<S, I, O> task = tasks.remove();
       if (task.answered == answered.size()) {
-        return new Verdict<>(Result.LINEARIZABLE, "", task.place.order.operations(), List.of());
+        return new Verdict<>(Result.LINEARIZABLE, "", task.node.order.operations(), List.of());
       }
       if (states > bound.states()) {
         return failed(Result.UNDECIDED, "after " + bound.states() + " states");
       }
-      if (steps % STEPS_BETWEEN_LOOKS == 0 && System.nanoTime() - deadline > 0) {
+      if (steps % DEADLINE_CHECK_INTERVAL == 0 && System.nanoTime() - deadline > 0) {
         return failed(Result.UNDECIDED, "after " + bound.time().toMillis() + " ms");
       }
       if (task.withLost) {
-        tryLost(task.place);
+        tryLost(task.node);
       } else {
-        tryAnswered(task.place);
-        tasks.add(new Task<>(task.place, true, task.answered, task.number));
+        tryAnswered(task.node);
+        tasks.add(new Task<>(task.node, true, task.answered, task.number));
       }
     }
     return failed(Result.NOT_LINEARIZABLE, "");
   }
 
   private Verdict<I, O> failed(Result result, String why) {
-    return new Verdict<>(result, why, longest.place.order.operations(), candidates());
+    return new Verdict<>(result, why, longest.node.order.operations(), candidates());
   }
 
-  private Turn turn(Placed placed) {
+  private Frontier frontier(Linearized linearized) {
     List<Integer> open = new ArrayList<>();
     long until = Span.NEVER;
     long rank = Long.MAX_VALUE;
-    int next = placed.firstOpen;
+    int next = linearized.firstOpen;
     while (next < answered.size() && answered.get(next).span().invoked() <= until) {
       open.add(next);
       until = Math.min(until, answered.get(next).span().returned());
       rank = lower(rank, ranks[next]);
-      next = placed.nextOpen(next + 1);
+      next = linearized.nextOpen(next + 1);
     }
-    return new Turn(open, until, Math.min(rank, lowestFrom[Math.min(next, answered.size())]));
+    return new Frontier(open, until, Math.min(rank, lowestFrom[Math.min(next, answered.size())]));
   }
 
-  private void tryAnswered(Place<S, I, O> from) {
-    Turn turn = turn(from.placed);
-    for (int operation : turn.open) {
-      if (ranks[operation] <= turn.rank) {
+  private void tryAnswered(SearchNode<S, I, O> from) {
+    Frontier frontier = frontier(from.linearized);
+    for (int operation : frontier.open) {
+      if (ranks[operation] <= frontier.rank) {
         next(from, answered.get(operation)).ifPresent(next -> visit(with(from, operation, next)));
       }
     }
   }
 
-  private Optional<S> next(Place<S, I, O> from, Operation<I, O> operation) {
+  private Optional<S> next(SearchNode<S, I, O> from, Operation<I, O> operation) {
     Operation<I, O> last = from.order.last;
     return last != null && last.answer().isEmpty() && model.overwrites(operation.request())
         ? Optional.empty()
         : model.next(from.state, operation.request(), operation.answer());
   }
 
-  private Place<S, I, O> with(Place<S, I, O> from, int operation, S next) {
-    return new Place<>(
-        from.placed.with(operation),
+  private SearchNode<S, I, O> with(SearchNode<S, I, O> from, int operation, S next) {
+    return new SearchNode<>(
+        from.linearized.with(operation),
         next,
         from.used,
         Math.max(from.rank, ranks[operation]),
         from.order.then(answered.get(operation)));
   }
 
-  private void tryLost(Place<S, I, O> from) {
-    Turn turn = turn(from.placed);
+  private void tryLost(SearchNode<S, I, O> from) {
+    Frontier frontier = frontier(from.linearized);
     List<Operation<I, O>> open = new ArrayList<>();
-    if (from.rank <= turn.rank) {
-      ranked.subMap(from.rank, true, turn.rank, true).values().forEach(open::addAll);
+    if (from.rank <= frontier.rank) {
+      ranked.subMap(from.rank, true, frontier.rank, true).values().forEach(open::addAll);
     }
     unranked.forEach(
         (request, same) ->
@@ -253,55 +256,56 @@ public final class Linearizability<S, I, O> {
                 .findFirst()
                 .ifPresent(open::add));
     for (Operation<I, O> operation : open) {
-      if (operation.span().invoked() <= turn.until) {
+      if (operation.span().invoked() <= frontier.until) {
         next(from, operation).ifPresent(next -> visit(with(from, operation, next)));
       }
     }
   }
 
-  private Place<S, I, O> with(Place<S, I, O> from, Operation<I, O> operation, S next) {
+  private SearchNode<S, I, O> with(SearchNode<S, I, O> from, Operation<I, O> operation, S next) {
     Map<I, Integer> used = from.used;
     if (lost == Lost.ONCE && rank(operation).isEmpty()) {
       used = new HashMap<>(used);
       used.merge(operation.request(), 1, Integer::sum);
     }
-    return new Place<>(from.placed, next, used, from.rank, from.order.then(operation));
+    return new SearchNode<>(from.linearized, next, used, from.rank, from.order.then(operation));
   }
 
   /** Adds an order to the search, unless a visited one allows the same continuations. */
-  private void visit(Place<S, I, O> reached) {
-    Place<S, I, O> place = withReads(reached);
-    List<Place<S, I, O>> before = tried.computeIfAbsent(place.placed, first -> new ArrayList<>(1));
-    for (Place<S, I, O> other : before) {
-      if (model.covers(other.state, place.state) && isPart(other.used, place.used)) {
+  private void visit(SearchNode<S, I, O> reached) {
+    SearchNode<S, I, O> node = withReads(reached);
+    List<SearchNode<S, I, O>> before =
+        tried.computeIfAbsent(node.linearized, first -> new ArrayList<>(1));
+    for (SearchNode<S, I, O> other : before) {
+      if (model.covers(other.state, node.state) && isSubset(other.used, node.used)) {
         return;
       }
     }
-    before.add(place);
-    Task<S, I, O> task = new Task<>(place, false, place.placed.count(), states++);
+    before.add(node);
+    Task<S, I, O> task = new Task<>(node, false, node.linearized.count(), states++);
     tasks.add(task);
     longest = longest == null || task.answered > longest.answered ? task : longest;
   }
 
-  private static <I> boolean isPart(Map<I, Integer> small, Map<I, Integer> large) {
+  private static <I> boolean isSubset(Map<I, Integer> small, Map<I, Integer> large) {
     return small.entrySet().stream()
         .allMatch(each -> each.getValue() <= large.getOrDefault(each.getKey(), 0));
   }
 
   /** Appends each read as soon as it fits, as a read rules out no continuation. */
-  private Place<S, I, O> withReads(Place<S, I, O> reached) {
-    Place<S, I, O> place = reached;
-    for (Optional<Integer> read = read(place); read.isPresent(); read = read(place)) {
-      place = with(place, read.get(), place.state);
+  private SearchNode<S, I, O> withReads(SearchNode<S, I, O> reached) {
+    SearchNode<S, I, O> node = reached;
+    for (Optional<Integer> read = read(node); read.isPresent(); read = read(node)) {
+      node = with(node, read.get(), node.state);
     }
-    return place;
+    return node;
   }
 
-  private Optional<Integer> read(Place<S, I, O> place) {
-    for (int each : turn(place.placed).open) {
+  private Optional<Integer> read(SearchNode<S, I, O> node) {
+    for (int each : frontier(node.linearized).open) {
       Operation<I, O> operation = answered.get(each);
       if (model.isRead(operation.request(), operation.answer().orElseThrow())
-          && next(place, operation).filter(place.state::equals).isPresent()) {
+          && next(node, operation).filter(node.state::equals).isPresent()) {
         return Optional.of(each);
       }
     }
@@ -310,16 +314,16 @@ public final class Linearizability<S, I, O> {
 
   /** Returns the operations that could follow the longest order if their answers were right. */
   private List<Operation<I, O>> candidates() {
-    Place<S, I, O> end = longest.place;
-    Turn turn = turn(end.placed);
+    SearchNode<S, I, O> end = longest.node;
+    Frontier frontier = frontier(end.linearized);
     List<Operation<I, O>> next = new ArrayList<>();
-    turn.open.forEach(each -> next.add(answered.get(each)));
+    frontier.open.forEach(each -> next.add(answered.get(each)));
     List<Operation<I, O>> open = new ArrayList<>();
     ranked.values().forEach(open::addAll);
     unranked.forEach(
         (request, same) ->
             open.addAll(same.subList(end.used.getOrDefault(request, 0), same.size())));
-    open.removeIf(each -> each.span().invoked() > turn.until);
+    open.removeIf(each -> each.span().invoked() > frontier.until);
     open.sort(Comparator.comparingLong(each -> each.span().invoked()));
     next.addAll(open);
     return next;

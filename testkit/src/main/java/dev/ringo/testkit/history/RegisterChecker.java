@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  */
 public final class RegisterChecker {
 
-  /** Most operations that a report lists before the impossible one, and most impossible ones. */
-  private static final int MOST_SHOWN = 6;
+  /** Maximum number of operations in each list of a report. */
+  private static final int MAX_SHOWN = 6;
 
   private RegisterChecker() {}
 
@@ -44,10 +44,10 @@ public final class RegisterChecker {
       operations += entry.getValue().size();
       Verdict<Request, Answer> verdict = verdict(entry.getValue(), bound);
       if (verdict.result() == Result.NOT_LINEARIZABLE) {
-        String what = "no order explains all answers; one explains " + inWords(verdict);
+        String what = "no order explains all answers; one explains " + describe(verdict);
         violations.add(new Violation(Kind.NOT_LINEARIZABLE, key, what));
       } else if (verdict.result() == Result.UNDECIDED) {
-        String longest = "; the longest order so far explains " + inWords(verdict);
+        String longest = "; the longest order so far explains " + describe(verdict);
         undecided.put(key, verdict.why() + longest);
       }
     }
@@ -57,8 +57,8 @@ public final class RegisterChecker {
   /** Returns whether an order of the operations on one register explains all answers. */
   public static Verdict<Request, Answer> verdict(
       Collection<Operation<Request, Answer>> ofOneKey, Bound bound) {
-    Clues clues = new Clues(ofOneKey);
-    List<Operation<Request, Answer>> clarified = clues.clarified(ofOneKey);
+    HistoryRefiner clues = new HistoryRefiner(ofOneKey);
+    List<Operation<Request, Answer>> clarified = clues.refined(ofOneKey);
     // The first check lets operations without an answer take effect many times. Most histories that
     // fail the second check fail this one too, and much sooner.
     Verdict<Request, Answer> verdict =
@@ -73,9 +73,9 @@ public final class RegisterChecker {
         clues.originals(verdict.next()));
   }
 
-  private static String inWords(Verdict<Request, Answer> verdict) {
+  private static String describe(Verdict<Request, Answer> verdict) {
     List<Operation<Request, Answer>> longest = verdict.order();
-    int from = Math.max(0, longest.size() - MOST_SHOWN);
+    int from = Math.max(0, longest.size() - MAX_SHOWN);
     return longest.size()
         + ", and ends with\n"
         + lines(longest.subList(from, longest.size()))
@@ -98,13 +98,13 @@ public final class RegisterChecker {
   private static String lines(List<Operation<Request, Answer>> operations) {
     String shown =
         operations.stream()
-            .limit(MOST_SHOWN)
+            .limit(MAX_SHOWN)
             .map(each -> "      " + each)
             .collect(Collectors.joining("\n"));
     return operations.isEmpty()
         ? "      (nothing)"
-        : operations.size() > MOST_SHOWN
-            ? shown + "\n      and " + (operations.size() - MOST_SHOWN) + " more"
+        : operations.size() > MAX_SHOWN
+            ? shown + "\n      and " + (operations.size() - MAX_SHOWN) + " more"
             : shown;
   }
 }

@@ -45,7 +45,7 @@ public record RegisterContent(Optional<String> value, long version, boolean isEx
   /** Returns a text such as {@code "b" with version 7}. */
   @Override
   public String toString() {
-    return value.map(Words::quoted).orElse("nothing")
+    return value.map(ReportText::quoted).orElse("nothing")
         + (isExact ? " with version " + version : " with an unknown version");
   }
 }

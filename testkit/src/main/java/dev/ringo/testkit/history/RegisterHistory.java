@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class RegisterHistory {
 
-  /** Most operations in a history. */
+  /** Maximum number of operations in a history. */
   public static final int LIMIT = 2_000_000;
 
   private final long began = System.nanoTime();
@@ -63,7 +63,7 @@ public final class RegisterHistory {
     return System.nanoTime() - began;
   }
 
-  /** An operation under way. One thread reports its outcome, at most once. */
+  /** An operation in flight. One thread reports its outcome, at most once. */
   public final class Pending {
 
     private volatile Operation<Request, Answer> operation;

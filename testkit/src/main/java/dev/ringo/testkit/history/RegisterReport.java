@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of a check of registers. Its string is a report for people.
+ * The result of a check of registers. Its string is a human-readable report.
  *
- * @param undecided the keys whose search was given up, with the limit that it reached
+ * @param undecided the keys whose search was abandoned, with the limit that it reached
  */
 public record RegisterReport(
     int keys, int operations, List<Violation> violations, Map<String, String> undecided) {

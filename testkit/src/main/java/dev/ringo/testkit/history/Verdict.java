@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The result of a search for an order of operations that explains their answers.
  *
- * @param why the limit at which the search was given up; empty if it was not
+ * @param why the limit at which the search was abandoned; empty if it was not
  * @param order the order that explains the most answers. Operations without an answer that are not
  *     in it never took effect.
  * @param next the other operations that could come next if their answers were right there

@@ -1,9 +1,9 @@
 package dev.ringo.testkit.history;
 
 /**
- * A promise that was broken.
+ * A violated guarantee.
  *
- * @param what a sentence with the values and times concerned
+ * @param what a description with the values and times involved
  */
 public record Violation(Kind kind, String key, String what) {
 
@@ -31,6 +31,6 @@ public record Violation(Kind kind, String key, String what) {
 
   @Override
   public String toString() {
-    return kind + ", key " + Words.quoted(key) + ": " + what;
+    return kind + ", key " + ReportText.quoted(key) + ": " + what;
   }
 }

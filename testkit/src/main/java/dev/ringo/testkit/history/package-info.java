@@ -1,5 +1,5 @@
 /**
- * Histories of requests and answers, and checks whether a store that keeps its promises can have
- * given these answers. The code is pure, and can check other stores as well.
+ * Histories of requests and responses, and checks whether a store that meets its guarantees can
+ * have given these responses. The code is pure, and can check other stores as well.
  */
 package dev.ringo.testkit.history;

@@ -1,7 +1,7 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
+import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A chunk of the simulated world: its living owners, and the checker's knowledge of it. */
+/** A chunk of the simulated world: its live owners, and the checker's knowledge of it. */
 final class Chunk {
 
   private final World world;
@@ -33,69 +33,70 @@ final class Chunk {
   }
 
   boolean isCreated() {
-    return ledger.copies() != null;
+    return ledger.replicas() != null;
   }
 
-  /** Whether any node has a copy, even a node outside the cluster. */
+  /** Whether any node has a replica, even a node outside the cluster. */
   boolean isKnown() {
-    return world.nodes.stream().anyMatch(node -> node.copyOf(this).log().exists());
+    return world.nodes.stream().anyMatch(node -> node.replicaOf(this).log().exists());
   }
 
-  /** Returns the nodes that should hold the copies now. */
+  /** Returns the nodes that should hold the replicas now. */
   List<NodeId> wanted() {
     return wanted;
   }
 
-  /** Chooses other nodes for the copies, as after a change of the ring. */
+  /** Chooses other nodes for the replicas, as after a change of the ring. */
   void rebalance() {
     List<NodeId> nodes =
         world.nodes.stream().filter(node -> !node.isRetired()).map(Node::id).toList();
-    wanted = world.pick(nodes, Math.min(world.scenario.copies(), nodes.size()));
+    wanted = world.pick(nodes, Math.min(world.scenario.replicas(), nodes.size()));
   }
 
-  private Stream<SimulatedCopy> stored(Predicate<Node> nodes) {
+  private Stream<SimulatedReplica> stored(Predicate<Node> nodes) {
     return world.nodes.stream()
         .filter(node -> !node.isRetired() && !node.isExpelled() && nodes.test(node))
-        .map(node -> node.copyOf(this))
-        .filter(copy -> copy.log().exists());
+        .map(node -> node.replicaOf(this))
+        .filter(replica -> replica.log().exists());
   }
 
   /**
-   * Checks that some copy still has all committed entries. Call it after a copy was lost or cut.
+   * Checks that some replica still has all committed entries. Call it after a replica was lost or
+   * truncated.
    */
   void checkHeld() {
     Violation.unless(
-        !isCreated() || stored(node -> true).anyMatch(copy -> ledger.isIn(copy.log().log())),
+        !isCreated() || stored(node -> true).anyMatch(replica -> ledger.isIn(replica.log().log())),
         "what is committed is on some replica");
   }
 
   /**
-   * Whether the chunk survives the loss of some stores. Each list of copies that is or may come
-   * into force must keep a copy that has all committed entries and is in its own list; for tables,
+   * Whether the chunk survives the loss of some stores. Each replica set that is or may become
+   * current must keep a replica that has all committed entries and is in its own set; for tables,
    * it must keep a majority. Ringo does not promise to survive a greater loss.
    */
   boolean survivesLossOf(Set<Node> lost) {
     return isCreated()
-        && Stream.concat(Stream.of(ledger.copies()), ledger.proposed().stream())
-            .allMatch(list -> survivesLossOf(lost, list));
+        && Stream.concat(Stream.of(ledger.replicas()), ledger.proposed().stream())
+            .allMatch(replicaSet -> survivesLossOf(lost, replicaSet));
   }
 
-  private boolean survivesLossOf(Set<Node> lost, Copies list) {
-    List<SimulatedCopy> left =
+  private boolean survivesLossOf(Set<Node> lost, ReplicaSet replicaSet) {
+    List<SimulatedReplica> left =
         stored(node -> !lost.contains(node))
-            .filter(copy -> list.contains(copy.log().self()))
+            .filter(replica -> replicaSet.contains(replica.log().self()))
             .toList();
     return world.scenario.ofTables()
-        ? left.size() >= list.majority()
-        : left.stream().anyMatch(this::isWhole);
+        ? left.size() >= replicaSet.majority()
+        : left.stream().anyMatch(this::isComplete);
   }
 
-  private boolean isWhole(SimulatedCopy copy) {
-    // The next answer of a node without room may exclude its copy.
-    return copy.log().copies().copies().contains(copy.log().self())
-        && !copy.node().isFull()
-        && ledger.isIn(copy.log().log())
-        && owners.stream().noneMatch(owner -> owner.excuses(copy.node()::equals));
+  private boolean isComplete(SimulatedReplica replica) {
+    // The next reply from a full node may exclude its replica.
+    return replica.log().replicaSet().replicas().contains(replica.log().self())
+        && !replica.node().isFull()
+        && ledger.isIn(replica.log().log())
+        && owners.stream().noneMatch(owner -> owner.excuses(replica.node()::equals));
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.replication.ConfirmedRead;
-import dev.ringo.replication.ConfirmedRead.Standing;
+import dev.ringo.replication.ConfirmedRead.ReadBasis;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
 import java.util.List;
@@ -19,7 +19,7 @@ final class ClientRead {
   private final ConfirmedRead read;
   private long upTo;
   private List<EntryId> found = List.of();
-  private boolean isOver;
+  private boolean isDone;
 
   ClientRead(World world, Chunk chunk, int reader) {
     this.world = world;
@@ -29,15 +29,15 @@ final class ClientRead {
     this.read = world.rules.confirmedRead(chunk.info.isTable());
   }
 
-  /** Asks the node of an owner, and all other nodes for their copies. */
+  /** Asks the node of an owner, and all other nodes for their replicas. */
   void ask(SimulatedOwner owner) {
-    toNode(owner.node(), copy -> answer(owner, copy));
+    toNode(owner.node(), replica -> answer(owner, replica));
     world.nodes.stream()
         .filter(node -> !node.equals(owner.node()))
         .forEach(node -> toNode(node, this::confirm));
   }
 
-  private void toNode(Node node, Consumer<SimulatedCopy> request) {
+  private void toNode(Node node, Consumer<SimulatedReplica> request) {
     world.network.send(
         Network.OUTSIDE,
         node.index(),
@@ -45,40 +45,44 @@ final class ClientRead {
         () -> node.receive(chunk, request));
   }
 
-  private void answer(SimulatedOwner owner, SimulatedCopy copy) {
-    if (!copy.log().exists() || !chunk.owners.contains(owner)) {
+  private void answer(SimulatedOwner owner, SimulatedReplica replica) {
+    if (!replica.log().exists() || !chunk.owners.contains(owner)) {
       return;
     }
-    Optional<Standing> standing =
+    Optional<ReadBasis> basis =
         owner
-            .shown()
+            .published()
             .flatMap(
                 owned ->
-                    Standing.of(owned, copy.log().self(), copy.log().promised(), copy.log().log()));
-    if (standing.isPresent()) {
-      long committed = owner.shown().get().committed();
-      List<EntryId> entries = SimulatedService.idsIn(copy.read(1, committed, Integer.MAX_VALUE));
-      back(
-          copy,
+                    ReadBasis.of(
+                        owned,
+                        replica.log().self(),
+                        replica.log().promised(),
+                        replica.log().log()));
+    if (basis.isPresent()) {
+      long committed = owner.published().get().committed();
+      List<EntryId> entries = SimulatedService.idsIn(replica.read(1, committed, Integer.MAX_VALUE));
+      replyFrom(
+          replica,
           () -> {
-            if (read.standing().isEmpty()) {
+            if (read.basis().isEmpty()) {
               upTo = committed;
               found = entries;
-              read.answered(standing.get());
+              read.onReply(basis.get());
             }
           });
     }
   }
 
-  private void confirm(SimulatedCopy copy) {
-    if (copy.log().exists()) {
-      ReplicaId self = copy.log().self();
-      Epoch promised = copy.log().promised();
-      back(copy, () -> read.confirmed(self, promised));
+  private void confirm(SimulatedReplica replica) {
+    if (replica.log().exists()) {
+      ReplicaId self = replica.log().self();
+      Epoch promised = replica.log().promised();
+      replyFrom(replica, () -> read.confirmed(self, promised));
     }
   }
 
-  private void back(SimulatedCopy from, Runnable answer) {
+  private void replyFrom(SimulatedReplica from, Runnable answer) {
     world.network.send(
         from.node().index(),
         Network.OUTSIDE,
@@ -90,10 +94,10 @@ final class ClientRead {
   }
 
   private void settle() {
-    if (!isOver && read.state() == ConfirmedRead.State.CONFIRMED) {
-      isOver = true;
-      world.figures.count(Figure.READS_CONFIRMED_BY_CLIENTS);
-      world.trace.note(() -> "reader " + reader + " confirms " + found.size() + " entries");
+    if (!isDone && read.state() == ConfirmedRead.State.CONFIRMED) {
+      isDone = true;
+      world.counters.count(Counter.READS_CONFIRMED_BY_CLIENTS);
+      world.trace.log(() -> "reader " + reader + " confirms " + found.size() + " entries");
       chunk.ledger.read(acknowledged, upTo, found);
     }
   }

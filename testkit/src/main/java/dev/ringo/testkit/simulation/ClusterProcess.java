@@ -1,14 +1,14 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.membership.Attendance.Attendant;
-import dev.ringo.membership.Attendance.Stage;
-import dev.ringo.membership.Attendance;
 import dev.ringo.membership.Change;
-import dev.ringo.membership.MembershipVote.Message;
-import dev.ringo.membership.MembershipVote.News;
-import dev.ringo.membership.MembershipVote.Sent;
+import dev.ringo.membership.MaxClique.BrokenLink;
+import dev.ringo.membership.MembershipView;
+import dev.ringo.membership.MembershipView.Participant;
+import dev.ringo.membership.MembershipView.Stage;
 import dev.ringo.membership.MembershipVote;
-import dev.ringo.membership.MutualReach.Cut;
+import dev.ringo.membership.MembershipVote.Decided;
+import dev.ringo.membership.MembershipVote.Message;
+import dev.ringo.membership.MembershipVote.Outgoing;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import java.util.ArrayList;
@@ -21,12 +21,12 @@ import java.util.Set;
 
 /**
  * A node's actor system in a {@link MembershipWorld}, from its start to its end. It uses the same
- * {@link MembershipVote} and {@link Attendance} as production, and imitates Akka's cluster.
+ * {@link MembershipVote} and {@link MembershipView} as production, and imitates Akka's cluster.
  */
 final class ClusterProcess {
 
   /** The members that a member does not reach, by its last report. */
-  private record Heard(int version, Set<Long> unreached) {}
+  private record Reachability(int version, Set<Long> unreached) {}
 
   private final MembershipWorld world;
   private final int node;
@@ -37,7 +37,7 @@ final class ClusterProcess {
   /** The ids of the processes in this one's cluster; empty before it has joined. */
   private final Set<Long> members = new HashSet<>();
 
-  private final Map<Long, Heard> heard = new HashMap<>();
+  private final Map<Long, Reachability> reachability = new HashMap<>();
 
   ClusterProcess(MembershipWorld world, int node, long uid, Voter voter, MembershipVote vote) {
     this.world = world;
@@ -71,28 +71,29 @@ final class ClusterProcess {
     return world.random.nextInt(oneIn) == 0;
   }
 
-  void found(Set<Voter> lost) {
-    vote.found(lost);
+  void bootstrap(Set<Voter> lost) {
+    vote.bootstrap(lost);
     members.add(uid);
     learned();
   }
 
   /** Carries out one of the regular tasks, some of which need another process. */
   void work(Optional<ClusterProcess> any) {
-    Optional<ClusterProcess> other = any.filter(one -> one != this && world.areInTouch(this, one));
+    Optional<ClusterProcess> other =
+        any.filter(one -> one != this && world.areConnected(this, one));
     if (!isInCluster()) {
       other.ifPresent(this::join);
     } else if (chance(4)) {
       propose();
     } else if (chance(2)) {
-      look();
+      detectFailures();
     } else {
-      other.filter(ClusterProcess::isInCluster).ifPresent(this::meet);
+      other.filter(ClusterProcess::isInCluster).ifPresent(this::gossipWith);
     }
   }
 
   void receive(Message message) {
-    List<Sent> answers = vote.receive(message);
+    List<Outgoing> answers = vote.receive(message);
     learned();
     world.send(this, answers);
   }
@@ -106,20 +107,20 @@ final class ClusterProcess {
     }
   }
 
-  /** Joins a cluster. Like Akka's, it takes a process in if all its members are connected. */
+  /** Joins a cluster. Like Akka's, it admits a process if all its members are connected. */
   private void join(ClusterProcess other) {
     if (!other.isInCluster()) {
       learnFrom(other);
-      beginAgain();
+      bootstrapIfNeeded();
       return;
     }
     List<ClusterProcess> others =
         world.processes(other.members).stream().filter(one -> one.node != node).toList();
-    boolean isWhole =
+    boolean isConverged =
         others.stream()
-            .allMatch(one -> world.areInTouch(one, other) && one.members.equals(other.members));
-    if (isWhole && (!roster().isNewerThan(other.roster()) || chance(50))) {
-      world.trace.note(() -> "%d joins %d".formatted(node, other.node));
+            .allMatch(one -> world.areConnected(one, other) && one.members.equals(other.members));
+    if (isConverged && (!roster().isNewerThan(other.roster()) || chance(50))) {
+      world.trace.log(() -> "%d joins %d".formatted(node, other.node));
       Set<Long> now = new HashSet<>(Set.of(uid));
       others.forEach(one -> now.add(one.uid));
       for (ClusterProcess member : world.processes(now)) {
@@ -129,13 +130,16 @@ final class ClusterProcess {
     }
   }
 
-  /** Begins a cluster if none is left. The first voter does this, once most voters are present. */
-  private void beginAgain() {
-    List<ClusterProcess> there = world.reachedBy(this);
-    if (there.stream().anyMatch(one -> one.isInCluster() || one.roster().isNewerThan(roster()))) {
+  /**
+   * Bootstraps a cluster if none is left. The first voter does this, once most voters are present.
+   */
+  private void bootstrapIfNeeded() {
+    List<ClusterProcess> reachable = world.reachedBy(this);
+    if (reachable.stream()
+        .anyMatch(one -> one.isInCluster() || one.roster().isNewerThan(roster()))) {
       return;
     }
-    List<Voter> present = there.stream().map(ClusterProcess::voter).toList();
+    List<Voter> present = reachable.stream().map(ClusterProcess::voter).toList();
     Set<Voter> lost = world.lostStores();
     boolean isFirst =
         roster().voters().stream()
@@ -144,64 +148,64 @@ final class ClusterProcess {
             .map(voter::equals)
             .orElse(true);
     if (isFirst && (roster().isDecidedBy(present, lost) || lost.containsAll(roster().voters()))) {
-      world.trace.note(() -> "%d bootstraps a new cluster".formatted(node));
-      found(lost);
+      world.trace.log(() -> "%d bootstraps a new cluster".formatted(node));
+      bootstrap(lost);
     }
   }
 
   /** Updates the members that this process does not reach. Sometimes errs, like a busy machine. */
-  private void look() {
+  private void detectFailures() {
     Set<Long> unreached = new HashSet<>();
     for (ClusterProcess member : world.processes(members)) {
-      if (member != this && (!world.areInTouch(this, member) || chance(200))) {
+      if (member != this && (!world.areConnected(this, member) || chance(200))) {
         unreached.add(member.uid);
       }
     }
-    int version = heard.containsKey(uid) ? heard.get(uid).version() + 1 : 1;
-    heard.put(uid, new Heard(version, unreached));
+    int version = reachability.containsKey(uid) ? reachability.get(uid).version() + 1 : 1;
+    reachability.put(uid, new Reachability(version, unreached));
   }
 
   /**
    * Exchanges reports and removed members with another process. If both are in different clusters,
    * one of them joins the other.
    */
-  private void meet(ClusterProcess other) {
+  private void gossipWith(ClusterProcess other) {
     boolean knowsOther = members.contains(other.uid);
     if (knowsOther && other.members.contains(uid)) {
-      heard.forEach(
+      reachability.forEach(
           (member, news) ->
-              other.heard.merge(member, news, (a, b) -> a.version() > b.version() ? a : b));
+              other.reachability.merge(member, news, (a, b) -> a.version() > b.version() ? a : b));
       members.retainAll(other.members);
       other.members.retainAll(members);
-    } else if (knowsOther || learnFrom(other) || !isOfMost()) {
+    } else if (knowsOther || learnFrom(other) || !hasMajority()) {
       // In Akka, a process learns in this way that another member has removed it.
       world.restart(this);
     }
   }
 
   /** Whether most voters are in this cluster. Of two clusters with one roster, one stays. */
-  private boolean isOfMost() {
+  private boolean hasMajority() {
     List<Voter> present = world.processes(members).stream().map(ClusterProcess::voter).toList();
     return roster().isDecidedBy(present, Set.of());
   }
 
   private boolean learnFrom(ClusterProcess other) {
-    boolean isNews = other.roster().isNewerThan(roster());
-    if (isNews) {
-      receive(new News(other.voter, other.roster()));
+    boolean isNewer = other.roster().isNewerThan(roster());
+    if (isNewer) {
+      receive(new Decided(other.voter, other.roster()));
     }
-    return isNews;
+    return isNewer;
   }
 
   private void propose() {
     Set<Long> dead = new HashSet<>();
     Set<Voter> lost = world.isStrict ? new HashSet<>() : world.lostStores();
     Set<Voter> present = new HashSet<>();
-    List<Attendant> attendants = new ArrayList<>();
+    List<Participant> participants = new ArrayList<>();
     for (ClusterProcess member : world.processes(members)) {
-      attendants.add(new Attendant(member.uid, Optional.of(member.voter), Stage.UP));
+      participants.add(new Participant(member.uid, Optional.of(member.voter), Stage.UP));
       present.add(member.voter);
-      if (!world.isRunning(member) || (!world.isStrict && !world.areInTouch(this, member))) {
+      if (!world.isRunning(member) || (!world.isStrict && !world.areConnected(this, member))) {
         dead.add(member.uid);
         if (!world.isStrict) {
           lost.add(member.voter);
@@ -211,14 +215,15 @@ final class ClusterProcess {
     Set<Voter> awaited = new HashSet<>(chance(4) ? Set.of() : roster().voters());
     awaited.removeAll(present);
     askForRoster(present);
-    if (isFreeToFound() && lost.containsAll(roster().voters())) {
-      found(lost);
+    if (mayBootstrap() && lost.containsAll(roster().voters())) {
+      bootstrap(lost);
     }
-    Set<Cut<Long>> cuts = new HashSet<>();
-    heard.forEach(
-        (member, news) -> news.unreached().forEach(one -> cuts.add(new Cut<>(member, one))));
-    new Attendance(attendants, cuts, dead, awaited)
-        .wanted(roster(), uid)
+    Set<BrokenLink<Long>> brokenLinks = new HashSet<>();
+    reachability.forEach(
+        (member, news) ->
+            news.unreached().forEach(one -> brokenLinks.add(new BrokenLink<>(member, one))));
+    new MembershipView(participants, brokenLinks, dead, awaited)
+        .desiredChange(roster(), uid)
         .ifPresentOrElse(change -> propose(change, dead, present, lost), vote::withdraw);
     learned();
   }
@@ -233,13 +238,13 @@ final class ClusterProcess {
 
   private void askForRoster(Set<Voter> others) {
     if (roster().number() == 0) {
-      News news = new News(voter, roster());
-      world.send(this, others.stream().map(to -> new Sent(to, news)).toList());
+      Decided news = new Decided(voter, roster());
+      world.send(this, others.stream().map(to -> new Outgoing(to, news)).toList());
     }
   }
 
   /** Whether no member knows a roster while this process knows none. */
-  private boolean isFreeToFound() {
+  private boolean mayBootstrap() {
     return roster().number() > 0
         || world.processes(members).stream()
             .noneMatch(one -> world.isRunning(one) && one.roster().number() > 0);

@@ -22,19 +22,19 @@ final class Faults {
         () -> "fate",
         () -> {
           if (!world.isHealed()) {
-            strike();
+            injectFault();
             scheduleNext();
           }
         });
   }
 
-  private void strike() {
+  private void injectFault() {
     Node node = world.pick(world.nodes);
     switch (world.random.nextInt(15)) {
       case 0, 1, 2 -> crash(node, false);
       case 3, 4 -> crash(node, true);
       case 5 -> isolate(node);
-      case 6 -> cutOneWay(node, world.pick(world.nodes));
+      case 6 -> partitionOneWay(node, world.pick(world.nodes));
       case 7 -> split();
       case 8, 9 -> startOwner(node);
       case 10 -> stopOwner();
@@ -48,20 +48,20 @@ final class Faults {
   private void rare(Node node) {
     if (world.chance(20)) {
       retire(node);
-    } else if (world.nodes.stream().allMatch(other -> other.isRetired() || isThere(other))) {
-      // While other nodes are away, a full one might have been the last with room for entries.
-      note("the store of " + node + " is full");
+    } else if (world.nodes.stream().allMatch(other -> other.isRetired() || isAvailable(other))) {
+      // While other nodes are away, a full one might have been the last with capacity for entries.
+      trace("the store of " + node + " is full");
       node.full(true);
       in(world.random.nextInt(50, 300), () -> node.full(false));
     }
   }
 
-  private static boolean isThere(Node node) {
+  private static boolean isAvailable(Node node) {
     return node.isMember() && node.isUp();
   }
 
-  private void note(String what) {
-    world.trace.note(() -> what);
+  private void trace(String what) {
+    world.trace.log(() -> what);
   }
 
   private void in(int millis, Runnable action) {
@@ -72,26 +72,26 @@ final class Faults {
     return world.chunks.stream().allMatch(chunk -> chunk.survivesLossOf(nodes));
   }
 
-  private void crash(Node node, boolean wish) {
-    boolean loses = wish || !node.isDurable();
+  private void crash(Node node, boolean loseStore) {
+    boolean loses = loseStore || !node.isDurable();
     // While other nodes are away, this may be the last one with acknowledged entries.
     boolean isMissed = loses || world.nodes.stream().anyMatch(Node::isExpelled);
     if (!node.isUp() || (isMissed && !areExpendable(Set.of(node)))) {
       return;
     }
-    note(node + " crashes" + (loses ? " and loses its store" : ""));
-    world.figures.count(Figure.CRASHES);
+    trace(node + " crashes" + (loses ? " and loses its store" : ""));
+    world.counters.count(Counter.CRASHES);
     world.stopOwnersOn(node);
     node.crash(loses);
     if (loses) {
-      world.figures.count(Figure.LOST_STORES);
+      world.counters.count(Counter.LOST_STORES);
       world.chunks.forEach(Chunk::checkHeld);
     }
     in(world.random.nextInt(10, 600), () -> restart(node));
   }
 
   private void restart(Node node) {
-    note(node + " starts with store " + node.store());
+    trace(node + " starts with store " + node.store());
     world.network.group(node.index(), 0);
     node.restart();
   }
@@ -116,14 +116,14 @@ final class Faults {
             .filter(owner -> out.contains(owner.node()))
             .anyMatch(owner -> owner.excuses(node -> !out.contains(node)));
     if (!othersAreExcused) {
-      note(out + " are expelled");
+      trace(out + " are expelled");
       // Nodes that are expelled now do not hear those that were expelled before.
       expulsions++;
       out.forEach(this::expel);
     }
   }
 
-  /** Takes nodes down. The others give them up, and later they come back with their stores. */
+  /** Takes nodes down. The others forget them, and later they come back with their stores. */
   private void abandon() {
     Set<Node> out = new LinkedHashSet<>();
     for (int count = world.random.nextInt(1, 3); count > 0; count--) {
@@ -132,9 +132,9 @@ final class Faults {
     boolean mayGo =
         out.stream().allMatch(node -> node.isUp() && node.isMember() && node.isDurable());
     if (mayGo && areExpendable(out)) {
-      note(out + " go down and are forgotten");
+      trace(out + " go down and are forgotten");
       for (Node node : out) {
-        world.figures.count(Figure.ABANDONED_NODES);
+        world.counters.count(Counter.ABANDONED_NODES);
         world.stopOwnersOn(node);
         node.crash(false);
         node.expel();
@@ -144,7 +144,7 @@ final class Faults {
   }
 
   private void expel(Node node) {
-    world.figures.count(Figure.EXPELLED_NODES);
+    world.counters.count(Counter.EXPELLED_NODES);
     world.network.group(node.index(), expulsions);
     node.expel();
     in(world.random.nextInt(50, 800), () -> rejoin(node));
@@ -161,9 +161,11 @@ final class Faults {
 
   private void retire(Node node) {
     long others = world.nodes.stream().filter(other -> !other.isRetired()).count() - 1;
-    if (others >= world.scenario.copies() + 1 && areExpendable(Set.of(node)) && !node.isRetired()) {
-      note(node + " is permanently gone");
-      world.figures.count(Figure.RETIRED_NODES);
+    if (others >= world.scenario.replicas() + 1
+        && areExpendable(Set.of(node))
+        && !node.isRetired()) {
+      trace(node + " is permanently gone");
+      world.counters.count(Counter.RETIRED_NODES);
       world.stopOwnersOn(node);
       node.retire();
       world.chunks.forEach(Chunk::checkHeld);
@@ -171,23 +173,23 @@ final class Faults {
   }
 
   private void isolate(Node node) {
-    note(node + " is isolated");
+    trace(node + " is isolated");
     for (Node other : world.nodes) {
       world.network.cut(node.index(), other.index());
       world.network.cut(other.index(), node.index());
     }
-    mendLater();
+    healLater();
   }
 
-  private void cutOneWay(Node from, Node to) {
-    note("messages are dropped from " + from + " to " + to);
+  private void partitionOneWay(Node from, Node to) {
+    trace("messages are dropped from " + from + " to " + to);
     world.network.cut(from.index(), to.index());
-    mendLater();
+    healLater();
   }
 
   private void split() {
     int sides = world.random.nextInt(1, 1 << world.nodes.size());
-    note("the network is partitioned: " + Integer.toBinaryString(sides));
+    trace("the network is partitioned: " + Integer.toBinaryString(sides));
     for (Node from : world.nodes) {
       for (Node to : world.nodes) {
         if ((sides >> from.index() & 1) != (sides >> to.index() & 1)) {
@@ -195,12 +197,12 @@ final class Faults {
         }
       }
     }
-    mendLater();
+    healLater();
   }
 
-  private void mendLater() {
-    world.figures.count(Figure.CUTS);
-    in(world.random.nextInt(50, 500), world.network::mend);
+  private void healLater() {
+    world.counters.count(Counter.CUTS);
+    in(world.random.nextInt(50, 500), world.network::restoreLinks);
   }
 
   private void startOwner(Node node) {

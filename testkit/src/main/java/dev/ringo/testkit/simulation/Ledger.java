@@ -4,10 +4,10 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
-import dev.ringo.replication.Copies;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,10 +25,10 @@ final class Ledger {
   private record Content(Batch.Kind kind, EntryId id, int hash) {}
 
   private final Map<LogPosition, Content> written = new HashMap<>();
-  private final Map<LogPosition, Copies> lists = new HashMap<>();
+  private final Map<LogPosition, ReplicaSet> replicaSets = new HashMap<>();
   private final Map<Epoch, SimulatedOwner> serving = new HashMap<>();
   private EpochRuns committed = EpochRuns.EMPTY;
-  private Copies copies;
+  private ReplicaSet replicas;
 
   /** The committed control records that end the chunk. */
   private ChunkEnd end = ChunkEnd.NONE;
@@ -40,11 +40,11 @@ final class Ledger {
   private final Set<EntryId> acknowledged = new HashSet<>();
   private long lastAcknowledged;
 
-  /** Records a batch that an owner appends. Its list of copies is in force from then on. */
-  void written(Batch batch, Copies inForce) {
+  /** Records a batch that an owner appends. Its replica set is in force from then on. */
+  void written(Batch batch, ReplicaSet inForce) {
     long index = batch.first();
-    if (batch.kind() == Batch.Kind.BARRIER || batch.kind() == Batch.Kind.COPIES) {
-      lists.put(new LogPosition(batch.epoch(), index), inForce);
+    if (batch.kind() == Batch.Kind.BARRIER || batch.kind() == Batch.Kind.REPLICA_SET) {
+      replicaSets.put(new LogPosition(batch.epoch(), index), inForce);
     }
     for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); index++) {
       Content content = content(batch, scan);
@@ -58,7 +58,7 @@ final class Ledger {
     return new Content(batch.kind(), scan.frame().id(), hash);
   }
 
-  /** Checks the entries that a copy has persisted. */
+  /** Checks the entries that a replica has persisted. */
   void stored(List<Batch> batches) {
     for (Batch batch : batches) {
       long index = batch.first();
@@ -82,8 +82,8 @@ final class Ledger {
   }
 
   /**
-   * Returns the committed index before an epoch. An owner may learn that it serves only after a
-   * later owner does.
+   * Returns the commit index before an epoch. An owner may learn that it serves only after a later
+   * owner does.
    */
   private long committedBefore(Epoch epoch) {
     return committed.runs().stream()
@@ -97,14 +97,16 @@ final class Ledger {
     checkHolds(log, Math.min(upTo, committed.last()), "what is committed never changes");
     for (long index = committed.last() + 1; index <= upTo; index++) {
       Content content = written.get(log.positionAt(index));
-      copies = lists.getOrDefault(log.positionAt(index), copies);
+      replicas = replicaSets.getOrDefault(log.positionAt(index), replicas);
       committed = committed.plus(log.epochAt(index), 1);
       if (content.kind() == Batch.Kind.SEAL) {
         Violation.unless(!end.isSealed(), "a chunk is sealed once", end, index);
         end = new ChunkEnd(index, 0);
       } else if (content.kind() == Batch.Kind.NEXT) {
         Violation.unless(
-            end.isSealed() && end.next() == 0, "the next chunk is created once, after the seal", end);
+            end.isSealed() && end.next() == 0,
+            "the next chunk is created once, after the seal",
+            end);
         end = new ChunkEnd(end.seal(), index);
       } else if (content.kind() == Batch.Kind.DATA) {
         Violation.unless(!end.isSealed(), "a sealed chunk takes no more data", end, index);
@@ -115,26 +117,26 @@ final class Ledger {
     }
   }
 
-  private void checkHolds(EpochRuns log, long upTo, String promise) {
+  private void checkHolds(EpochRuns log, long upTo, String invariant) {
     Violation.unless(
         log.commonWith(committed) >= upTo,
-        promise,
+        invariant,
         log.lastPosition(),
         log.commonWith(committed),
         committed.lastPosition());
   }
 
-  void checkCommitted(SimulatedCopy copy) {
+  void checkCommitted(SimulatedReplica replica) {
     Violation.unless(
-        copy.log().committed() <= committed.last()
-            && copy.log().log().commonWith(committed) >= copy.log().committed(),
+        replica.log().committed() <= committed.last()
+            && replica.log().log().commonWith(committed) >= replica.log().committed(),
         "a replica never treats uncommitted entries as committed",
-        copy);
+        replica);
   }
 
-  /** Checks the end at which a copy closes. From then on, the copy answers reads alone. */
-  void closed(SimulatedCopy copy, ChunkEnd at) {
-    Violation.unless(end.equals(at), "a replica closes at the committed end", copy, end, at);
+  /** Checks the end at which a replica closes. From then on, the replica answers reads alone. */
+  void closed(SimulatedReplica replica, ChunkEnd at) {
+    Violation.unless(end.equals(at), "a replica closes at the committed end", replica, end, at);
   }
 
   void acknowledged(EntryId id, long index) {
@@ -165,18 +167,18 @@ final class Ledger {
     return log.commonWith(committed) == committed.last();
   }
 
-  /** Returns the proposed lists of copies that may still come into force. */
-  List<Copies> proposed() {
-    return lists.entrySet().stream()
+  /** Returns the proposed replica sets that may still come into force. */
+  List<ReplicaSet> proposed() {
+    return replicaSets.entrySet().stream()
         .filter(list -> list.getKey().index() > committed.last())
         .map(Map.Entry::getValue)
         .distinct()
         .toList();
   }
 
-  /** Returns the last committed list of copies, or null if there is none. */
-  Copies copies() {
-    return copies;
+  /** Returns the last committed replica set, or null if there is none. */
+  ReplicaSet replicas() {
+    return replicas;
   }
 
   long committed() {

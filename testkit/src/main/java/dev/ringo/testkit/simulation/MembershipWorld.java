@@ -1,9 +1,9 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.membership.MembershipVote.Message;
-import dev.ringo.membership.MembershipVote.Sent;
-import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.MembershipVote;
+import dev.ringo.membership.MembershipVote.Message;
+import dev.ringo.membership.MembershipVote.Outgoing;
+import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
@@ -21,27 +21,27 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * A simulated cluster. Its links break, and its nodes crash, stop for a while and notice each
- * other's absence, in any order and at any time.
+ * A simulated cluster. Its links break, and its nodes crash, pause and notice each other's absence,
+ * in any order and at any time.
  *
  * <p>Checked after every step: a change of the members has the same outcome on all nodes. At the
  * end, all links work, and all nodes have to form one cluster.
  *
- * <p>In half of the worlds, nodes lose their memory in a crash, and cuts may refuse connections, so
- * that living processes look dead. There, survivors go on without a majority, and only the end is
- * checked.
+ * <p>In half of the worlds, nodes lose their memory in a crash, and network partitions may refuse
+ * connections, so that live processes look dead. There, survivors continue without a majority, and
+ * only the end is checked.
  */
 final class MembershipWorld {
 
   /** A function that creates the voting rule of a store from its persisted state. */
   interface Rule extends BiFunction<Voter, State, MembershipVote> {}
 
-  private static final int MOST_NODES = 7;
+  private static final int MAX_NODES = 7;
   private static final int FAULTY_MILLIS = 3_000;
-  private static final int MOST_FAULT_MILLIS = 150;
+  private static final int MAX_FAULT_MILLIS = 150;
 
   /** Proposers wait a while for the others, so that most events are arrivals of messages. */
-  private static final int MOST_IDLE_MILLIS = 150;
+  private static final int MAX_IDLE_MILLIS = 150;
 
   private static final int HEALING_MILLIS = 200_000;
 
@@ -52,10 +52,10 @@ final class MembershipWorld {
   private final Network network;
   private final int nodes;
 
-  /** Whether a node never takes a living process or an intact store for lost. */
+  /** Whether a node never mistakes a live process or an intact store for a lost one. */
   final boolean isStrict;
 
-  private final BitSet stopped = new BitSet();
+  private final BitSet paused = new BitSet();
   private final ClusterProcess[] running;
   private final State[] stores;
   private final Voter[] voters;
@@ -69,10 +69,10 @@ final class MembershipWorld {
     this.rule = rule;
     this.trace = trace;
     this.timeline = new Timeline(trace);
-    this.nodes = random.nextInt(2, MOST_NODES + 1);
+    this.nodes = random.nextInt(2, MAX_NODES + 1);
     this.isStrict = random.nextBoolean();
-    Network.Troubles troubles = Network.Troubles.draw(random);
-    this.network = new Network(random, nodes, troubles, timeline, new Figures());
+    Network.FaultRates faultRates = Network.FaultRates.draw(random);
+    this.network = new Network(random, nodes, faultRates, timeline, new Counters());
     this.running = new ClusterProcess[nodes];
     this.stores = new State[nodes];
     this.voters = new Voter[nodes];
@@ -109,7 +109,7 @@ final class MembershipWorld {
       start(node);
       scheduleWork(node);
     }
-    running[0].found(Set.of());
+    running[0].bootstrap(Set.of());
     awaitOneCluster();
   }
 
@@ -128,10 +128,10 @@ final class MembershipWorld {
 
   private void scheduleWork(int node) {
     timeline.in(
-        random.nextInt(1, MOST_IDLE_MILLIS),
+        random.nextInt(1, MAX_IDLE_MILLIS),
         () -> node + " runs its periodic task",
         () -> {
-          if (running[node] != null && !stopped.get(node)) {
+          if (running[node] != null && !paused.get(node)) {
             running[node].work(Optional.ofNullable(running[random.nextInt(nodes)]));
           }
           scheduleWork(node);
@@ -155,52 +155,55 @@ final class MembershipWorld {
 
   private void scheduleFault() {
     timeline.in(
-        random.nextInt(1, MOST_FAULT_MILLIS),
+        random.nextInt(1, MAX_FAULT_MILLIS),
         () -> "fate",
         () -> {
           if (!isHealed) {
-            strike(random.nextInt(nodes));
+            injectFault(random.nextInt(nodes));
             scheduleFault();
           }
         });
   }
 
-  private void strike(int node) {
+  private void injectFault(int node) {
     switch (random.nextInt(6)) {
       case 0 -> {
         int other = random.nextInt(nodes);
         network.cut(node, other);
-        trace.note(() -> "%d can no longer reach %d".formatted(node, other));
+        trace.log(() -> "%d can no longer reach %d".formatted(node, other));
       }
       case 1 -> {
-        // The links of a cut break node by node. Other nodes of this side may follow, or not.
+        // The links of a network partition break node by node. Other nodes of this side may follow,
+        // or not.
         int side = random.nextInt(1 << nodes) | 1 << node;
         for (int other = 0; other < nodes; other++) {
           if ((side >> other & 1) == 0) {
             network.cut(node, other);
           }
         }
-        trace.note(() -> "%d is partitioned from all but %s".formatted(node, Integer.toBinaryString(side)));
+        trace.log(
+            () ->
+                "%d is partitioned from all but %s".formatted(node, Integer.toBinaryString(side)));
       }
       case 2 -> {
-        network.mend(node);
-        trace.note(() -> "the links of %d work".formatted(node));
+        network.restoreLinks(node);
+        trace.log(() -> "the links of %d work".formatted(node));
       }
       case 3 -> {
-        stopped.flip(node);
-        trace.note(() -> (stopped.get(node) ? "%d is paused" : "%d resumes").formatted(node));
+        paused.flip(node);
+        trace.log(() -> (paused.get(node) ? "%d is paused" : "%d resumes").formatted(node));
       }
       default -> crashOrStart(node);
     }
   }
 
   private void crashOrStart(int node) {
-    trace.note(() -> node + (running[node] == null ? " starts" : " crashes"));
+    trace.log(() -> node + (running[node] == null ? " starts" : " crashes"));
     if (running[node] == null) {
       start(node);
     } else {
       running[node] = null;
-      stopped.clear(node);
+      paused.clear(node);
       if (!isStrict && random.nextBoolean()) {
         loseStore(node);
       }
@@ -208,10 +211,10 @@ final class MembershipWorld {
   }
 
   private void heal() {
-    trace.note(() -> "all faults are healed");
+    trace.log(() -> "all faults are healed");
     isHealed = true;
     network.heal();
-    stopped.clear();
+    paused.clear();
     for (int node = 0; node < nodes; node++) {
       if (running[node] == null) {
         start(node);
@@ -226,16 +229,16 @@ final class MembershipWorld {
   /** Returns the processes that a process reaches, including itself. */
   List<ClusterProcess> reachedBy(ClusterProcess process) {
     return Stream.of(running)
-        .filter(one -> one != null && (one == process || areInTouch(process, one)))
+        .filter(one -> one != null && (one == process || areConnected(process, one)))
         .toList();
   }
 
-  boolean areInTouch(ClusterProcess one, ClusterProcess other) {
+  boolean areConnected(ClusterProcess one, ClusterProcess other) {
     return isRunning(one)
         && isRunning(other)
         && network.areConnected(one.node(), other.node())
-        && !stopped.get(one.node())
-        && !stopped.get(other.node());
+        && !paused.get(one.node())
+        && !paused.get(other.node());
   }
 
   boolean isRunning(ClusterProcess process) {
@@ -250,8 +253,8 @@ final class MembershipWorld {
     return lost;
   }
 
-  void send(ClusterProcess from, List<Sent> messages) {
-    for (Sent sent : messages) {
+  void send(ClusterProcess from, List<Outgoing> messages) {
+    for (Outgoing sent : messages) {
       int to = List.of(voters).indexOf(sent.to());
       if (to >= 0) {
         network.send(
@@ -261,7 +264,7 @@ final class MembershipWorld {
   }
 
   private void deliver(int to, Message message) {
-    if (running[to] != null && !stopped.get(to)) {
+    if (running[to] != null && !paused.get(to)) {
       running[to].receive(message);
     }
   }
@@ -282,7 +285,7 @@ final class MembershipWorld {
   void restart(ClusterProcess process) {
     if (isRunning(process)) {
       start(process.node());
-      trace.note(() -> "%d was removed".formatted(process.node()));
+      trace.log(() -> "%d was removed".formatted(process.node()));
     }
   }
 }

@@ -17,10 +17,10 @@ final class Network {
    *
    * @param slowPercent of the messages are late, by up to {@code slowMillis}
    */
-  record Troubles(int lostPercent, int doubledPercent, int slowPercent, int slowMillis) {
+  record FaultRates(int lostPercent, int duplicatedPercent, int slowPercent, int slowMillis) {
 
-    static Troubles draw(SplittableRandom random) {
-      return new Troubles(
+    static FaultRates draw(SplittableRandom random) {
+      return new FaultRates(
           random.nextInt(3) * random.nextInt(1, 10),
           random.nextInt(3) * random.nextInt(1, 10),
           random.nextInt(3) * random.nextInt(1, 8),
@@ -29,22 +29,26 @@ final class Network {
   }
 
   private final SplittableRandom random;
-  private final Troubles troubles;
+  private final FaultRates faultRates;
   private final Timeline timeline;
-  private final Figures figures;
+  private final Counters counters;
   private final boolean[][] cut;
 
-  /** The group of each node. Nodes in different groups are disconnected, whatever is mended. */
+  /** The group of each node. Nodes in different groups are disconnected, whatever is repaired. */
   private final int[] group;
 
   private boolean healed;
 
   Network(
-      SplittableRandom random, int nodes, Troubles troubles, Timeline timeline, Figures figures) {
+      SplittableRandom random,
+      int nodes,
+      FaultRates faultRates,
+      Timeline timeline,
+      Counters counters) {
     this.random = random;
-    this.troubles = troubles;
+    this.faultRates = faultRates;
     this.timeline = timeline;
-    this.figures = figures;
+    this.counters = counters;
     this.cut = new boolean[nodes][nodes];
     this.group = new int[nodes];
   }
@@ -52,12 +56,12 @@ final class Network {
   void send(int from, int to, Supplier<String> what, Runnable deliver) {
     if (from == to) {
       timeline.in(random.nextInt(2), what, deliver);
-    } else if (isCut(from, to) || (!healed && random.nextInt(100) < troubles.lostPercent())) {
-      figures.count(Figure.MESSAGES_LOST);
+    } else if (isCut(from, to) || (!healed && random.nextInt(100) < faultRates.lostPercent())) {
+      counters.count(Counter.MESSAGES_LOST);
     } else {
       timeline.in(delay(), what, deliver);
-      if (!healed && random.nextInt(100) < troubles.doubledPercent()) {
-        figures.count(Figure.MESSAGES_DOUBLED);
+      if (!healed && random.nextInt(100) < faultRates.duplicatedPercent()) {
+        counters.count(Counter.MESSAGES_DOUBLED);
         timeline.in(delay(), () -> what.get() + " (again)", deliver);
       }
     }
@@ -73,8 +77,8 @@ final class Network {
   }
 
   private int delay() {
-    boolean slow = !healed && random.nextInt(100) < troubles.slowPercent();
-    return random.nextInt(1, slow ? troubles.slowMillis() : 8);
+    boolean slow = !healed && random.nextInt(100) < faultRates.slowPercent();
+    return random.nextInt(1, slow ? faultRates.slowMillis() : 8);
   }
 
   /** Drops the messages from one node to another from now on. */
@@ -87,14 +91,14 @@ final class Network {
     group[node] = number;
   }
 
-  void mend() {
+  void restoreLinks() {
     for (int node = 0; node < cut.length; node++) {
-      mend(node);
+      restoreLinks(node);
     }
   }
 
   /** Restores all links of a node within its group. */
-  void mend(int node) {
+  void restoreLinks(int node) {
     Arrays.fill(cut[node], false);
     for (boolean[] row : cut) {
       row[node] = false;
@@ -103,7 +107,7 @@ final class Network {
 
   /** Restores all links, and ends all faults of the network. */
   void heal() {
-    mend();
+    restoreLinks();
     Arrays.fill(group, 0);
     healed = true;
   }

@@ -21,7 +21,7 @@ final class Node {
   private final int index;
   private final NodeId id;
   private final boolean durable;
-  private final Map<Chunk, SimulatedCopy> copies = new LinkedHashMap<>();
+  private final Map<Chunk, SimulatedReplica> replicas = new LinkedHashMap<>();
 
   private Promises promises = new Promises();
 
@@ -55,8 +55,8 @@ final class Node {
     return store;
   }
 
-  /** Returns the replica that answers for a chunk of which the node has no copy. */
-  ReplicaId nobody(Chunk chunk) {
+  /** Returns the replica that answers for a chunk of which the node has no replica. */
+  ReplicaId creatableReplica(Chunk chunk) {
     return promises.creatable(chunk.id, id, store);
   }
 
@@ -72,7 +72,7 @@ final class Node {
     return durable;
   }
 
-  /** Whether the node has no room for new entries. */
+  /** Whether the node's store is full. */
   boolean isFull() {
     return full;
   }
@@ -89,10 +89,13 @@ final class Node {
     return state != State.RETIRED
         && replica.store() == store
         && !promises.isGone(chunk.id, replica)
-        && copyOf(chunk).log().isOrMayBe(replica);
+        && replicaOf(chunk).log().isOrMayBe(replica);
   }
 
-  /** Returns the promises for chunks of which the node has no copy, or no longer has one. */
+  /**
+   * Returns the reservations and epoch grants for chunks of which the node has no replica, or no
+   * longer has one.
+   */
   Promises promises() {
     return promises;
   }
@@ -119,42 +122,42 @@ final class Node {
     expelledAt = world.timeline.now();
   }
 
-  SimulatedCopy copyOf(Chunk chunk) {
-    return copies.computeIfAbsent(chunk, missing -> new SimulatedCopy(world, this, chunk));
+  SimulatedReplica replicaOf(Chunk chunk) {
+    return replicas.computeIfAbsent(chunk, missing -> new SimulatedReplica(world, this, chunk));
   }
 
-  /** Removes a copy that is in no list of its owner any more. */
-  void drop(Chunk chunk, ReplicaLog copy) {
-    promises.apply(new Promises.Gone(chunk.id, copy.self(), copy.promised()));
-    copies.put(chunk, new SimulatedCopy(world, this, chunk));
-    world.figures.count(Figure.DROPPED_COPIES);
-    world.trace.note(() -> this + " drops " + copy.self());
+  /** Removes a replica that is no longer in any of its owner's replica sets. */
+  void drop(Chunk chunk, ReplicaLog replica) {
+    promises.apply(new Promises.Gone(chunk.id, replica.self(), replica.promised()));
+    replicas.put(chunk, new SimulatedReplica(world, this, chunk));
+    world.counters.count(Counter.DROPPED_REPLICAS);
+    world.trace.log(() -> this + " drops " + replica.self());
   }
 
-  /** Delivers a message to the copy of a chunk in the node's current store. */
-  void receive(Chunk chunk, Consumer<SimulatedCopy> message) {
+  /** Delivers a message to the replica of a chunk in the node's current store. */
+  void receive(Chunk chunk, Consumer<SimulatedReplica> message) {
     if (isUp()) {
-      message.accept(copyOf(chunk));
+      message.accept(replicaOf(chunk));
     }
   }
 
   /** Whether the node has a replica with a log. */
   boolean holds(Chunk chunk, ReplicaId replica) {
-    return copyOf(chunk).log().exists() && has(chunk, replica);
+    return replicaOf(chunk).log().exists() && has(chunk, replica);
   }
 
   /** Delivers a message to one replica only. */
-  void receive(ReplicaId addressee, Chunk chunk, Consumer<SimulatedCopy> message) {
+  void receive(ReplicaId addressee, Chunk chunk, Consumer<SimulatedReplica> message) {
     if (isUp() && holds(chunk, addressee)) {
-      message.accept(copyOf(chunk));
+      message.accept(replicaOf(chunk));
     }
   }
 
   void crash(boolean loseStore) {
     state = State.DOWN;
-    copies.values().forEach(SimulatedCopy::crash);
+    replicas.values().forEach(SimulatedReplica::crash);
     if (loseStore) {
-      copies.clear();
+      replicas.clear();
       promises = new Promises();
       empty = true;
       store += world.rules.lossMakesNewStore() ? 1 : 0;
@@ -166,8 +169,8 @@ final class Node {
       state = State.UP;
       empty = false;
       expelledAt = -1;
-      copies.values().forEach(SimulatedCopy::restart);
-      if (!world.rules.promiseOutlivesRestart()) {
+      replicas.values().forEach(SimulatedReplica::restart);
+      if (!world.rules.reservationSurvivesRestart()) {
         promises = new Promises();
       }
       for (Chunk chunk : world.chunks) {

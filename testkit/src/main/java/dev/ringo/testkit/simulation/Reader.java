@@ -29,7 +29,7 @@ final class Reader {
           () -> "reader " + number + " to " + owner + ": read",
           () -> owner.input(() -> owner.serve(serving -> read(serving, acknowledged))));
     }
-    askClosedCopy(acknowledged);
+    askClosedReplica(acknowledged);
     if (!chunk.owners.isEmpty()) {
       new ClientRead(world, chunk, number).ask(world.pick(chunk.owners));
     }
@@ -43,19 +43,19 @@ final class Reader {
         });
   }
 
-  /** Reads from a closed copy, which answers without its owner. */
-  private void askClosedCopy(long acknowledged) {
-    List<SimulatedCopy> closed =
+  /** Reads from a closed replica, which answers without its owner. */
+  private void askClosedReplica(long acknowledged) {
+    List<SimulatedReplica> closed =
         world.nodes.stream()
             .filter(Node::isUp)
-            .map(node -> node.copyOf(chunk))
-            .filter(copy -> copy.log().isClosed())
+            .map(node -> node.replicaOf(chunk))
+            .filter(replica -> replica.log().isClosed())
             .toList();
     if (!closed.isEmpty()) {
-      SimulatedCopy copy = world.pick(closed);
-      long seal = copy.log().end().seal();
-      world.figures.count(Figure.READS_OF_CLOSED_COPIES);
-      List<EntryId> found = SimulatedService.idsIn(copy.read(1, seal, Integer.MAX_VALUE));
+      SimulatedReplica replica = world.pick(closed);
+      long seal = replica.log().end().seal();
+      world.counters.count(Counter.READS_OF_CLOSED_REPLICAS);
+      List<EntryId> found = SimulatedService.idsIn(replica.read(1, seal, Integer.MAX_VALUE));
       chunk.ledger.read(acknowledged, seal, found);
     }
   }
@@ -70,8 +70,8 @@ final class Reader {
   }
 
   private void answered(long acknowledged, long upTo, List<EntryId> found) {
-    world.figures.count(Figure.READS_CONFIRMED);
-    world.trace.note(() -> "reader " + number + " finds " + found.size() + " entries");
+    world.counters.count(Counter.READS_CONFIRMED);
+    world.trace.log(() -> "reader " + number + " finds " + found.size() + " entries");
     chunk.ledger.read(acknowledged, upTo, found);
     foundAll = found.containsAll(chunk.ledger.acknowledged());
   }

@@ -2,11 +2,11 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaSetAt;
 
 /** The rules of a simulation. A test breaks one of them to prove that the simulation detects it. */
 public interface Rules {
@@ -19,21 +19,21 @@ public interface Rules {
   }
 
   default Ownership ownership(
-      Epoch epoch, ChunkInfo info, CopiesAt copies, Ownership.Effects effects) {
-    return new Ownership(epoch, info, quorum(copies), effects);
+      Epoch epoch, ChunkInfo info, ReplicaSetAt replicas, Ownership.Effects effects) {
+    return new Ownership(epoch, info, quorum(replicas), effects);
   }
 
-  default Quorum quorum(CopiesAt copies) {
-    return new Quorum(copies);
+  default Quorum quorum(ReplicaSetAt replicas) {
+    return new Quorum(replicas);
   }
 
-  /** Whether a member without a copy promises the creator of a chunk to refuse lower epochs. */
-  default boolean creationIsPromised() {
+  /** Whether a member without a replica reserves a creator's epoch, and so refuses lower ones. */
+  default boolean creationIsReserved() {
     return true;
   }
 
-  /** Whether an intact store keeps this promise when its node restarts. */
-  default boolean promiseOutlivesRestart() {
+  /** Whether an intact store keeps this reservation when its node restarts. */
+  default boolean reservationSurvivesRestart() {
     return true;
   }
 
@@ -53,7 +53,7 @@ public interface Rules {
   }
 
   /** Whether a new owner learns the ids of earlier entries from the log. */
-  default boolean knownEntriesOutliveOwner() {
+  default boolean deduplicationSurvivesTakeover() {
     return true;
   }
 }

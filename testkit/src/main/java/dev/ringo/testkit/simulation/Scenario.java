@@ -5,24 +5,24 @@ import java.util.SplittableRandom;
 /**
  * The properties of the world for a seed.
  *
- * @param copies number of copies of each chunk
+ * @param replicas number of replicas of each chunk
  * @param durablePercent share of the nodes that keep their stores in a crash
  * @param persistMillis longest time to persist an event
- * @param idleMillis longest pause of a client between an answer and its next request
+ * @param idleMillis longest pause of a client between a reply and its next request
  * @param creators number of creators of each chunk, all within {@code creationMillis}
- * @param movesPercent how often a copy is moved without a reason
+ * @param movesPercent how often a replica is moved without a reason
  * @param faultMillis longest time between two faults
  * @param millis duration of the faults, before the world is healed
  * @param sealAfter length of the log at which a chunk is sealed; 0 for never
- * @param ofTables whether chunks are partitions of tables, which never go on without a majority of
- *     their copies
+ * @param ofTables whether chunks are partitions of tables, which never continue without a majority
+ *     of their replicas
  */
 record Scenario(
     int nodes,
     int chunks,
-    int copies,
+    int replicas,
     int durablePercent,
-    Network.Troubles network,
+    Network.FaultRates network,
     int persistMillis,
     int clients,
     int idleMillis,
@@ -46,7 +46,7 @@ record Scenario(
         random.nextInt(10) < 8 ? 1 : 2,
         random.nextInt(10) < 1 ? random.nextInt(1, 3) : random.nextInt(3, Math.min(nodes, 5) + 1),
         random.nextInt(3) * 50,
-        Network.Troubles.draw(random),
+        Network.FaultRates.draw(random),
         random.nextInt(1, 30),
         random.nextInt(1, 4),
         random.nextInt(10) < 7 ? 40 : 1_000,

@@ -5,19 +5,19 @@ import dev.ringo.node.server.NodeLog;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
-/** The command that runs simulations. Its exit code is 1 if a promise was broken. */
+/** The command that runs simulations. Its exit code is 1 if an invariant was violated. */
 @Command(
     name = "simulate",
     mixinStandardHelpOptions = true,
     description = {
       "Runs the replication protocol in simulated clusters with crashes, lost stores"
-            + " and network faults, and checks",
+          + " and network faults, and checks",
       "its invariants after every step. The same seed always produces the same run."
     },
     footer = {
@@ -45,8 +45,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
   @Option(
       names = "--membership",
-      description =
-          "Simulate membership changes and recovery from network partitions.")
+      description = "Simulate membership changes and recovery from network partitions.")
   private boolean membership;
 
   @Option(names = "--trace", description = "Print each step.")
@@ -62,7 +61,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
-    Figures all = new Figures();
+    Counters all = new Counters();
     int run = 0;
     int broken = 0;
     long began = System.nanoTime();
@@ -83,9 +82,9 @@ public final class SimulateCommand implements Callable<Integer> {
     return broken == 0 ? 0 : 1;
   }
 
-  private Optional<String> run(long seed, PrintWriter out, Figures all) {
+  private Optional<String> run(long seed, PrintWriter out, Counters all) {
     SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, traceTo(out));
-    all.addAll(report.figures());
+    all.addAll(report.counters());
     return report.failure().map(failure -> report.toString());
   }
 

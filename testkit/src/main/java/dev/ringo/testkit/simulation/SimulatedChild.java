@@ -2,11 +2,11 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
-import dev.ringo.replication.CopyFeed;
-import dev.ringo.replication.CopyFeeds;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Confirm;
+import dev.ringo.replication.Replicator;
+import dev.ringo.replication.Replicators;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,14 +18,14 @@ final class SimulatedChild implements ChildProtocol.Child {
 
   static final int BATCH_BYTES = 250;
   private static final int RETRY_MILLIS = 40;
-  private static final CopyFeed.Limits LIMITS =
-      new CopyFeed.Limits(BATCH_BYTES, SimulatedService.MAX_UNCOMMITTED_BYTES + BATCH_BYTES);
+  private static final Replicator.Limits LIMITS =
+      new Replicator.Limits(BATCH_BYTES, SimulatedService.MAX_UNCOMMITTED_BYTES + BATCH_BYTES);
 
   private final World world;
   private final Chunk chunk;
   private final SimulatedOwner owner;
   private final ChildId id;
-  private final CopyFeed replicator;
+  private final Replicator replicator;
   private final SimulatedMailbox commands;
   private final SimulatedMailbox reports;
   private boolean isStopped;
@@ -36,15 +36,15 @@ final class SimulatedChild implements ChildProtocol.Child {
     this.chunk = chunk;
     this.owner = owner;
     this.id = id;
-    this.replicator = new CopyFeed(claim, LIMITS, this);
+    this.replicator = new Replicator(claim, LIMITS, this);
     this.commands = new SimulatedMailbox(world, () -> this + " receives a command");
     this.reports = new SimulatedMailbox(world, () -> this + " reports");
   }
 
   /** Starts the child, and returns the parent's handle to it. */
-  CopyFeeds.Link start() {
+  Replicators.Link start() {
     post(replicator::start);
-    return new CopyFeeds.Link(id) {
+    return new Replicators.Link(id) {
       @Override
       protected void send(ChildProtocol.Command command) {
         post(() -> command.applyTo(SimulatedChild.this));
@@ -57,7 +57,7 @@ final class SimulatedChild implements ChildProtocol.Child {
 
       @Override
       protected void onFetched(long bytes) {
-        world.figures.count(Figure.ENTRIES_FETCHED);
+        world.counters.count(Counter.ENTRIES_FETCHED);
       }
     };
   }
@@ -69,8 +69,8 @@ final class SimulatedChild implements ChildProtocol.Child {
 
   /** Crashes the child. Its parent is notified later. */
   void fail() {
-    world.trace.note(() -> this + " fails");
-    world.figures.count(Figure.CHILD_FAILURES);
+    world.trace.log(() -> this + " fails");
+    world.counters.count(Counter.CHILD_FAILURES);
     stop();
     reports.post(() -> owner.input(() -> owner.onChildFailed(id)));
   }
@@ -102,7 +102,7 @@ final class SimulatedChild implements ChildProtocol.Child {
     replicator.tick();
   }
 
-  private void ask(Supplier<String> what, Consumer<SimulatedCopy> request) {
+  private void ask(Supplier<String> what, Consumer<SimulatedReplica> request) {
     world.ask(owner.node(), id.replica(), chunk, what, request);
   }
 
@@ -112,7 +112,7 @@ final class SimulatedChild implements ChildProtocol.Child {
   }
 
   @Override
-  public CopyFeed replicator() {
+  public Replicator replicator() {
     return replicator;
   }
 
@@ -148,13 +148,14 @@ final class SimulatedChild implements ChildProtocol.Child {
   public void confirm(Confirm confirm) {
     ask(
         confirm::toString,
-        stored -> stored.confirm(confirm, reply -> answer(reply, () -> replicator.received(reply))));
+        stored ->
+            stored.confirm(confirm, reply -> answer(reply, () -> replicator.received(reply))));
   }
 
   @Override
   public void sendFetch(ChildProtocol.FetchEntries fetch) {
     owner.read(
-        fetch.source().copy(),
+        fetch.source().replica(),
         fetch.from(),
         fetch.source().upTo(),
         BATCH_BYTES,

@@ -2,17 +2,17 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChildProtocol.ChildId;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopyFeeds;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.OwnedLog;
-import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Ownership;
+import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.Replicators;
 import dev.ringo.replication.Takeover.Claimable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,9 +25,9 @@ import java.util.function.Supplier;
 
 /**
  * The owner of a chunk, like the sharded entity in production. It surveys the nodes, claims the
- * chunk and serves it, until a copy refuses it or it stops.
+ * chunk and serves it, until a replica refuses it or it stops.
  */
-final class SimulatedOwner extends CopyFeeds {
+final class SimulatedOwner extends Replicators {
 
   private static final int TICK_MILLIS = 40;
   private static final int TICKS_UNTIL_SERVING = 40;
@@ -46,7 +46,7 @@ final class SimulatedOwner extends CopyFeeds {
   private final List<SimulatedChild> children = new ArrayList<>();
 
   private long childrenStarted;
-  private boolean atWork;
+  private boolean isProcessing;
   private boolean stopped;
   private int ticks;
 
@@ -55,8 +55,8 @@ final class SimulatedOwner extends CopyFeeds {
 
   private Ownership ownership;
   private SimulatedService service;
-  private Optional<OwnedLog> shown = Optional.empty();
-  private SimulatedPlacement keeper;
+  private Optional<OwnedLog> published = Optional.empty();
+  private SimulatedPlacement placement;
 
   private SimulatedOwner(World world, Chunk chunk, Node node, boolean mayCreate) {
     this.world = world;
@@ -69,7 +69,7 @@ final class SimulatedOwner extends CopyFeeds {
   static void start(World world, Chunk chunk, Node node, boolean mayCreate) {
     SimulatedOwner owner = new SimulatedOwner(world, chunk, node, mayCreate);
     chunk.owners.add(owner);
-    world.trace.note(() -> owner.name + " starts, may create: " + mayCreate);
+    world.trace.log(() -> owner.name + " starts, may create: " + mayCreate);
     owner.claimant.tick();
     owner.scheduleTick();
   }
@@ -78,7 +78,7 @@ final class SimulatedOwner extends CopyFeeds {
     if (!stopped) {
       stopped = true;
       chunk.owners.remove(this);
-      world.trace.note(() -> name + " stops: " + why);
+      world.trace.log(() -> name + " stops: " + why);
     }
   }
 
@@ -86,14 +86,14 @@ final class SimulatedOwner extends CopyFeeds {
   void input(Runnable input) {
     inputs.addLast(input);
     Violation.unless(inputs.size() < MAX_INPUTS, "an owner's mailbox is bounded");
-    if (atWork) {
+    if (isProcessing) {
       return;
     }
-    atWork = true;
+    isProcessing = true;
     while (!inputs.isEmpty() && !stopped) {
       inputs.removeFirst().run();
     }
-    atWork = false;
+    isProcessing = false;
   }
 
   private void scheduleTick() {
@@ -115,10 +115,10 @@ final class SimulatedOwner extends CopyFeeds {
     } else if (ownership == null) {
       claimant.tick();
     } else if (claimant.claimsAgain(ownership)) {
-      giveUp();
+      abandonClaim();
     } else {
-      if (!isAtRest()) {
-        keeper.tick();
+      if (!isIdle()) {
+        placement.tick();
       }
       if (service != null) {
         service.tick();
@@ -130,14 +130,16 @@ final class SimulatedOwner extends CopyFeeds {
     }
   }
 
-  /** Whether the owner is idle, and its copies are settled. It then stops checking its copies. */
-  private boolean isAtRest() {
-    return service != null && service.isIdle() && keeper.isSettled();
+  /**
+   * Whether the owner is idle, and its replicas are settled. It then stops checking its replicas.
+   */
+  private boolean isIdle() {
+    return service != null && service.isIdle() && placement.isSettled();
   }
 
-  /** Gives up the claim, as most copies are gone. Another survey may go on without them. */
-  private void giveUp() {
-    world.trace.note(() -> name + " finds most replicas gone");
+  /** Abandons the claim, as most replicas are gone. Another survey may continue without them. */
+  private void abandonClaim() {
+    world.trace.log(() -> name + " finds most replicas gone");
     stopChildren();
     ownership = null;
     ticks = 0;
@@ -145,20 +147,20 @@ final class SimulatedOwner extends CopyFeeds {
 
   /** Claims the chunk with the result of the survey. */
   void own(Claimable claim) {
-    world.trace.note(() -> name + " claims " + claim);
-    boolean isCreation = claim.copies().position().equals(new LogPosition(claim.epoch(), 0));
+    world.trace.log(() -> name + " claims " + claim);
+    boolean isCreation = claim.replicaSet().position().equals(new LogPosition(claim.epoch(), 0));
     if (isCreation) {
-      world.figures.count(Figure.CREATIONS);
+      world.counters.count(Counter.CREATIONS);
     }
-    ownership = world.rules.ownership(claim.epoch(), chunk.info, claim.copies(), this);
-    keeper = new SimulatedPlacement(world, chunk, this);
+    ownership = world.rules.ownership(claim.epoch(), chunk.info, claim.replicaSet(), this);
+    placement = new SimulatedPlacement(world, chunk, this);
     ownership.start(claim.others(), claim.mayForce());
-    keeper.tick();
+    placement.tick();
   }
 
   @Override
   protected Link startChild(Claim claim) {
-    ChildId id = new ChildId(claim.epoch(), claim.copy(), ++childrenStarted);
+    ChildId id = new ChildId(claim.epoch(), claim.replica(), ++childrenStarted);
     SimulatedChild child = new SimulatedChild(world, chunk, this, id, claim);
     children.add(child);
     return child.start();
@@ -179,20 +181,20 @@ final class SimulatedOwner extends CopyFeeds {
   }
 
   @Override
-  public void drop(ReplicaId copy) {
+  public void drop(ReplicaId replica) {
     Epoch epoch = epoch();
-    world.ask(node, copy, chunk, () -> "drop " + epoch, stored -> stored.drop(epoch));
+    world.ask(node, replica, chunk, () -> "drop " + epoch, stored -> stored.drop(epoch));
   }
 
-  /** Drops a copy if it is in no list any more. */
-  void lookAfter(ReplicaId copy, Epoch promised, EpochRuns log, LogPosition forced) {
-    if (isServing() && service.mayDrop(copy, promised, log, forced)) {
-      drop(copy);
+  /** Drops a replica that is no longer in any replica set. */
+  void reconcile(ReplicaId replica, Epoch promised, EpochRuns log, LogPosition forced) {
+    if (isServing() && service.mayDrop(replica, promised, log, forced)) {
+      drop(replica);
     }
   }
 
   /**
-   * Sends entries to this owner, and its answer back.
+   * Sends entries to this owner, and its reply back.
    *
    * @param from the node that sends them, or {@link Network#OUTSIDE}
    */
@@ -200,7 +202,7 @@ final class SimulatedOwner extends CopyFeeds {
       int from,
       Supplier<String> what,
       byte[] entries,
-      boolean areHandedIn,
+      boolean areMerged,
       Consumer<PutStatus> reply) {
     Consumer<PutStatus> answer =
         status ->
@@ -213,10 +215,10 @@ final class SimulatedOwner extends CopyFeeds {
         from,
         node.index(),
         () -> "put " + what.get() + " to " + this,
-        () -> input(() -> serve(serving -> serving.put(entries, areHandedIn, answer))));
+        () -> input(() -> serve(serving -> serving.put(entries, areMerged, answer))));
   }
 
-  /** Sends a node's answer to this owner. */
+  /** Sends a node's reply to this owner. */
   void answer(Node from, Object answer, Runnable input) {
     world.network.send(
         from.index(),
@@ -225,7 +227,7 @@ final class SimulatedOwner extends CopyFeeds {
         () -> input(input));
   }
 
-  /** Reads entries from a copy between two indexes, up to about a number of bytes. */
+  /** Reads entries from a replica between two indexes, up to about a number of bytes. */
   void read(ReplicaId holder, long from, long to, int bytes, Consumer<List<Batch>> then) {
     world.ask(
         node,
@@ -247,25 +249,25 @@ final class SimulatedOwner extends CopyFeeds {
 
   @Override
   public void offer(Batch batch) {
-    chunk.ledger.written(batch, ownership.copies());
+    chunk.ledger.written(batch, ownership.replicas());
     super.offer(batch);
   }
 
   @Override
   public void serving() {
-    world.trace.note(() -> name + " serves in " + epoch() + " with " + copies());
-    world.figures.count(Figure.TAKEOVERS);
+    world.trace.log(() -> name + " serves in " + epoch() + " with " + replicas());
+    world.counters.count(Counter.TAKEOVERS);
     chunk.ledger.serving(this, ownership.log());
     service = new SimulatedService(world, chunk, this);
-    if (ownership.copiesAt().forced().equals(ownership.copiesAt().position())) {
-      world.figures.count(Figure.FORCED_RECOVERIES);
+    if (ownership.replicaSetAt().forced().equals(ownership.replicaSetAt().position())) {
+      world.counters.count(Counter.FORCED_RECOVERIES);
     }
     input(service::tick);
   }
 
   @Override
-  public void show(OwnedLog log) {
-    shown = Optional.of(log);
+  public void publish(OwnedLog log) {
+    published = Optional.of(log);
   }
 
   @Override
@@ -293,7 +295,7 @@ final class SimulatedOwner extends CopyFeeds {
     }
   }
 
-  /** Notifies the feeds of a node's copies that the node has restarted. */
+  /** Notifies the replicators of a node's replicas that the node has restarted. */
   void restarted(Node back) {
     children.forEach(child -> child.onNodeRestarted(back));
   }
@@ -305,8 +307,8 @@ final class SimulatedOwner extends CopyFeeds {
   }
 
   /** Returns the part of the log that readers may see. */
-  Optional<OwnedLog> shown() {
-    return shown;
+  Optional<OwnedLog> published() {
+    return published;
   }
 
   Node node() {
@@ -317,9 +319,9 @@ final class SimulatedOwner extends CopyFeeds {
     return ownership.epoch();
   }
 
-  /** Returns the list of copies, or empty before the claim. */
-  Optional<Copies> copies() {
-    return Optional.ofNullable(ownership).map(Ownership::copies);
+  /** Returns the replica set, or empty before the claim. */
+  Optional<ReplicaSet> replicas() {
+    return Optional.ofNullable(ownership).map(Ownership::replicas);
   }
 
   boolean isServing() {
@@ -327,14 +329,14 @@ final class SimulatedOwner extends CopyFeeds {
   }
 
   /**
-   * Whether the owner currently does without a copy on one of these nodes. An owner at rest does
-   * not check its copies.
+   * Whether the owner currently excuses a replica on one of these nodes. An idle owner does not
+   * check its replicas.
    */
   boolean excuses(Predicate<Node> nodes) {
     return ownership != null
-        && !isAtRest()
+        && !isIdle()
         && ownership.required().stream()
-            .anyMatch(copy -> ownership.isExcused(copy) && nodes.test(world.nodeOf(copy)));
+            .anyMatch(replica -> ownership.isExcused(replica) && nodes.test(world.nodeOf(replica)));
   }
 
   @Override

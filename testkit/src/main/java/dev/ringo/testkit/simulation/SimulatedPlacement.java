@@ -1,9 +1,9 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopyKeeper;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaReconciler;
+import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -11,44 +11,44 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The simulated nodes, as the keeper of an owner's copies sees them. In production, the owner knows
- * them from the cluster's membership. The answers here are wrong as often as the rules allow.
+ * The simulated nodes, as the reconciler of an owner's replicas sees them. In production, the owner
+ * knows them from the cluster's membership. The answers here are wrong as often as the rules allow.
  */
-final class SimulatedPlacement implements CopyKeeper.Nodes {
+final class SimulatedPlacement implements ReplicaReconciler.Nodes {
 
-  /** Time after which the other nodes give up an expelled one for good. */
-  private static final int GIVEN_UP_MILLIS = 200;
+  /** Time after which the other nodes forget an expelled node. */
+  private static final int FORGET_AFTER_MILLIS = 200;
 
   private final World world;
   private final Chunk chunk;
   private final SimulatedOwner owner;
-  private final CopyKeeper keeper;
+  private final ReplicaReconciler reconciler;
 
   SimulatedPlacement(World world, Chunk chunk, SimulatedOwner owner) {
     this.world = world;
     this.chunk = chunk;
     this.owner = owner;
-    int stragglerAfter = world.random.nextInt(1, 400);
-    this.keeper =
-        new CopyKeeper(owner.ownership(), world.scenario.copies() - 1, stragglerAfter, this);
+    int maxLagTime = world.random.nextInt(1, 400);
+    this.reconciler =
+        new ReplicaReconciler(owner.ownership(), world.scenario.replicas() - 1, maxLagTime, this);
   }
 
   void tick() {
-    Copies before = owner.ownership().copies();
-    keeper.tick();
+    ReplicaSet before = owner.ownership().replicas();
+    reconciler.tick();
     if (owner.isServing() && isReckless()) {
       changeAtRandom();
     }
-    Copies now = owner.ownership().copies();
+    ReplicaSet now = owner.ownership().replicas();
     if (!now.equals(before)) {
-      world.figures.count(Figure.CHANGES_OF_COPIES);
-      world.trace.note(() -> owner + " changes the replica set to " + now);
+      world.counters.count(Counter.CHANGES_OF_REPLICAS);
+      world.trace.log(() -> owner + " changes the replica set to " + now);
     }
   }
 
-  /** Whether the keeper has nothing to do. */
+  /** Whether the reconciler has nothing to do. */
   boolean isSettled() {
-    return keeper.isSettled();
+    return reconciler.isSettled();
   }
 
   @Override
@@ -57,37 +57,39 @@ final class SimulatedPlacement implements CopyKeeper.Nodes {
   }
 
   @Override
-  public boolean isLost(ReplicaId copy) {
-    Node node = world.nodeOf(copy);
+  public boolean isLost(ReplicaId replica) {
+    Node node = world.nodeOf(replica);
     return !owner.node().isExpelled()
         && world.chance(30)
         && !node.isExpelled()
-        && (node.isRetired() || node.store() != copy.store());
+        && (node.isRetired() || node.store() != replica.store());
   }
 
   @Override
-  public boolean isGivenUp(ReplicaId copy) {
-    Node node = world.nodeOf(copy);
-    return !owner.node().isExpelled() && node.isExpelled() && node.expelledFor() > GIVEN_UP_MILLIS;
+  public boolean isForgotten(ReplicaId replica) {
+    Node node = world.nodeOf(replica);
+    return !owner.node().isExpelled()
+        && node.isExpelled()
+        && node.expelledFor() > FORGET_AFTER_MILLIS;
   }
 
   @Override
-  public boolean isOutOfReach(ReplicaId copy) {
-    Node node = world.nodeOf(copy);
-    return !node.has(chunk, copy) || !world.areInContact(owner.node(), node);
+  public boolean isUnreachable(ReplicaId replica) {
+    Node node = world.nodeOf(replica);
+    return !node.has(chunk, replica) || !world.areInContact(owner.node(), node);
   }
 
-  /** Whether the copy has certainly ended, or most of the cluster can be reached without it. */
+  /** Whether the replica has certainly ended, or most of the cluster can be reached without it. */
   @Override
-  public boolean mayBeLeftOut(ReplicaId copy) {
-    Node node = world.nodeOf(copy);
-    boolean ended = !node.isUp() || !node.has(chunk, copy);
+  public boolean mayBeExcluded(ReplicaId replica) {
+    Node node = world.nodeOf(replica);
+    boolean ended = !node.isUp() || !node.has(chunk, replica);
     return (ended && world.network.areConnected(owner.node().index(), node.index()))
-        || (world.hearsMajority(owner.node()) && (ended || world.chance(30)));
+        || (world.reachesMajority(owner.node()) && (ended || world.chance(30)));
   }
 
   @Override
-  public List<NodeId> wanted() {
+  public List<NodeId> placement() {
     Set<NodeId> members = stores().keySet();
     return chunk.wanted().stream().filter(members::contains).toList();
   }
@@ -98,8 +100,8 @@ final class SimulatedPlacement implements CopyKeeper.Nodes {
   }
 
   @Override
-  public boolean mayComeBack(ReplicaId copy) {
-    return !world.isHealed() && !world.nodeOf(copy).isMember() && world.chance(50);
+  public boolean mayComeBack(ReplicaId replica) {
+    return !world.isHealed() && !world.nodeOf(replica).isMember() && world.chance(50);
   }
 
   @Override
@@ -108,8 +110,8 @@ final class SimulatedPlacement implements CopyKeeper.Nodes {
   }
 
   @Override
-  public void movesEnd() {
-    // Copies may move without a limit.
+  public void onMovesFinished() {
+    // Replicas may move without a limit.
   }
 
   @Override
@@ -124,27 +126,29 @@ final class SimulatedPlacement implements CopyKeeper.Nodes {
 
   private void changeAtRandom() {
     Ownership ownership = owner.ownership();
-    Copies now = ownership.copies();
+    ReplicaSet now = ownership.replicas();
     Optional<ReplicaId> learner =
         ownership.learners().keySet().stream()
-            .filter(copy -> world.nodeOf(copy).holds(chunk, copy))
+            .filter(replica -> world.nodeOf(replica).holds(chunk, replica))
             .findFirst();
-    Optional<Copies> next = learner.map(now::with);
+    Optional<ReplicaSet> next = learner.map(now::with);
     if (next.isEmpty() && now.members().size() > 1) {
       next = Optional.of(now.without(world.pick(now.members())));
     }
-    next.filter(this::isServable).ifPresent(ownership::changeCopies);
+    next.filter(this::isServable).ifPresent(ownership::changeReplicaSet);
   }
 
   /**
-   * Whether a list of copies would do if the nodes that are away stayed away. Otherwise the others
-   * would go on without this list, and without its owner.
+   * Whether a replica set would remain available if the nodes that are away stayed away. Otherwise
+   * the others would continue without this set, and without its owner.
    */
-  private boolean isServable(Copies next) {
-    long there =
+  private boolean isServable(ReplicaSet next) {
+    long present =
         next.members().stream()
-            .filter(copy -> world.nodeOf(copy).isMember() && world.nodeOf(copy).has(chunk, copy))
+            .filter(
+                replica ->
+                    world.nodeOf(replica).isMember() && world.nodeOf(replica).has(chunk, replica))
             .count();
-    return there >= (world.scenario.ofTables() ? next.majority() : 1);
+    return present >= (world.scenario.ofTables() ? next.majority() : 1);
   }
 }

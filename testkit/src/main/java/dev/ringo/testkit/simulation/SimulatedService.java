@@ -1,16 +1,16 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.Frame;
-import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Appender;
+import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.DeduplicationWindow;
+import dev.ringo.replication.DivergentLogMerge;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.HandIn;
-import dev.ringo.replication.KnownEntries;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.PutStatus;
@@ -27,15 +27,16 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The puts and reads of a serving owner. Requests that it cannot handle now get no answer, and
+ * The puts and reads of a serving owner. Requests that it cannot handle now get no reply, and
  * clients retry them.
  */
-final class SimulatedService implements Appender.Chunk, HandIn.Effects {
+final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effects {
 
   static final int MAX_UNCOMMITTED_BYTES = 1_500;
   private static final int MAX_WAITING = 100;
-  private static final int ANSWER_MILLIS = 100;
-  private static final KnownEntries.Limits LIMITS = new KnownEntries.Limits(100_000, 100, 600);
+  private static final int REPLY_TIMEOUT_MILLIS = 100;
+  private static final DeduplicationWindow.Limits LIMITS =
+      new DeduplicationWindow.Limits(100_000, 100, 600);
 
   private record WaitingPut(Map<EntryId, Long> indexes, long last, Consumer<PutStatus> reply) {}
 
@@ -45,13 +46,13 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   private final Chunk chunk;
   private final SimulatedOwner owner;
   private final Ownership ownership;
-  private final KnownEntries known = new KnownEntries(LIMITS, 0);
+  private final DeduplicationWindow known = new DeduplicationWindow(LIMITS, 0);
   private final Appender appender;
   private final long oldEntries;
   private long rebuilt;
   private final List<WaitingPut> puts = new ArrayList<>();
   private final List<WaitingRead> reads = new ArrayList<>();
-  private final HandIn handIn;
+  private final DivergentLogMerge merge;
 
   SimulatedService(World world, Chunk chunk, SimulatedOwner owner) {
     this.world = world;
@@ -59,9 +60,10 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
     this.owner = owner;
     this.ownership = owner.ownership();
     this.appender = new Appender(ownership, true, LIMITS.keySeconds(), this);
-    this.handIn = new HandIn(chunk.info, ownership, appender, 0, ANSWER_MILLIS, this);
+    this.merge =
+        new DivergentLogMerge(chunk.info, ownership, appender, 0, REPLY_TIMEOUT_MILLIS, this);
     this.oldEntries = ownership.committed();
-    this.rebuilt = world.rules.knownEntriesOutliveOwner() ? 0 : oldEntries;
+    this.rebuilt = world.rules.deduplicationSurvivesTakeover() ? 0 : oldEntries;
   }
 
   void tick() {
@@ -97,7 +99,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
     return ids;
   }
 
-  /** Whether no request waits for an answer. */
+  /** Whether no request waits for a reply. */
   boolean isIdle() {
     return isReady() && puts.isEmpty() && reads.isEmpty();
   }
@@ -107,16 +109,16 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   }
 
   /**
-   * Puts entries, given as whole frames.
+   * Puts entries, given as complete frames.
    *
    * @param reply receives the result when the entries are stored or the chunk is closed
    */
-  void put(byte[] entries, boolean areHandedIn, Consumer<PutStatus> reply) {
+  void put(byte[] entries, boolean areMerged, Consumer<PutStatus> reply) {
     if (!isReady() || puts.size() >= MAX_WAITING) {
       return;
     }
     long before = ownership.log().last();
-    Appender.Outcome outcome = appender.put(entries, areHandedIn ? Origin.COPY : Origin.WRITER);
+    Appender.Outcome outcome = appender.put(entries, areMerged ? Origin.REPLICA : Origin.WRITER);
     Set<PutStatus> statuses = Set.copyOf(Arrays.asList(outcome.statuses()));
     if (statuses.contains(PutStatus.SEALED) && ownership.isClosed()) {
       reply.accept(PutStatus.SEALED);
@@ -125,7 +127,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
       return;
     }
     if (ownership.log().last() - before < outcome.ids().length) {
-      world.figures.count(Figure.REPEATED_PUTS);
+      world.counters.count(Counter.REPEATED_PUTS);
     }
     Map<EntryId, Long> indexes = new LinkedHashMap<>();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
@@ -137,13 +139,13 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   }
 
   @Override
-  public KnownEntries known() {
+  public DeduplicationWindow deduplicationWindow() {
     return known;
   }
 
   @Override
-  public PutStatus room(int bytes) {
-    return ownership.uncommittedBytes() + bytes <= MAX_UNCOMMITTED_BYTES && ownership.hasRoom()
+  public PutStatus admission(int bytes) {
+    return ownership.uncommittedBytes() + bytes <= MAX_UNCOMMITTED_BYTES && ownership.hasCapacity()
         ? PutStatus.STORED
         : PutStatus.BUSY;
   }
@@ -164,27 +166,27 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
     return world.timeline.now();
   }
 
-  /** Whether a copy that a node reports may be dropped. */
-  boolean mayDrop(ReplicaId copy, Epoch promised, EpochRuns log, LogPosition forced) {
-    return handIn.mayDrop(copy, promised, log, forced);
+  /** Whether a replica that a node reports may be dropped. */
+  boolean mayDrop(ReplicaId replica, Epoch promised, EpochRuns log, LogPosition forced) {
+    return merge.mayDrop(replica, promised, log, forced);
   }
 
   @Override
-  public boolean canTell(ReplicaId returned) {
+  public boolean canDeduplicate(ReplicaId returned) {
     return isReady();
   }
 
-  /** Returns false, as {@link KnownEntries} has all entries here. */
+  /** Returns false, as {@link DeduplicationWindow} has all entries here. */
   @Override
   public boolean isStored(Frame entry) {
     return false;
   }
 
   @Override
-  public boolean fetch(long request, ReplicaId copy, long from, long to) {
-    world.figures.count(Figure.PAGES_HANDED_IN);
+  public boolean fetch(long request, ReplicaId replica, long from, long to) {
+    world.counters.count(Counter.PAGES_HANDED_IN);
     owner.read(
-        copy, from, to, SimulatedChild.BATCH_BYTES, batches -> handIn.fetched(request, batches));
+        replica, from, to, SimulatedChild.BATCH_BYTES, batches -> merge.fetched(request, batches));
     return true;
   }
 
@@ -192,7 +194,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   @Override
   public void put(long request, long number, byte[] entries) {
     Consumer<PutStatus> reply =
-        status -> owner.input(() -> handIn.answered(request, new PutStatus[] {status}));
+        status -> owner.input(() -> merge.onPutReply(request, new PutStatus[] {status}));
     if (number >= world.chunks.size()) {
       reply.accept(PutStatus.STORED);
     } else if (!world.chunks.get((int) number).owners.isEmpty()) {
@@ -202,7 +204,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
   }
 
   @Override
-  public void bring(long request, long number, ReplicaId from, List<ExternalValue> values) {
+  public void transferBlobs(long request, long number, ReplicaId from, List<BlobRef> values) {
     throw new IllegalStateException("the simulation has no blobs");
   }
 
@@ -222,8 +224,8 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
 
   private void acknowledge(EntryId id, long index) {
     chunk.ledger.acknowledged(id, index);
-    world.figures.count(Figure.ENTRIES_ACKNOWLEDGED);
-    world.trace.note(() -> owner + " acknowledges " + id + " at " + index);
+    world.counters.count(Counter.ENTRIES_ACKNOWLEDGED);
+    world.trace.log(() -> owner + " acknowledges " + id + " at " + index);
   }
 
   /** Reads the chunk. {@code reply} gets the last index that the read covers, and the entries. */
@@ -257,7 +259,7 @@ final class SimulatedService implements Appender.Chunk, HandIn.Effects {
         });
   }
 
-  /** Reads committed entries from a copy that has them. */
+  /** Reads committed entries from a replica that has them. */
   private void fetch(long from, long to, int bytes, Consumer<List<Batch>> then) {
     List<ReplicaId> holders = ownership.holding(to);
     if (holders.isEmpty()) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** The nodes of the world, as the takeover of an owner sees them. */
 final class SimulatedSurvey implements Takeover.Nodes {
 
-  private static final int CLAIM_PAUSE_MILLIS = 200;
+  private static final int CLAIM_BACKOFF_MILLIS = 200;
 
   private final World world;
   private final Chunk chunk;
@@ -24,7 +24,7 @@ final class SimulatedSurvey implements Takeover.Nodes {
   /** The chunk to create if no node has it; empty if the owner may not create it. */
   private final Optional<ChunkInfo> creation;
 
-  private final Takeover takeover = new Takeover(this, Long.MAX_VALUE, CLAIM_PAUSE_MILLIS);
+  private final Takeover takeover = new Takeover(this, Long.MAX_VALUE, CLAIM_BACKOFF_MILLIS);
 
   SimulatedSurvey(World world, Chunk chunk, SimulatedOwner owner, boolean mayCreate) {
     this.world = world;
@@ -52,14 +52,14 @@ final class SimulatedSurvey implements Takeover.Nodes {
 
   private void answered(long number, Survey.Answer answer) {
     if (owner.ownership() == null) {
-      act(takeover.answered(number, answer));
+      act(takeover.onReply(number, answer));
     }
   }
 
   private void act(Finding finding) {
     if (finding instanceof Claimable claimable) {
       owner.own(claimable);
-    } else if (finding instanceof Takeover.Nowhere) {
+    } else if (finding instanceof Takeover.NotFound) {
       owner.stop("there is no such chunk");
     }
   }
@@ -69,7 +69,9 @@ final class SimulatedSurvey implements Takeover.Nodes {
     return world.stores();
   }
 
-  /** Waits for all nodes if some are durable: copies there can come back after being given up. */
+  /**
+   * Waits for all nodes if some are durable: replicas there can come back after being forgotten.
+   */
   @Override
   public boolean isReachable(NodeId node) {
     return world.hasDurableNodes();
@@ -84,14 +86,14 @@ final class SimulatedSurvey implements Takeover.Nodes {
         asked ->
             asked.receive(
                 chunk,
-                copy ->
-                    copy.survey(
+                replica ->
+                    replica.survey(
                         epoch,
                         answer ->
-                            owner.answer(copy.node(), answer, () -> answered(survey, answer)))));
+                            owner.answer(replica.node(), answer, () -> answered(survey, answer)))));
   }
 
-  /** Returns any nodes, or none if the chunk exists, as then its copies are only away. */
+  /** Returns any nodes, or none if the chunk exists, as then its replicas are only away. */
   @Override
   public List<NodeId> placement(ChunkInfo info) {
     List<NodeId> candidates = List.copyOf(members().keySet());

@@ -1,11 +1,11 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Copies;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
@@ -37,14 +37,14 @@ public final class Simulation {
     SplittableRandom random = new SplittableRandom(seed);
     Scenario scenario = change.apply(Scenario.draw(random, seed));
     world = new World(random, scenario, rules, trace);
-    trace.note(() -> "seed " + seed + ": " + scenario);
+    trace.log(() -> "seed " + seed + ": " + scenario);
     for (int i = 0; i < scenario.nodes(); i++) {
       NodeId id = new NodeId(new RingPosition(random.nextLong(), i));
       world.add(new Node(world, i, id, world.chance(scenario.durablePercent())));
     }
     for (int i = 0; i < scenario.chunks(); i++) {
       DomainName name = DomainName.of("d");
-      int nrepl = scenario.copies() - 1;
+      int nrepl = scenario.replicas() - 1;
       ChunkInfo info =
           scenario.ofTables()
               ? ChunkInfo.ofTable(name, i, nrepl, scenario.chunks())
@@ -78,8 +78,8 @@ public final class Simulation {
     } catch (RuntimeException e) {
       failure = Optional.of(e instanceof Violation ? e.getMessage() : describe(e));
     }
-    failure.ifPresent(what -> world.trace.note(() -> "BROKEN: " + what));
-    return new SimulationReport(seed, failure, world.timeline.now(), world.figures);
+    failure.ifPresent(what -> world.trace.log(() -> "BROKEN: " + what));
+    return new SimulationReport(seed, failure, world.timeline.now(), world.counters);
   }
 
   private static String describe(RuntimeException e) {
@@ -119,7 +119,7 @@ public final class Simulation {
 
   private void allocate(Chunk chunk) {
     List<Node> up = world.nodes.stream().filter(Node::isUp).toList();
-    chunk.owners.forEach(owner -> up.forEach(node -> lookAfter(chunk, node, owner)));
+    chunk.owners.forEach(owner -> up.forEach(node -> reconcile(chunk, node, owner)));
     List<Node> inside = up.stream().filter(node -> !node.isExpelled()).toList();
     boolean unowned = chunk.owners.stream().allMatch(owner -> owner.node().isExpelled());
     if (unowned && !inside.isEmpty()) {
@@ -128,30 +128,30 @@ public final class Simulation {
     }
   }
 
-  private void lookAfter(Chunk chunk, Node node, SimulatedOwner owner) {
-    SimulatedCopy copy = node.copyOf(chunk);
-    if (copy.log().exists() && world.chance(20)) {
-      EpochRuns log = copy.hasData() ? copy.log().log() : EpochRuns.EMPTY;
-      Epoch promised = copy.log().promised();
-      LogPosition forced = copy.log().copies().forcedIn(log);
+  private void reconcile(Chunk chunk, Node node, SimulatedOwner owner) {
+    SimulatedReplica replica = node.replicaOf(chunk);
+    if (replica.log().exists() && world.chance(20)) {
+      EpochRuns log = replica.hasData() ? replica.log().log() : EpochRuns.EMPTY;
+      Epoch promised = replica.log().promised();
+      LogPosition forced = replica.log().replicaSet().forcedIn(log);
       world.ask(
           node,
           owner.node(),
-          () -> "reconcile " + copy,
-          at -> owner.input(() -> owner.lookAfter(copy.log().self(), promised, log, forced)));
+          () -> "reconcile " + replica,
+          at -> owner.input(() -> owner.reconcile(replica.log().self(), promised, log, forced)));
     }
   }
 
   private void stepUntil(long time) {
     while (world.timeline.now() < time) {
-      world.figures.count(Figure.STEPS);
+      world.counters.count(Counter.STEPS);
       world.timeline.step();
       Violation.unless(world.timeline.size() < MAX_DUE, "messages do not pile up");
     }
   }
 
   private void heal() {
-    world.trace.note(() -> "all faults are healed");
+    world.trace.log(() -> "all faults are healed");
     world.heal();
     for (Node node : world.nodes) {
       node.full(false);
@@ -182,21 +182,21 @@ public final class Simulation {
     if (!readers.stream().allMatch(Reader::foundAll)) {
       return "a reader has not found all that was acknowledged";
     }
-    return world.chunks.stream().allMatch(this::isWhole) ? "" : "not all replicas are complete";
+    return world.chunks.stream().allMatch(this::isComplete) ? "" : "not all replicas are complete";
   }
 
-  private boolean isWhole(Chunk chunk) {
-    Copies copies = chunk.ledger.copies();
+  private boolean isComplete(Chunk chunk) {
+    ReplicaSet replicas = chunk.ledger.replicas();
     Set<NodeId> nodes =
-        copies.members().stream().map(ReplicaId::node).collect(Collectors.toUnmodifiableSet());
+        replicas.members().stream().map(ReplicaId::node).collect(Collectors.toUnmodifiableSet());
     return nodes.equals(Set.copyOf(chunk.wanted()))
-        && copies.members().stream().allMatch(copy -> isWhole(chunk, copy));
+        && replicas.members().stream().allMatch(replica -> isComplete(chunk, replica));
   }
 
-  private boolean isWhole(Chunk chunk, ReplicaId copy) {
-    Node node = world.nodeOf(copy);
-    return node.has(chunk, copy)
-        && chunk.ledger.isIn(node.copyOf(chunk).log().log())
-        && node.copyOf(chunk).log().committed() == chunk.ledger.committed();
+  private boolean isComplete(Chunk chunk, ReplicaId replica) {
+    Node node = world.nodeOf(replica);
+    return node.has(chunk, replica)
+        && chunk.ledger.isIn(node.replicaOf(chunk).log().log())
+        && node.replicaOf(chunk).log().committed() == chunk.ledger.committed();
   }
 }

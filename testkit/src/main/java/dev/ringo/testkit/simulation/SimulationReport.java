@@ -5,10 +5,11 @@ import java.util.Optional;
 /**
  * The result of a simulation.
  *
- * @param failure the promise that was broken, or empty
+ * @param failure the violated invariant, or empty
  * @param millis duration in virtual time
  */
-public record SimulationReport(long seed, Optional<String> failure, long millis, Figures figures) {
+public record SimulationReport(
+    long seed, Optional<String> failure, long millis, Counters counters) {
 
   /** Returns the command that shows the same run step by step. */
   public String command() {
@@ -19,6 +20,6 @@ public record SimulationReport(long seed, Optional<String> failure, long millis,
   public String toString() {
     return failure
         .map(what -> "seed " + seed + " broke at " + millis + " ms: " + what + "\n  " + command())
-        .orElse("seed " + seed + " held for " + millis + " ms: " + figures);
+        .orElse("seed " + seed + " held for " + millis + " ms: " + counters);
   }
 }

@@ -3,7 +3,7 @@ package dev.ringo.testkit.simulation;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The trace for people: a line for each step, and indented lines for its effects. */
+/** A human-readable trace: a line for each step, and indented lines for its effects. */
 final class Trace {
 
   private final boolean on;
@@ -28,7 +28,7 @@ final class Trace {
     }
   }
 
-  void note(Supplier<String> what) {
+  void log(Supplier<String> what) {
     if (on) {
       lines.accept("             " + what.get());
     }

@@ -2,7 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import java.util.Arrays;
 
-/** The failure of a simulation that broke a promise of the design. */
+/** Thrown when a simulation violates an invariant. */
 final class Violation extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,13 +12,14 @@ final class Violation extends RuntimeException {
   }
 
   /**
-   * Checks a promise.
+   * Checks an invariant.
    *
-   * @param details values that explain to people why the promise is broken
+   * @param details values that explain a violation
    */
-  static void unless(boolean kept, String promise, Object... details) {
-    if (!kept) {
-      throw new Violation(details.length == 0 ? promise : promise + ": " + Arrays.asList(details));
+  static void unless(boolean holds, String invariant, Object... details) {
+    if (!holds) {
+      throw new Violation(
+          details.length == 0 ? invariant : invariant + ": " + Arrays.asList(details));
     }
   }
 }

@@ -18,7 +18,7 @@ final class World {
   final Scenario scenario;
   final Rules rules;
   final Trace trace;
-  final Figures figures = new Figures();
+  final Counters counters = new Counters();
   final Timeline timeline;
   final Network network;
   final List<Node> nodes = new ArrayList<>();
@@ -32,7 +32,7 @@ final class World {
     this.rules = rules;
     this.trace = trace;
     this.timeline = new Timeline(trace);
-    this.network = new Network(random, scenario.nodes(), scenario.network(), timeline, figures);
+    this.network = new Network(random, scenario.nodes(), scenario.network(), timeline, counters);
   }
 
   void add(Node node) {
@@ -89,7 +89,7 @@ final class World {
   }
 
   /** Whether a node reaches most of the cluster. */
-  boolean hearsMajority(Node node) {
+  boolean reachesMajority(Node node) {
     long members = nodes.stream().filter(other -> !other.isRetired()).count();
     long heard = nodes.stream().filter(other -> areInContact(node, other)).count();
     return 2 * heard > members;
@@ -116,13 +116,13 @@ final class World {
         () -> request.accept(to));
   }
 
-  /** Sends a request from a node to one copy of a chunk. */
+  /** Sends a request from a node to one replica of a chunk. */
   void ask(
       Node from,
       ReplicaId to,
       Chunk chunk,
       Supplier<String> what,
-      Consumer<SimulatedCopy> request) {
+      Consumer<SimulatedReplica> request) {
     ask(from, nodeOf(to), what, node -> node.receive(to, chunk, request));
   }
 }

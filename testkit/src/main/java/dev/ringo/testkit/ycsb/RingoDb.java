@@ -6,21 +6,21 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateTableResult.TableNotCreated;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.NotFetched;
 import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
+import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.NotUpdated;
 import dev.ringo.client.UpdateResult.Updated;
-import dev.ringo.client.UpdateResult;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.client.WriteResult;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.ring.DomainName;
@@ -46,8 +46,8 @@ import site.ycsb.workloads.CoreWorkload;
  * A binding of YCSB for Ringo's tables. A record is one value with all its fields. An update of
  * some fields reads the record, and writes it back if it has not changed meanwhile.
  *
- * <p>All threads share one member without copies. The property {@value #JOIN} has the cluster
- * addresses of nodes, and {@value #TIMEOUT} the timeout of an operation in milliseconds.
+ * <p>All threads share one client member. The property {@value #JOIN} has the cluster addresses of
+ * nodes, and {@value #TIMEOUT} the timeout of an operation in milliseconds.
  */
 public final class RingoDb extends DB {
 

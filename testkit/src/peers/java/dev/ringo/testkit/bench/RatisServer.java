@@ -25,8 +25,8 @@ final class RatisServer {
   private static final UUID GROUP =
       UUID.nameUUIDFromBytes("ringo-bench".getBytes(StandardCharsets.UTF_8));
 
-  /** Exceeds the number of requests that are ever under way, so that the client does not block. */
-  private static final int MOST_UNDER_WAY = 16_384;
+  /** Exceeds the number of requests that are ever in flight, so that the client does not block. */
+  private static final int MAX_IN_FLIGHT = 16_384;
 
   private RatisServer() {}
 
@@ -35,7 +35,7 @@ final class RatisServer {
     String directory = processes.logs().resolve("ratis").toString();
     String ports = processes.startServers(Processes.NODES, RatisServer.class, directory, reads);
     RaftProperties properties = new RaftProperties();
-    RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, MOST_UNDER_WAY);
+    RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, MAX_IN_FLIGHT);
     RaftClient client =
         RaftClient.newBuilder().setProperties(properties).setRaftGroup(group(ports)).build();
     return Peer.of(

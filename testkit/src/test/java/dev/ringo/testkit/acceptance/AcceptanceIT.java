@@ -45,7 +45,7 @@ final class AcceptanceIT {
   }
 
   @Test
-  void anUnknownNameIsSaid() {
+  void anUnknownNameIsReported() {
     assertThat(execute("--only", "ring11")).isEqualTo(2);
     assertThat(printed.toString()).contains("--only ring11", "--list");
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class FailoverBenchIT {
 
   /** Allows for a machine under any load. The usual time is less than a second. */
-  private static final Duration GENEROUS = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /** The oldest node has the coordinator. MainJobIT covers the loss of an owner. */
   @Test
@@ -22,7 +22,7 @@ final class FailoverBenchIT {
     Path logs = Path.of("target", "failover");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(logs)) {
       Failover failover = new Failover(cluster, NodeSpec.SMALL, Failover.Victim.COORDINATOR);
-      assertThat(failover.run()).isLessThan(GENEROUS);
+      assertThat(failover.run()).isLessThan(AWAIT_TIMEOUT);
     }
   }
 }

@@ -23,7 +23,7 @@ final class YcsbReportTest {
   }
 
   @Test
-  void aFailureIsNotPassedOver() {
+  void aFailureIsNotIgnored() {
     YcsbReport report =
         YcsbReport.of(List.of("[READ], Return=OK, 600", "[READ], Return=NOT_FOUND, 1"));
     assertThat(report.failed()).isEqualTo(Map.of("NOT_FOUND", 1L));

@@ -45,7 +45,7 @@ final class ChaosIT {
   }
 
   @Test
-  void wrongUsageIsSaid() {
+  void wrongUsageIsReported() {
     StringWriter printed = new StringWriter();
     CommandLine command = Main.commandLine(new ChaosCommand());
     command.setErr(new PrintWriter(printed, true));

@@ -11,22 +11,20 @@ import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.Codec;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.CreateTableResult;
-import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableChange.Deleted;
 import dev.ringo.client.TableChange.Put;
@@ -34,6 +32,8 @@ import dev.ringo.client.TableChange.Reset;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.Updated;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Written;
 import dev.ringo.testkit.RingoCluster;
@@ -264,7 +264,7 @@ final class JavaClientExamplesIT {
   }
 
   @Test
-  void aWatchKeepsACopyOfATable() throws Exception {
+  void aWatchKeepsACacheOfATable() throws Exception {
     Table<String, Session> sessions = cluster.client(0).table("watched", Codec.utf8(), SESSION);
     await(sessions.create());
     await(sessions.put("a7", new Session("ann", 1)));
@@ -289,7 +289,7 @@ final class JavaClientExamplesIT {
       PutResult put = await(archive.put(new byte[] {1}, new byte[] {2}, patient));
       assertThat(put).isInstanceOf(Stored.class);
       cluster.restart(1);
-      cluster.awaitInOrder();
+      cluster.awaitHealthy();
     }
   }
 }

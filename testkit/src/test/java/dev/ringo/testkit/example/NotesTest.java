@@ -2,9 +2,9 @@ package dev.ringo.testkit.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.client.Codec;
 import dev.ringo.testkit.RingoCluster;
 import java.util.List;
 import java.util.Optional;

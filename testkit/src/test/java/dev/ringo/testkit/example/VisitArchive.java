@@ -16,28 +16,28 @@ import akka.stream.QueueOfferResult;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.CreateFailed;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
-import dev.ringo.embedded.RingoStore;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.cluster.Membership;
-import dev.ringo.client.Codec;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.CreateTableResult;
-import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.Table;
 import dev.ringo.client.UpdateResult;
 import dev.ringo.client.UpdateResult.UnknownUpdate;
 import dev.ringo.client.UpdateResult.Updated;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.cluster.Membership;
+import dev.ringo.embedded.RingoStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -46,7 +46,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * An example application. It archives the visits of a site's pages in a Ringo domain, and keeps the
- * visitors' sessions in a table. It is a member of Ringo's cluster, and holds copies if its roles
+ * visitors' sessions in a table. It is a member of Ringo's cluster, and holds replicas if its roles
  * say so.
  *
  * <pre>
@@ -198,10 +198,14 @@ final class VisitArchive extends AbstractBehavior<VisitArchive.Command> {
       ActorSystem<?> system, Domain<String, Visit> visits, Table<String, Session> sessions) {
     return Source.<Archive>queue(QUEUE)
         .map(archive -> Pair.create(Pair.create(archive.visit().page(), archive.visit()), archive))
-        .via(visits.<Archive>putsWithContext(Domain.PUTS_UNDER_WAY, VisitArchive::once).asFlow())
+        .via(
+            visits
+                .<Archive>putsWithContext(Domain.DEFAULT_PUT_PARALLELISM, VisitArchive::once)
+                .asFlow())
         .to(
             Sink.foreachAsync(
-                Domain.PUTS_UNDER_WAY, done -> count(sessions, done.first(), done.second())))
+                Domain.DEFAULT_PUT_PARALLELISM,
+                done -> count(sessions, done.first(), done.second())))
         .run(system);
   }
 

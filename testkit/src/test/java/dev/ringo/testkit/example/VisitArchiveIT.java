@@ -14,10 +14,10 @@ import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.Membership;
 import dev.ringo.monitoring.ClusterHealth.State;
-import dev.ringo.client.ValueResult;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.RingoCluster;
@@ -160,16 +160,16 @@ final class VisitArchiveIT {
   }
 
   private static NodeId owner(RingoClient client) {
-    List<ChunkStatus> copies =
+    List<ChunkStatus> replicas =
         client
-            .copiesOf(DomainName.of("visits"), Duration.ofSeconds(10))
+            .replicasOf(DomainName.of("visits"), Duration.ofSeconds(10))
             .toCompletableFuture()
             .join();
-    return copies.stream().filter(ChunkStatus::owner).findFirst().orElseThrow().node().id();
+    return replicas.stream().filter(ChunkStatus::owner).findFirst().orElseThrow().node().id();
   }
 
   @Test
-  void anApplicationWithoutCopiesArchivesThroughTheEndOfTheOwnersNode() throws Exception {
+  void anApplicationWithoutReplicasArchivesThroughTheEndOfTheOwnersNode() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       ActorSystem<Command> application =
           VisitArchive.start(application(cluster.joining(), List.of()));
@@ -185,7 +185,7 @@ final class VisitArchiveIT {
   }
 
   @Test
-  void applicationsThatHoldTheCopiesThemselvesArchiveThroughTheEndOfOne() throws Exception {
+  void applicationsThatHoldTheReplicasThemselvesArchiveThroughTheEndOfOne() throws Exception {
     List<ActorSystem<Command>> applications = new ArrayList<>();
     try {
       String first = null;

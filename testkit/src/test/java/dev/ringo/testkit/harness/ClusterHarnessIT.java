@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The promises of the harness to tests, for both kinds of nodes. */
+/** The guarantees of the harness to tests, for both kinds of nodes. */
 @Tag("system")
 final class ClusterHarnessIT {
 
@@ -24,7 +24,7 @@ final class ClusterHarnessIT {
   private final DomainHistory history = new DomainHistory();
 
   @Test
-  void aCutOffSystemAnswersNothingAndTheMajorityGoesOn() {
+  void anIsolatedSystemAnswersNothingAndTheMajorityContinues() {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       GatewayClient anyone = client(cluster.gateways(), LIMIT);
       int owner = cluster.indexOf(anyone.create().orElseThrow());
@@ -33,7 +33,7 @@ final class ClusterHarnessIT {
           cluster.gateways().stream().filter(node -> !node.equals(ownersGateway)).toList();
       assertThat(anyone.put("key", "before the cut")).isEqualTo(Outcome.STORED);
 
-      cluster.cut(owner);
+      cluster.isolate(owner);
       GatewayClient lonely = client(List.of(ownersGateway), SOME_ATTEMPTS);
       assertThat(lonely.get("key")).as("answer to a get in the minority").isEmpty();
       assertThat(lonely.put("key", "in the minority")).isNotEqualTo(Outcome.STORED);
@@ -42,7 +42,7 @@ final class ClusterHarnessIT {
 
       cluster.heal();
       // Only a node in a process of its own restarts by itself.
-      assertThat(cluster.node(owner).awaitEnd(LIMIT)).isEqualTo(ExitCode.DOWNED);
+      assertThat(cluster.node(owner).awaitTermination(LIMIT)).isEqualTo(ExitCode.DOWNED);
       cluster.restart(owner);
       GatewayClient again = client(List.of(cluster.node(owner).gateway()), LIMIT);
       assertThat(again.put("key", "after the cut")).isEqualTo(Outcome.STORED);
@@ -65,21 +65,21 @@ final class ClusterHarnessIT {
       ProcessNode again = cluster.start(NodeSpec.SMALL.withId(nodes.get(0).id()));
       assertThat(again.gateway()).isEqualTo(nodes.get(0).gateway());
       nodes.get(1).kill();
-      assertThat(nodes.get(1).awaitEnd(LIMIT)).isNotEqualTo(ExitCode.OK);
+      assertThat(nodes.get(1).awaitExit(LIMIT)).isNotEqualTo(ExitCode.OK);
       assertThat(cluster.nodes()).containsExactly(again);
-      assertThat(cluster.canCut()).isFalse();
-      assertThatThrownBy(() -> cluster.cut(List.of(again), List.of(nodes.get(1))))
+      assertThat(cluster.canPartition()).isFalse();
+      assertThatThrownBy(() -> cluster.partition(List.of(again), List.of(nodes.get(1))))
           .isInstanceOf(UnsupportedOperationException.class)
           .hasMessageContaining("onLoopback");
     }
   }
 
   @Test
-  void aSystemOutlivesAShortCutAndComesBackAtItsAddress() {
+  void aSystemOutlivesAShortPartitionAndComesBackAtItsAddress() {
     try (RingoCluster cluster = RingoCluster.start(2)) {
       GatewayClient client = client(cluster.gateways(), LIMIT);
       client.create();
-      cluster.cut(0);
+      cluster.isolate(0);
       cluster.heal();
       assertThat(client.put("key", "value")).isEqualTo(Outcome.STORED);
       assertThat(cluster.gateways()).hasSize(2);

@@ -28,8 +28,10 @@ final class DecodeValuesTest {
 
   @Test
   void whatIsNotAsItShouldBeIsAValueOfNobody() {
-    assertThat(decode("1 ok arubbish").orElseThrow()).containsExactly("malformed response: 1 ok arubbish");
-    assertThat(decode("9 ok short").orElseThrow()).containsExactly("malformed response: 9 ok short");
+    assertThat(decode("1 ok arubbish").orElseThrow())
+        .containsExactly("malformed response: 1 ok arubbish");
+    assertThat(decode("9 ok short").orElseThrow())
+        .containsExactly("malformed response: 9 ok short");
     assertThat(decode("99999999999 ok a").orElseThrow()).hasSize(1);
   }
 }

@@ -22,7 +22,7 @@ public final class LiveHeap {
 
   /** Returns the bytes of live objects in a JVM on this machine with the same release of Java. */
   public static long bytes(long pid) throws IOException {
-    // Not a pipe: JDK 25 prints while the measured JVM stands still, and this JVM may be that one.
+    // Not a pipe: JDK 25 prints while the measured JVM is paused, and this JVM may be that one.
     Path output = Files.createTempFile("histogram", "");
     Process jcmd =
         new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.class_histogram")

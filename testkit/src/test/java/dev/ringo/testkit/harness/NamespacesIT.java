@@ -17,7 +17,7 @@ final class NamespacesIT {
 
   @BeforeEach
   void namespacesArePossible() {
-    Optional<String> whyNot = Namespaces.whyNot();
+    Optional<String> whyNot = Namespaces.unsupportedReason();
     assumeTrue(whyNot.isEmpty(), whyNot.orElse(""));
   }
 
@@ -25,10 +25,10 @@ final class NamespacesIT {
   void aClosedNetworkIsGone() {
     String name;
     try (Namespaces network = new Namespaces()) {
-      Place place = network.newPlace();
+      NodeLocation place = network.newLocation();
       name = place.prefix().get(3);
       assertThat(namespaces()).contains(name);
-      assertThat(network.newPlace().host()).isNotEqualTo(place.host());
+      assertThat(network.newLocation().host()).isNotEqualTo(place.host());
     }
     assertThat(namespaces()).doesNotContain(name.substring(0, name.lastIndexOf('-')));
   }

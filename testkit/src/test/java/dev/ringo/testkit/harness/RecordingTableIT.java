@@ -2,16 +2,16 @@ package dev.ringo.testkit.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.RingoClient;
 import dev.ringo.client.Codec;
-import dev.ringo.client.GetOptions.Read;
-import dev.ringo.ring.DomainName;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions.Read;
+import dev.ringo.client.RingoClient;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.UpdateResult.Updated;
 import dev.ringo.client.WriteResult.Conflict;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.history.Bound;
 import dev.ringo.testkit.history.RegisterChecker;
@@ -32,7 +32,7 @@ final class RecordingTableIT {
   private static final String KEY = "k";
 
   /** Number of reads among which a stale one surely appears if stale reads are possible. */
-  private static final int MOST_TRIES = 20_000;
+  private static final int MAX_TRIES = 20_000;
 
   private static RecordingTable table(RingoClient client, RegisterHistory history, Read read) {
     return new RecordingTable(
@@ -48,7 +48,7 @@ final class RecordingTableIT {
   }
 
   @Test
-  void readsOfTheNearestCopyAreFoundToBeBehindAndConfirmedOnesAreNot() {
+  void readsOfTheNearestReplicaAreFoundToBeBehindAndConfirmedOnesAreNot() {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       List<RingoClient> nodes = IntStream.range(0, 3).mapToObj(cluster::client).toList();
       assertThat(
@@ -73,7 +73,7 @@ final class RecordingTableIT {
       RegisterHistory any = new RegisterHistory();
       assertThat(table(nodes.get(0), any, Read.ANY).put(KEY, "first")).isInstanceOf(Written.class);
       boolean isBehind = false;
-      for (int i = 0; i < MOST_TRIES && !isBehind; i++) {
+      for (int i = 0; i < MAX_TRIES && !isBehind; i++) {
         assertThat(table(nodes.get(0), any, Read.ANY).put(KEY, "any " + i))
             .isInstanceOf(Written.class);
         for (RingoClient node : nodes) {

@@ -261,13 +261,13 @@ enum Anomaly {
       }
     }
 
-    private void copy(One<Boolean> fits, One<Operation<Request, Answer>> copy) {
+    private void copy(One<Boolean> fits, One<Operation<Request, Answer>> replica) {
       for (Operation<Request, Answer> each : history) {
         if (fits.of(each)) {
           worse.add(
               () -> {
                 List<Operation<Request, Answer>> longer = new ArrayList<>(history);
-                longer.add(copy.of(each));
+                longer.add(replica.of(each));
                 return longer;
               });
         }

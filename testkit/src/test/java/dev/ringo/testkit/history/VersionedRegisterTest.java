@@ -212,7 +212,7 @@ final class VersionedRegisterTest {
   }
 
   @Test
-  void aReportTellsWhatTheKeyHoldsWhereNothingGoesOn() {
+  void aReportShowsTheValueAtWhichTheSearchFails() {
     put("a", 1, 0, 1);
     set(1, "b", 2, 2, 3);
     set(1, "c", 3, 2, 3);

@@ -10,12 +10,12 @@ import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.history.DomainChecker;
-import dev.ringo.testkit.history.DomainHistory.Outcome;
 import dev.ringo.testkit.history.DomainHistory;
+import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class DirectoriesIT {
 
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
   private static final int KEYS = 20;
 
   @TempDir private Path data;
@@ -44,11 +44,11 @@ final class DirectoriesIT {
   private final DomainHistory history = new DomainHistory();
 
   @Test
-  void aDirectoryThatWasEmptiedIsFilledAgainAndNothingIsLost() throws Exception {
+  void aWipedDirectoryIsRebuiltWithoutDataLoss() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "emptied"))) {
       List<ProcessNode> nodes = cluster.start(3, spec);
-      GatewayClient client = GatewayClient.of(cluster, "archive", history, GENEROUS);
+      GatewayClient client = GatewayClient.of(cluster, "archive", history, AWAIT_TIMEOUT);
       client.create();
       putAll(client);
 
@@ -57,9 +57,9 @@ final class DirectoriesIT {
       putAll(client);
       ProcessNode emptied = cluster.start(spec.withId(nodes.get(1).id()));
       Awaitility.await("the emptied node has a whole copy that counts")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptionsInstanceOf(IOException.class)
-          .until(() -> HeldCopies.whole(cluster, 3).contains(emptied));
+          .until(() -> HeldReplicas.whole(cluster, 3).contains(emptied));
       nodes.get(2).kill();
       putAll(client);
       IntStream.range(0, KEYS).forEach(key -> assertThat(client.get("key" + key)).isPresent());
@@ -68,7 +68,7 @@ final class DirectoriesIT {
   }
 
   @Test
-  void aDirectoryThatIsInUseACopyOrOfNoClusterIsRefused() throws Exception {
+  void aLockedDuplicatedOrForeignDirectoryIsRefused() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "copied"))) {
       ProcessNode node = cluster.start(spec);
@@ -95,7 +95,7 @@ final class DirectoriesIT {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "directories"))) {
       ProcessNode node = cluster.start(spec);
-      GatewayClient client = GatewayClient.of(cluster, "archive", history, GENEROUS);
+      GatewayClient client = GatewayClient.of(cluster, "archive", history, AWAIT_TIMEOUT);
       client.create();
       putAll(client);
       // One long attempt: a node keeps the file of a put that timed out for an hour.
@@ -141,7 +141,7 @@ final class DirectoriesIT {
   private String ringo(int exitCode, String... arguments) throws Exception {
     Path output = other.resolve("output");
     Process process = start(output, List.of(arguments));
-    assertThat(process.waitFor(GENEROUS.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(Files.readString(output)).isNotEmpty();
     assertThat(process.exitValue()).isEqualTo(exitCode);
     return Files.readString(output);
@@ -163,7 +163,7 @@ final class DirectoriesIT {
     command.addAll(List.of(arguments));
     Process process = start(output, command);
     try {
-      assertThat(process.waitFor(GENEROUS.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(process.exitValue()).isNotZero();
       return Files.readString(output);
     } finally {

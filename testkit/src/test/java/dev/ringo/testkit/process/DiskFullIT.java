@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class DiskFullIT {
 
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration SHORT = Duration.ofSeconds(5);
   private static final int LARGEST_FILE = 300_000;
   private static final String VALUE = "v".repeat(50_000);
@@ -36,25 +36,25 @@ final class DiskFullIT {
   private final DomainHistory other = new DomainHistory();
 
   @Test
-  void aDomainThatHasNoRoomStandsStillTheOthersGoOnAndItComesBackByItself() throws Exception {
+  void aDomainWithoutSpaceIsPausedAloneAndRecovers() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-full"))) {
       ProcessNode node = cluster.start(spec);
       GatewayClient fills = GatewayClient.of(cluster, "full", full, SHORT);
-      GatewayClient goesOn = GatewayClient.of(cluster, "other", other, GENEROUS);
-      GatewayClient patient = GatewayClient.of(cluster, "full", full, GENEROUS);
+      GatewayClient continues = GatewayClient.of(cluster, "other", other, AWAIT_TIMEOUT);
+      GatewayClient patient = GatewayClient.of(cluster, "full", full, AWAIT_TIMEOUT);
       patient.create();
-      goesOn.create();
+      continues.create();
       assertThat(patient.put("key", "before")).isEqualTo(Outcome.STORED);
 
       limitFiles(node, Integer.toString(LARGEST_FILE));
       int stored = 0;
-      // A put that is only slow has no answer either.
+      // A put that is only slow has no reply either.
       while (fills.put("key", stored + VALUE) == Outcome.STORED || troubleOf(node).isEmpty()) {
         stored++;
         assertThat(stored).isLessThan(LARGEST_FILE / VALUE.length());
       }
-      assertThat(goesOn.put("key", "while the other one is full")).isEqualTo(Outcome.STORED);
+      assertThat(continues.put("key", "while the other one is full")).isEqualTo(Outcome.STORED);
       assertThat(patient.get("key")).isPresent();
       assertThat(node.log()).contains("could not be written");
       assertThat(troubleOf(node)).contains("could not be written", "data");
@@ -67,7 +67,7 @@ final class DiskFullIT {
       node.kill();
       cluster.start(spec.withId(node.id()));
       assertThat(patient.get("key").orElseThrow()).contains("before", "after");
-      assertThat(goesOn.get("key")).isPresent();
+      assertThat(continues.get("key")).isPresent();
       assertThat(DomainChecker.check(full).violations()).isEmpty();
       assertThat(DomainChecker.check(other).violations()).isEmpty();
     }
@@ -75,7 +75,7 @@ final class DiskFullIT {
 
   /** The disk is a file system in memory of 200 MiB, which another file fills. */
   @Test
-  void aNodeWithAFullDiskStartsForReadingAndTakesValuesAgainWhenThereIsRoom() throws Exception {
+  void aNodeWithAFullDiskStartsForReadingAndTakesValuesAgainWhenThereIsCapacity() throws Exception {
     String directory = data.toString();
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=200m", "ringo-test", directory),
@@ -84,7 +84,7 @@ final class DiskFullIT {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-reserve"))) {
       ProcessNode node = cluster.start(spec);
       GatewayClient client = GatewayClient.of(cluster, "other", other, SHORT);
-      GatewayClient patient = GatewayClient.of(cluster, "other", other, GENEROUS);
+      GatewayClient patient = GatewayClient.of(cluster, "other", other, AWAIT_TIMEOUT);
       patient.create();
       assertThat(patient.put("key", "before")).isEqualTo(Outcome.STORED);
       Path filler = data.resolve("filler");
@@ -92,7 +92,7 @@ final class DiskFullIT {
       Files.write(filler, new byte[(int) (free - (40 << 20))]);
       AtomicInteger puts = new AtomicInteger();
       Awaitility.await("no values to be taken")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
                   client.put("full", "x" + puts.incrementAndGet()) != Outcome.STORED
@@ -106,7 +106,7 @@ final class DiskFullIT {
 
       Files.delete(filler);
       assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
-      Awaitility.await().atMost(GENEROUS).until(() -> troubleOf(again).isEmpty());
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> troubleOf(again).isEmpty());
     } finally {
       assertThat(run("umount", "-l", directory)).isTrue();
     }

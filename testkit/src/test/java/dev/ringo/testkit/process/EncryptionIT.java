@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ringo.node.server.tls.OwnCertificates;
+import dev.ringo.rpc.tls.CertificateAuthority;
+import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.testkit.harness.Access;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
-import dev.ringo.rpc.tls.Authority;
-import dev.ringo.rpc.tls.Certificates;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -52,9 +52,9 @@ final class EncryptionIT {
   private HttpClient http;
 
   @Test
-  void nodesServeOnlyWhomTheyTrustAndTakeNewCertificatesAndCutsInTheirStride() throws Exception {
+  void nodesServeOnlyTrustedPeersAndSurviveRotationAndPartitions() throws Exception {
     try (ProcessHarness plain = ProcessHarness.inNamespaces(Path.of("target", "encryption"))) {
-      assumeTrue(plain.canCut(), "a network that can be cut");
+      assumeTrue(plain.canPartition(), "a network that can be cut");
       cluster = plain.encrypted();
       access = cluster.access().orElseThrow();
       http =
@@ -69,7 +69,7 @@ final class EncryptionIT {
         assertThat(openPorts(node)).containsExactly(port(node));
       }
       newCertificatesUnderLoad(nodes);
-      cutAndHeal(nodes);
+      partitionAndHeal(nodes);
 
       String host = Pattern.quote(nodes.get(2).gateway().getHost());
       Pattern proof = Pattern.compile(host + ":.* is dead: its port refuses connections");
@@ -102,7 +102,7 @@ final class EncryptionIT {
       Certificate last = certificateOf(node);
       Path directory = cluster.certificatesOf(node.id());
       Path fresh = other.resolve(node.id().toString());
-      Authority authority = Authority.in(directory).orElseThrow();
+      CertificateAuthority authority = CertificateAuthority.in(directory).orElseThrow();
       authority.write(fresh);
       OwnCertificates.renew(fresh, authority, node.gateway().getHost());
       for (String file : List.of("tls.key", "tls.crt")) {
@@ -120,15 +120,15 @@ final class EncryptionIT {
     load.join();
   }
 
-  private void cutAndHeal(List<ProcessNode> nodes) {
-    cluster.cut(nodes.subList(0, 1), nodes.subList(1, 3));
+  private void partitionAndHeal(List<ProcessNode> nodes) {
+    cluster.partition(nodes.subList(0, 1), nodes.subList(1, 3));
     Awaitility.await("the others go on")
         .atMost(LIMIT)
         // On a busy machine, this node may be removed as well, and join again.
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> !nodes.get(1).get("/mon/ring/health").path("missing_nodes").isEmpty());
     cluster.heal();
-    cluster.awaitInOrder(LIMIT);
+    cluster.awaitHealthy(LIMIT);
     assertThat(cluster.nodes()).containsExactlyElementsOf(nodes);
   }
 
@@ -155,10 +155,10 @@ final class EncryptionIT {
     return ports.stream().filter(port -> answers(host, port)).toList();
   }
 
-  /** Returns the TLS context of a node whose certificate is from another authority. */
+  /** Returns the TLS context of a node whose certificate is from another CA. */
   private SSLContext stranger(ProcessNode node) throws IOException {
     Path directory = other.resolve("stranger-" + node.id());
-    Authority authority = OwnCertificates.newAuthority();
+    CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     Files.copy(

@@ -40,10 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class ErasureIT {
 
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
   private static final int KEYS = 20;
   private static final int ROUNDS = 4;
-  private static final int LONG_VALUE = 400_000;
+  private static final int BLOB = 400_000;
   private static final String SECRET = "the secret of ";
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -58,14 +58,14 @@ final class ErasureIT {
         NodeSpec.SMALL.withData(directory).withSettings("ringo.domain.chunk-size=200KiB");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "erasure"))) {
       cluster.start(3, spec);
-      GatewayClient client = GatewayClient.of(cluster, "people", history, GENEROUS);
+      GatewayClient client = GatewayClient.of(cluster, "people", history, AWAIT_TIMEOUT);
       client.create();
       for (int round = 0; round < ROUNDS; round++) {
         String person = "person-" + round + "@example.com";
         put(client, cluster.nodes(), person, round);
         Path before = proof(cluster.nodes().get(0), "");
-        // The copies of the last victim have to vote before another node is killed.
-        cluster.awaitInOrder();
+        // The replicas of the last victim have to vote before another node is killed.
+        cluster.awaitHealthy();
         ProcessNode victim = cluster.nodes().get(random.nextInt(3));
         ProcessNode gateway =
             cluster.nodes().stream().filter(node -> node != victim).findAny().orElseThrow();
@@ -78,11 +78,11 @@ final class ErasureIT {
           TimeUnit.MILLISECONDS.sleep(random.nextInt(1000));
           victim.kill();
         }
-        assertThat(erasure.get(GENEROUS.toSeconds(), TimeUnit.SECONDS).statusCode())
+        assertThat(erasure.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS).statusCode())
             .isBetween(200, 202);
         ProcessNode back = cluster.start(spec.withId(victim.id()));
         Awaitility.await("all nodes have erased " + person)
-            .atMost(GENEROUS)
+            .atMost(AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(() -> newestErasure(back).path("done").size() == 3);
 
@@ -109,7 +109,7 @@ final class ErasureIT {
     file.toFile().deleteOnExit();
     URI uri = node.gateway().resolve("/mon/proofs/people" + what);
     Awaitility.await("the proof " + uri)
-        .atMost(GENEROUS)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->
@@ -140,7 +140,7 @@ final class ErasureIT {
       assertThat(client.put("key" + key, value)).isEqualTo(Outcome.STORED);
       if (key % 4 == 0) {
         String secret = key + SECRET + round;
-        String all = key % 8 == 0 ? secret : secret.repeat(LONG_VALUE / secret.length());
+        String all = key % 8 == 0 ? secret : secret.repeat(BLOB / secret.length());
         putInOneAttempt(nodes.get(key % nodes.size()), person, all);
       }
     }
@@ -163,7 +163,9 @@ final class ErasureIT {
 
   private static JsonNode newestErasure(ProcessNode node) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(node.gateway().resolve("/mon/erasures")).timeout(GENEROUS).build();
+        HttpRequest.newBuilder(node.gateway().resolve("/mon/erasures"))
+            .timeout(AWAIT_TIMEOUT)
+            .build();
     String lines = HTTP.send(request, BodyHandlers.ofString()).body();
     return new ObjectMapper().readTree(lines.lines().findFirst().orElseThrow());
   }
@@ -171,7 +173,7 @@ final class ErasureIT {
   private List<Path> filesWith(String text) {
     List<Path> files =
         Awaitility.await("a walk during which no node renames a file")
-            .atMost(GENEROUS)
+            .atMost(AWAIT_TIMEOUT)
             .ignoreExceptionsInstanceOf(UncheckedIOException.class)
             .until(this::allFiles, found -> true);
     return files.stream().filter(file -> has(file, text)).toList();

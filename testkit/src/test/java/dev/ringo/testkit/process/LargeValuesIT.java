@@ -44,7 +44,7 @@ final class LargeValuesIT {
 
   private static final int CONNECTIONS = 8;
   private static final int LENGTH = 100_000_000;
-  private static final Duration GENEROUS = Duration.ofMinutes(6);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(6);
 
   @TempDir private Path directory;
 
@@ -68,7 +68,7 @@ final class LargeValuesIT {
     }
 
     @Override
-    public int read(byte[] into, int from, int most) {
+    public int read(byte[] into, int from, int max) {
       if (at == LENGTH) {
         return -1;
       }
@@ -76,7 +76,7 @@ final class LargeValuesIT {
       if (place == 0) {
         pattern[0] = (byte) (at / pattern.length);
       }
-      int length = Math.min(most, pattern.length - place);
+      int length = Math.min(max, pattern.length - place);
       System.arraycopy(pattern, place, into, from, length);
       at += length;
       sent.addAndGet(length);
@@ -101,23 +101,23 @@ final class LargeValuesIT {
         puts.add(threads.submit(() -> put(gateway, number)));
       }
       Awaitility.await("half of the bytes")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> sent.get() > (long) CONNECTIONS * LENGTH / 2);
       victim.kill();
       for (Future<?> put : puts) {
-        put.get(GENEROUS.toSeconds(), TimeUnit.SECONDS);
+        put.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       }
       report("put", start);
 
       ProcessNode back = cluster.start(spec.withId(victim.id()));
       Awaitility.await("the node that was killed has all values")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           // The node renames files while they are counted.
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(() -> wholeValuesOf(back) == CONNECTIONS);
       assertThat(chunksOf(back)).as("chunks, by the lengths of their values").isGreaterThan(3);
-      // A new copy has its values before it votes.
-      cluster.awaitInOrder();
+      // A new replica has its values before it votes.
+      cluster.awaitHealthy();
       nodes.get(1).kill();
 
       start = System.nanoTime();
@@ -127,7 +127,7 @@ final class LargeValuesIT {
         gets.add(threads.submit(() -> get(back, number)));
       }
       for (Future<?> get : gets) {
-        get.get(GENEROUS.toSeconds(), TimeUnit.SECONDS);
+        get.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       }
       report("got", start);
       threads.shutdown();
@@ -167,7 +167,7 @@ final class LargeValuesIT {
         BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(() -> new Bytes(number)), LENGTH);
     HttpResponse<InputStream> reply =
         Awaitility.await("a connection that lasts")
-            .atMost(GENEROUS)
+            .atMost(AWAIT_TIMEOUT)
             .ignoreExceptionsInstanceOf(UncheckedIOException.class)
             .until(() -> send(node, "/k" + number + "?timeout=60000", body), Objects::nonNull);
     assertThat(reply.statusCode()).as(node.toString()).isEqualTo(200);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A domain with three copies in memory that loses all but one, at once or one by one, or gets a
+ * A domain with three replicas in memory that loses all but one, at once or one by one, or gets a
  * node back without its memory. Acknowledged entries stay, and the domain serves again.
  */
 @Tag("system")
@@ -33,16 +33,16 @@ final class LossIT {
   private static final int ENTRIES = 200;
 
   /** Allows for a machine under any load. The test prints the actual time. */
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
 
   private final DomainHistory history = new DomainHistory();
   private int put;
 
   @Test
-  void whatWasAcknowledgedStaysAsLongAsOneCopyIsLeft() throws Exception {
+  void whatWasAcknowledgedStaysAsLongAsOneReplicaIsLeft() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "loss"))) {
       cluster.start(5, NodeSpec.SMALL);
-      GatewayClient client = GatewayClient.of(cluster, DOMAIN, history, GENEROUS);
+      GatewayClient client = GatewayClient.of(cluster, DOMAIN, history, AWAIT_TIMEOUT);
       client.create();
       for (int i = 0; i < ENTRIES; i++) {
         putAndGet(client);
@@ -62,7 +62,7 @@ final class LossIT {
       owner(cluster).kill();
       report("the owner's node killed", first, client);
       Awaitility.await("10 s since the kill")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> System.nanoTime() - first >= TimeUnit.SECONDS.toNanos(10));
       long second = System.nanoTime();
       owner(cluster).kill();
@@ -102,24 +102,24 @@ final class LossIT {
     assertThat(DomainChecker.check(history).violations()).isEmpty();
   }
 
-  /** Returns the nodes with complete copies that vote, beginning with the owner's. */
+  /** Returns the nodes with complete replicas that vote, beginning with the owner's. */
   private List<ProcessNode> holders(ProcessHarness cluster) {
     return Awaitility.await("three whole copies")
-        .atMost(GENEROUS)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> HeldCopies.whole(cluster, 3), holders -> holders.size() == 3);
+        .until(() -> HeldReplicas.whole(cluster, 3), holders -> holders.size() == 3);
   }
 
   private ProcessNode owner(ProcessHarness cluster) {
-    putAndGet(GatewayClient.of(cluster, DOMAIN, history, GENEROUS));
+    putAndGet(GatewayClient.of(cluster, DOMAIN, history, AWAIT_TIMEOUT));
     Callable<Optional<ProcessNode>> owner =
         () ->
-            HeldCopies.in(cluster).entrySet().stream()
+            HeldReplicas.in(cluster).entrySet().stream()
                 .filter(row -> row.getValue().path("owner").asBoolean())
                 .map(Map.Entry::getKey)
                 .findFirst();
     return Awaitility.await("a node that reports the owner")
-        .atMost(GENEROUS)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(owner, Optional::isPresent)
         .orElseThrow();

@@ -15,10 +15,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class LostNodesIT {
   @TempDir private Path data;
 
   @Test
-  void twoOfFiveWaitForSilentNodesAndGoOnWithoutForgottenOrKilledOnes() throws Exception {
+  void twoOfFiveWaitForUnresponsiveNodesAndContinueWithoutForgottenOrKilledOnes() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "three-of-five"))) {
       List<ProcessNode> nodes = harness.start(5, NodeSpec.SMALL);
       List<ProcessNode> lost = nodes.subList(0, 3);
@@ -57,14 +57,16 @@ final class LostNodesIT {
       awaitStatus(left, 1, "2 of 5 answer");
       // The value may still be stored later.
       assertThat(put(left, "unsure")).isNotEqualTo(200);
-      // The get waits for the copies until its timeout.
+      // The get waits for the replicas until its timeout.
       assertThat(get(left, "never-put?timeout=3000")).contains("\"unavailable\"");
 
       // Nodes count as missing later than they stop answering.
       Awaitility.await()
           .atMost(LIMIT)
           .untilAsserted(
-              () -> assertThat(forget(lost, left)).contains("as a majority of their replicas are lost: 1"));
+              () ->
+                  assertThat(forget(lost, left))
+                      .contains("as a majority of their replicas are lost: 1"));
       assertThat(forget(lost, left, "--yes")).contains("The cluster continues without them.");
       awaitPut(left, "alone");
       assertThat(get(left, "before")).isEqualTo("6 ok before");
@@ -72,7 +74,7 @@ final class LostNodesIT {
       lost.forEach(ProcessNode::resume);
       awaitStatus(left, 0, "ok");
       // The gateway of a node that has joined again opens shortly after that.
-      harness.awaitInOrder();
+      harness.awaitHealthy();
       for (ProcessNode node : nodes) {
         assertThat(get(node, "before")).isEqualTo("6 ok before");
         assertThat(get(node, "alone")).isEqualTo("5 ok alone");
@@ -86,7 +88,8 @@ final class LostNodesIT {
   }
 
   @Test
-  void oneOfTwoGoesOnWithoutAKilledNodeAndOnlyTheLowerIdWithoutASilentOne() throws Exception {
+  void oneOfTwoContinuesWithoutAKilledNodeAndOnlyTheLowerIdWithoutAnUnresponsiveOne()
+      throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "one-of-two"))) {
       NodeSpec onDisk =
           NodeSpec.SMALL.withData(data).withSettings("ringo.replication.forced-recovery-after=5s");
@@ -129,7 +132,7 @@ final class LostNodesIT {
               .sorted(Comparator.comparing(ProcessNode::id))
               .toList();
       nodes.get(0).kill();
-      // The node with the higher id goes on only if it knows that the other one is dead.
+      // The node with the higher id continues only if it knows that the other one is dead.
       Awaitility.await("a domain")
           .atMost(LIMIT)
           .until(() -> post(nodes.get(1), "/mon/data/f?create&nrepl=1", "").statusCode() == 200);
@@ -137,7 +140,7 @@ final class LostNodesIT {
   }
 
   @Test
-  void anApplicationWithoutCopiesKnowsTheMissingNodesAndGivesThemUp() throws Exception {
+  void anApplicationWithoutReplicasKnowsTheMissingNodesAndForgetsThem() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "application"))) {
       List<ProcessNode> nodes =
           harness.start(3, NodeSpec.SMALL).stream()
@@ -149,7 +152,7 @@ final class LostNodesIT {
         nodes.get(2).terminate();
         awaitMissing(client, 2);
 
-        // The node with the higher id does not go on without a silent one.
+        // The node with the higher id does not continue without an unresponsive one.
         nodes.get(0).stop();
         String silent = "ringo-" + nodes.get(0).id() + "@127.0.0.1";
         awaitMissing(client, 2, silent);

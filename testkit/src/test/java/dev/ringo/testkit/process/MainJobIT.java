@@ -37,7 +37,7 @@ final class MainJobIT {
 
   private enum Victim {
     OWNER,
-    /** The node that was started first. It has another copy, and the coordinator. */
+    /** The node that was started first. It has another replica, and the coordinator. */
     FIRST_STARTED
   }
 
@@ -66,7 +66,7 @@ final class MainJobIT {
       NodeId owner = first.id();
       for (int number = 0; owner.equals(first.id()); number++) {
         domain = "packages-" + number;
-        // The answer names no owner if an attempt that timed out has created the domain.
+        // The reply names no owner if an attempt that timed out has created the domain.
         owner = client(nodes).create().orElse(first.id());
       }
       ProcessNode killed = owner.equals(nodes.get(1).id()) ? nodes.get(1) : nodes.get(2);

@@ -31,7 +31,7 @@ final class RestartIT {
   private static final int DOMAINS = 4;
   private static final int PUTS_IN_A_ROUND = 500;
   private static final int KEYS = 50;
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
 
   @TempDir private Path directory;
 
@@ -40,7 +40,7 @@ final class RestartIT {
   private volatile boolean stopped;
 
   @Test
-  void whatWasAcknowledgedIsThereAfterAllNodesWereKilledAtOnce() throws Exception {
+  void whatWasAcknowledgedIsThereAfterAllNodesWereKilledSimultaneously() throws Exception {
     NodeSpec spec =
         NodeSpec.SMALL.withData(directory).withSettings("ringo.domain.chunk-size=10KiB");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "restart"))) {
@@ -53,7 +53,7 @@ final class RestartIT {
       for (int round = 1; round <= ROUNDS; round++) {
         int before = puts.get();
         Awaitility.await("puts between two kills")
-            .atMost(GENEROUS)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> puts.get() >= before + PUTS_IN_A_ROUND);
         List<NodeSpec> again = nodes.stream().map(node -> spec.withId(node.id())).toList();
         nodes.forEach(ProcessNode::kill);
@@ -64,7 +64,7 @@ final class RestartIT {
       }
       stopped = true;
       for (Thread writer : writers) {
-        writer.join(GENEROUS.toMillis());
+        writer.join(AWAIT_TIMEOUT.toMillis());
       }
       for (int domain = 0; domain < DOMAINS; domain++) {
         GatewayClient reader = client(cluster, domain);
@@ -76,7 +76,7 @@ final class RestartIT {
   }
 
   private GatewayClient client(ProcessHarness cluster, int domain) {
-    return GatewayClient.of(cluster, "domain" + domain, history, GENEROUS);
+    return GatewayClient.of(cluster, "domain" + domain, history, AWAIT_TIMEOUT);
   }
 
   private Thread writer(ProcessHarness cluster, int number) {

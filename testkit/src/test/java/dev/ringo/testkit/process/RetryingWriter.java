@@ -35,7 +35,7 @@ final class RetryingWriter {
    *
    * @param path of the key, whose name is also the idempotency key
    * @param number selects the first gateway
-   * @return the body of the answer
+   * @return the body of the reply
    */
   String put(String path, String value, int number) throws InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();

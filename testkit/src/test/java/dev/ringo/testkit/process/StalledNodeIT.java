@@ -109,7 +109,7 @@ final class StalledNodeIT {
     return http.send(request(uri), BodyHandlers.ofString());
   }
 
-  /** Puts a value that is equal to its key. The answer may come much later. */
+  /** Puts a value that is equal to its key. The reply may come much later. */
   private CompletableFuture<HttpResponse<String>> postLater(String uri) {
     return http.sendAsync(request(uri), BodyHandlers.ofString());
   }
@@ -121,7 +121,7 @@ final class StalledNodeIT {
         .build();
   }
 
-  /** Whether the answer is "ok". Any other answer, or none, promises nothing. */
+  /** Whether the reply is "ok". Any other answer, or none, promises nothing. */
   private static boolean isAcknowledged(CompletableFuture<HttpResponse<String>> response)
       throws Exception {
     try {

@@ -106,10 +106,10 @@ final class UpgradeIT {
     return thread;
   }
 
-  /** Waits until every node reports complete copies, and some more values are stored. */
+  /** Waits until every node reports complete replicas, and some more values are stored. */
   private void awaitOrder(ProcessHarness cluster) {
     int before = puts.get();
-    cluster.awaitInOrder();
+    cluster.awaitHealthy();
     Awaitility.await("some more values")
         .atMost(GENEROUS)
         .until(() -> puts.get() > before + PUTS_BETWEEN);

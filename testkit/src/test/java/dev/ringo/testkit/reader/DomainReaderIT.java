@@ -10,8 +10,8 @@ import dev.ringo.reader.Entry;
 import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
-import dev.ringo.testkit.history.DomainHistory.Outcome;
 import dev.ringo.testkit.history.DomainHistory;
+import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -44,10 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class DomainReaderIT {
 
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
   private static final Path MODULE = Path.of("../clients/reader");
   private static final int KEYS = 60;
-  private static final String LONG_VALUE = "long".repeat(100_000);
+  private static final String BLOB = "long".repeat(100_000);
   private static final String SECRET = "person@example.com";
 
   @AutoClose private static RingoCluster cluster;
@@ -62,7 +62,7 @@ final class DomainReaderIT {
   /** The id of the node that was away. */
   private static String away;
 
-  /** The copy of the files for a test. */
+  /** A test's own copy of the files. */
   @TempDir private Path data;
 
   private final List<String> missing = new ArrayList<>();
@@ -77,7 +77,7 @@ final class DomainReaderIT {
     away = cluster.node(2).id().toString();
     for (String domain : List.of("deleted", "short")) {
       Awaitility.await("a copy that was too slow for an acknowledgement has all entries, too")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
           .until(
               () -> DomainReader.open(domain, written.resolve(away)).entries().count() == KEYS + 1);
@@ -91,7 +91,7 @@ final class DomainReaderIT {
     for (int node = 0; node < 2; node++) {
       Path directory = cluster.node(node).directory().orElseThrow();
       Awaitility.await("the node has erased, and knows what is deleted and expired")
-          .atMost(GENEROUS)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
           .until(
               () ->
@@ -112,7 +112,7 @@ final class DomainReaderIT {
 
   private static void put(String domain, String... more) {
     GatewayClient client =
-        new GatewayClient(cluster::gateways, domain, new DomainHistory(), GENEROUS);
+        new GatewayClient(cluster::gateways, domain, new DomainHistory(), AWAIT_TIMEOUT);
     client.create();
     for (int key = 0; key < KEYS; key++) {
       assertThat(client.put("key" + key, "value " + key + " ".repeat(10_000)))
@@ -121,14 +121,14 @@ final class DomainReaderIT {
     for (String key : more) {
       assertThat(client.put(key, "a secret")).isEqualTo(Outcome.STORED);
     }
-    assertThat(client.put("long", LONG_VALUE)).isEqualTo(Outcome.STORED);
+    assertThat(client.put("long", BLOB)).isEqualTo(Outcome.STORED);
   }
 
   private static void send(String method, URI to) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(to)
             .method(method, HttpRequest.BodyPublishers.noBody())
-            .timeout(GENEROUS)
+            .timeout(AWAIT_TIMEOUT)
             .build();
     assertThat(HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).statusCode())
         .isBetween(200, 299);
@@ -142,7 +142,7 @@ final class DomainReaderIT {
   private static String outputOf(ProcessBuilder program) throws Exception {
     Path output = Files.createTempFile("ringo", null);
     Process process = program.redirectOutput(output.toFile()).start();
-    assertThat(process.waitFor(GENEROUS.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     String text = Files.readString(output);
     Files.delete(output);
     assertThat(process.exitValue()).as(text).isZero();
@@ -152,9 +152,9 @@ final class DomainReaderIT {
   private void copyFiles() throws IOException {
     try (Stream<Path> files = Files.walk(written, FileVisitOption.FOLLOW_LINKS)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path copy = data.resolve(written.relativize(file));
-        Files.createDirectories(copy.getParent());
-        Files.copy(file, copy);
+        Path replica = data.resolve(written.relativize(file));
+        Files.createDirectories(replica.getParent());
+        Files.copy(file, replica);
       }
     }
   }
@@ -173,13 +173,13 @@ final class DomainReaderIT {
 
   private static String checkedKey(Entry entry) {
     String key = entry.keyText();
-    String expected = key.equals("long") ? LONG_VALUE : "value " + key.substring(3);
+    String expected = key.equals("long") ? BLOB : "value " + key.substring(3);
     assertThat(entry.valueText().strip()).isEqualTo(expected);
     return key;
   }
 
-  /** Returns the directories with the copies of a chunk. */
-  private List<Path> copies(int chunk) throws IOException {
+  /** Returns the directories with the replicas of a chunk. */
+  private List<Path> replicas(int chunk) throws IOException {
     try (Stream<Path> nodes = Files.list(data)) {
       return nodes
           .sorted()
@@ -189,8 +189,8 @@ final class DomainReaderIT {
     }
   }
 
-  private static void damage(Path copy, String text) throws IOException {
-    Path file = copy.resolve("data");
+  private static void damage(Path replica, String text) throws IOException {
+    Path file = replica.resolve("data");
     byte[] bytes = Files.readAllBytes(file);
     bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text)] ^= 1;
     Files.write(file, bytes);
@@ -215,23 +215,23 @@ final class DomainReaderIT {
   }
 
   @Test
-  void entriesThatACopyLacksComeFromAnother() throws IOException {
+  void entriesThatAReplicaIsMissingComeFromAnother() throws IOException {
     copyFiles();
-    List<Path> first = copies(0);
+    List<Path> first = replicas(0);
     damage(first.get(0), "value 3 ");
     damage(first.get(1), "value 5 ");
     Files.delete(first.get(2).resolve("data"));
-    Files.write(copies(1).get(0).resolve("data"), new byte[1000]);
-    for (Path copy : copies(copiedChunkOfLongValue()).subList(0, 2)) {
-      Files.delete(valueIn(copy));
+    Files.write(replicas(1).get(0).resolve("data"), new byte[1000]);
+    for (Path replica : replicas(copiedChunkOfBlob()).subList(0, 2)) {
+      Files.delete(valueIn(replica));
     }
     assertThat(keys(data)).isEqualTo(expectedKeys());
     assertThat(missing).isEmpty();
   }
 
-  private int copiedChunkOfLongValue() throws IOException {
+  private int copiedChunkOfBlob() throws IOException {
     for (int chunk = 0; ; chunk++) {
-      try (Stream<Path> files = Files.list(copies(chunk).get(0))) {
+      try (Stream<Path> files = Files.list(replicas(chunk).get(0))) {
         if (files.anyMatch(DomainReaderIT::isValue)) {
           return chunk;
         }
@@ -243,17 +243,17 @@ final class DomainReaderIT {
     return file.getFileName().toString().startsWith("value-");
   }
 
-  private static Path valueIn(Path copy) throws IOException {
-    try (Stream<Path> files = Files.list(copy)) {
+  private static Path valueIn(Path replica) throws IOException {
+    try (Stream<Path> files = Files.list(replica)) {
       return files.filter(DomainReaderIT::isValue).findFirst().orElseThrow();
     }
   }
 
   @Test
-  void whatNoCopyHasIsReportedAsMissing() throws IOException {
+  void whatNoReplicaHasIsReportedAsMissing() throws IOException {
     copyFiles();
-    for (Path copy : copies(0)) {
-      damage(copy, "value 3 ");
+    for (Path replica : replicas(0)) {
+      damage(replica, "value 3 ");
     }
     List<String> left = new ArrayList<>(expectedKeys());
     left.remove("key3");
@@ -264,8 +264,8 @@ final class DomainReaderIT {
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("missing in all 3 replicas");
 
-    for (Path copy : copies(1)) {
-      Files.delete(copy.resolve("data"));
+    for (Path replica : replicas(1)) {
+      Files.delete(replica.resolve("data"));
     }
     assertThat(keys(data).size()).isBetween(1, left.size() - 1);
     assertThat(missing).hasSize(2);

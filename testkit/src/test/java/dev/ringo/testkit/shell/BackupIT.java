@@ -31,11 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class BackupIT {
 
-  private static final Duration GENEROUS = Duration.ofMinutes(10);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
   private static final int WRITERS = 4;
   private static final int PUTS = 400;
 
-  /** Pause between puts, which leaves most of the processor time to the backup. */
+  /** Pause between puts, which leaves most of the CPU time to the backup. */
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final String EVENTS = "events";
@@ -60,15 +60,15 @@ final class BackupIT {
       assertThat(videos.put("film", longValue)).isEqualTo(Outcome.STORED);
       Files.writeString(proof, prove(cluster, "film"));
       client(cluster, EVENTS).create();
-      assertThat(run(cluster, "table", "create", "sessions").awaitEnd()).isZero();
-      assertThat(run(cluster, "table", "put", "sessions", "a", "Ada").awaitEnd()).isZero();
+      assertThat(run(cluster, "table", "create", "sessions").awaitExit()).isZero();
+      assertThat(run(cluster, "table", "put", "sessions", "a", "Ada").awaitExit()).isZero();
       List<Thread> writers = IntStream.range(0, WRITERS).mapToObj(i -> writer(cluster, i)).toList();
       writers.forEach(Thread::start);
       awaitPuts(PUTS);
       try (Launcher interrupted = run(cluster, "backup", "../backups", "--rate", "20kB")) {
-        Awaitility.await().atMost(GENEROUS).until(() -> !files("loose").isEmpty());
+        Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !files("loose").isEmpty());
         interrupted.kill();
-        interrupted.awaitEnd();
+        interrupted.awaitExit();
       }
       assertThat(files("backups")).isEmpty();
       List<Path> kept = notedObjects();
@@ -76,17 +76,17 @@ final class BackupIT {
       awaitPuts(2 * PUTS);
       before = IntStream.range(0, WRITERS).map(acknowledged::get).toArray();
       Launcher backup = run(cluster, "backup", "../backups");
-      assertThat(backup.awaitEnd()).as(backup.err()).isZero();
+      assertThat(backup.awaitExit()).as(backup.err()).isZero();
       assertThat(files("objects")).containsAll(kept);
       stopped = true;
       for (Thread writer : writers) {
-        writer.join(GENEROUS.toMillis());
+        writer.join(AWAIT_TIMEOUT.toMillis());
       }
     }
     for (int nodes : new int[] {1, 4}) {
       try (RingoCluster cluster = start(nodes)) {
         Launcher restore = run(cluster, "restore", "../backups");
-        assertThat(restore.awaitEnd()).as(restore.err()).isZero();
+        assertThat(restore.awaitExit()).as(restore.err()).isZero();
         GatewayClient events = client(cluster, EVENTS);
         for (int writer = 0; writer < WRITERS; writer++) {
           List<String> values = events.get("writer" + writer).orElseThrow();
@@ -98,9 +98,9 @@ final class BackupIT {
         assertThat(films).containsExactly(longValue);
         Path film = Files.writeString(directory.resolve("film"), films.get(0));
         Launcher check = run(cluster, "check-proof", proof.toString(), film.toString());
-        assertThat(check.awaitEnd()).as(check.err()).isZero();
+        assertThat(check.awaitExit()).as(check.err()).isZero();
         Launcher get = run(cluster, "table", "get", "sessions", "a");
-        assertThat(get.awaitEnd()).isZero();
+        assertThat(get.awaitExit()).isZero();
         assertThat(get.out()).isEqualTo("Ada\n");
       }
     }
@@ -114,17 +114,17 @@ final class BackupIT {
   /** Returns a proof once the roots of all closed chunks are recorded. */
   private String prove(RingoCluster cluster, String key) {
     return Awaitility.await()
-        .atMost(GENEROUS)
+        .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
               Launcher prove = run(cluster, "prove", LAST, key);
-              return prove.awaitEnd() == 0 ? prove.out() : "";
+              return prove.awaitExit() == 0 ? prove.out() : "";
             },
             text -> !text.isEmpty());
   }
 
   private static GatewayClient client(RingoCluster cluster, String domain) {
-    return new GatewayClient(cluster::gateways, domain, new DomainHistory(), GENEROUS);
+    return new GatewayClient(cluster::gateways, domain, new DomainHistory(), AWAIT_TIMEOUT);
   }
 
   private Launcher run(RingoCluster cluster, String... arguments) throws IOException {
@@ -159,7 +159,7 @@ final class BackupIT {
 
   private void awaitPuts(int atLeast) {
     Awaitility.await()
-        .atMost(GENEROUS)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> IntStream.range(0, WRITERS).map(acknowledged::get).sum() >= atLeast);
   }
 

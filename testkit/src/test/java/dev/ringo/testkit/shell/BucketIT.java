@@ -124,7 +124,7 @@ final class BucketIT {
   /** Runs a command that has to succeed, and returns its output. */
   private String run(String... arguments) throws Exception {
     try (Launcher command = Launcher.start(environment, directory, arguments)) {
-      assertThat(command.awaitEnd()).as(command.err()).isZero();
+      assertThat(command.awaitExit()).as(command.err()).isZero();
       return command.out();
     }
   }
@@ -141,16 +141,16 @@ final class BucketIT {
       assertThat(run("verify-backup", BUCKET)).isEqualTo("intact: 1 backups, 2 objects\n");
       run("restore", BUCKET, "archive", "--as", "restored");
       assertThat(run("get", "restored", "greeting")).isEqualTo("hello\nagain\n");
-      aSecondBackupIsRefusedWhileOneIsUnderWay();
+      aSecondBackupIsRefusedWhileOneIsInFlight();
       environment.put("AWS_SECRET_ACCESS_KEY", "wrong");
       try (Launcher refused = Launcher.start(environment, directory, "backups", BUCKET)) {
-        assertThat(refused.awaitEnd()).isEqualTo(1);
+        assertThat(refused.awaitExit()).isEqualTo(1);
         assertThat(refused.err()).contains("SignatureDoesNotMatch");
       }
     }
   }
 
-  private void aSecondBackupIsRefusedWhileOneIsUnderWay() throws Exception {
+  private void aSecondBackupIsRefusedWhileOneIsInFlight() throws Exception {
     run("put", "archive", "large", "x".repeat(40_000));
     try (Launcher slow = Launcher.start(environment, directory, "backup", BUCKET, "--rate=1kB")) {
       Awaitility.await()
@@ -162,10 +162,10 @@ final class BucketIT {
                 return files != null && files.length > 0;
               });
       try (Launcher second = Launcher.start(environment, directory, "backup", BUCKET)) {
-        assertThat(second.awaitEnd()).isEqualTo(1);
+        assertThat(second.awaitExit()).isEqualTo(1);
         assertThat(second.err()).contains("another backup to the same target is in progress");
       }
-      assertThat(slow.awaitEnd()).as(slow.err()).isZero();
+      assertThat(slow.awaitExit()).as(slow.err()).isZero();
     }
   }
 }

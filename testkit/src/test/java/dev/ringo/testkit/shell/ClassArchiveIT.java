@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher with a damaged archive of classes, as after a power cut. */
+/** The launcher with a damaged CDS archive, as after a power cut. */
 @Tag("system")
 final class ClassArchiveIT {
 
@@ -45,7 +45,7 @@ final class ClassArchiveIT {
   }
 
   @Test
-  void aCommandIgnoresAnArchiveThatLacksItsEnd() throws Exception {
+  void aCommandIgnoresATruncatedArchive() throws Exception {
     try (RandomAccessFile file = openArchive()) {
       file.setLength(MIB);
     }
@@ -70,7 +70,7 @@ final class ClassArchiveIT {
   /** Runs a command that must succeed, and returns its standard error. */
   private String run(Path launcher, String... arguments) throws InterruptedException {
     try (Launcher command = Launcher.start(launcher, directory, arguments)) {
-      assertThat(command.awaitEnd()).as(command.out() + command.err()).isZero();
+      assertThat(command.awaitExit()).as(command.out() + command.err()).isZero();
       return command.err();
     }
   }

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -149,7 +149,7 @@ final class ClockIT {
   }
 
   @Test
-  void aNodeThatIsAYearAheadTakesTheTimeOfMostNodes() throws Exception {
+  void aNodeThatIsAYearAheadTakesTheTimeOfTheMajority() throws Exception {
     Programs.assumeInstalled("cc");
     shiftClock(YEAR);
     int port = PortRange.firstOf(3);
@@ -203,7 +203,7 @@ final class ClockIT {
 
   private String run(String... command) throws Exception {
     try (Launcher run = Launcher.start(directory, command)) {
-      assertThat(run.awaitEnd()).as(run.err()).isZero();
+      assertThat(run.awaitExit()).as(run.err()).isZero();
       return run.out();
     }
   }

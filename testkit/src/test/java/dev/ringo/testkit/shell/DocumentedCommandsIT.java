@@ -37,7 +37,7 @@ final class DocumentedCommandsIT {
   private static final Path ROOT = Launcher.SCRIPT.getParent();
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /** Time limit for nodes to reach the state in the page. */
+  /** Timeout for nodes to reach the state in the page. */
   private static final Duration SETTLED = Duration.ofMinutes(10);
 
   private static final Pattern OF_STATE =
@@ -54,7 +54,7 @@ final class DocumentedCommandsIT {
   private static final Pattern WITHOUT_NODES =
       Pattern.compile("\\./ringo (acceptance|config|simulate) .*");
 
-  /** Matches commands that end or add nodes, or that prevent the deletion of a domain. */
+  /** Matches commands that stop or add nodes, or that prevent the deletion of a domain. */
   private static final Pattern LASTING_CHANGE =
       Pattern.compile("kill .*|\\./ringo (start|leave|forget|rules) .*|curl .*/mon/ring/leave");
 
@@ -84,7 +84,7 @@ final class DocumentedCommandsIT {
   private static final Pattern PAGES =
       Pattern.compile(System.getProperty("ringo.test.pages", ".*"));
 
-  /** Most nodes of a page: three, and one that joins them. */
+  /** Maximum number of nodes of a page: three, and one that joins them. */
   private static final int NODES = 4;
 
   /**
@@ -104,7 +104,7 @@ final class DocumentedCommandsIT {
 
   @TempDir private static Path root;
 
-  private final Likeness likeness = new Likeness();
+  private final OutputMatcher likeness = new OutputMatcher();
   private final List<ProcessHandle> started = new ArrayList<>();
   private Map<Integer, Integer> firstPorts = new LinkedHashMap<>();
   private Path directory;
@@ -187,7 +187,7 @@ final class DocumentedCommandsIT {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void theCommandsOfAPagePrintWhatItSays(String page) throws Exception {
+  void theCommandsOfAPagePrintWhatItReports(String page) throws Exception {
     List<PageExample> examples = examplesOf(ROOT.resolve(page));
     Optional<Cluster> cluster = Optional.empty();
     boolean isLasting = hasCommand(examples, LASTING_CHANGE);
@@ -216,9 +216,9 @@ final class DocumentedCommandsIT {
       } else {
         printed = print(command);
       }
-      assertThat(Likeness.lasting(printed, example.output()))
+      assertThat(OutputMatcher.stable(printed, example.output()))
           .as("%s in %s", command, page)
-          .isEqualTo(Likeness.lasting(example.output()));
+          .isEqualTo(OutputMatcher.stable(example.output()));
       likeness.learn(example.output(), printed);
     }
     if (cluster.isPresent() && !isLasting) {
@@ -301,7 +301,8 @@ final class DocumentedCommandsIT {
         .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> print(command),
-            printed -> Likeness.lasting(printed, documented).equals(Likeness.lasting(documented)));
+            printed ->
+                OutputMatcher.stable(printed, documented).equals(OutputMatcher.stable(documented)));
   }
 
   private List<String> print(String command) throws IOException, InterruptedException {

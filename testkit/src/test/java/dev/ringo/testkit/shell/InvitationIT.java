@@ -49,7 +49,7 @@ final class InvitationIT {
               invitation.host(),
               invitation.port(),
               invitation.httpPort(),
-              "1" + invitation.pass().substring(invitation.pass().indexOf('.')),
+              "1" + invitation.joinToken().substring(invitation.joinToken().indexOf('.')),
               invitation.fingerprint());
       assertThat(failure(second, join(expired))).contains("The invitation has expired");
       Invitation ofAnother =
@@ -57,7 +57,7 @@ final class InvitationIT {
               invitation.host(),
               invitation.port(),
               invitation.httpPort(),
-              invitation.pass(),
+              invitation.joinToken(),
               "another");
       assertThat(failure(second, join(ofAnother))).contains("is not trusted");
       assertThat(second.resolve("tls")).doesNotExist();
@@ -78,7 +78,7 @@ final class InvitationIT {
                 "RINGO_TOKEN", printed(inviting, "RINGO_TOKEN="));
         Awaitility.await("the new node has its copy of the tokens")
             .atMost(Duration.ofMinutes(5))
-            .untilAsserted(() -> assertThatTwoNodesAreInOrder(client));
+            .untilAsserted(() -> assertThatTwoNodesAreHealthy(client));
       }
       Files.createDirectory(second.resolve("data"));
       try (Launcher onDisk =
@@ -134,9 +134,9 @@ final class InvitationIT {
         .contains("ringo invite");
   }
 
-  private void assertThatTwoNodesAreInOrder(Map<String, String> client) throws Exception {
+  private void assertThatTwoNodesAreHealthy(Map<String, String> client) throws Exception {
     try (Launcher status = Launcher.start(client, data, "status")) {
-      assertThat(status.awaitEnd()).isZero();
+      assertThat(status.awaitExit()).isZero();
       assertThat(status.out()).startsWith("ok: ").contains("nodes: 2 of 2 answer");
     }
   }
@@ -155,14 +155,14 @@ final class InvitationIT {
 
   private Invitation invited(Path node) throws InterruptedException, IOException {
     try (Launcher invite = Launcher.start(data, "invite", node.resolve("tls").toString())) {
-      assertThat(invite.awaitEnd()).isZero();
+      assertThat(invite.awaitExit()).isZero();
       return Invitation.parse(invite.out().strip());
     }
   }
 
   private static String failure(Path directory, String... arguments) throws Exception {
     try (Launcher command = Launcher.start(directory, arguments)) {
-      assertThat(command.awaitEnd()).isNotZero();
+      assertThat(command.awaitExit()).isNotZero();
       return command.err();
     }
   }

@@ -113,8 +113,8 @@ final class Launcher implements AutoCloseable {
     process.destroyForcibly();
   }
 
-  /** Waits until the process has ended, and returns its exit code. */
-  int awaitEnd() throws InterruptedException {
+  /** Waits until the process has terminated, and returns its exit code. */
+  int awaitExit() throws InterruptedException {
     if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("it does not end: " + err());
     }

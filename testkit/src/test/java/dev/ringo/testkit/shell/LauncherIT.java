@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code ./ringo} to operators, tested with real processes. */
+/** The guarantees of {@code ./ringo} to operators, tested with real processes. */
 @Tag("system")
 final class LauncherIT {
 
@@ -42,7 +42,7 @@ final class LauncherIT {
   }
 
   @Test
-  void aNodeThatServesSaysSoInOneLineAndLeavesInGoodOrder() throws Exception {
+  void aNodeThatServesReportsSoInOneLineAndLeavesGracefully() throws Exception {
     String id = "00112233445566778899aabbccddeeff";
     try (Launcher node = start("--id", id)) {
       node.awaitOut("ready ");
@@ -53,9 +53,9 @@ final class LauncherIT {
       assertThat(get(ready.group(2) + "/alive")).startsWith("200");
       assertThat(get(ready.group(2) + "/mon/ring/nodes")).contains("ringo-" + id + "@127.0.0.1");
       node.terminate();
-      assertThat(node.awaitEnd()).isZero();
+      assertThat(node.awaitExit()).isZero();
       assertThat(node.out()).hasLineCount(1);
-      // After a failed rehearsal a node still starts, but its first requests are slow.
+      // After a failed CDS training run a node still starts, but its first requests are slow.
       assertThat(Launcher.SCRIPT.resolveSibling("node/target/cds-training.log"))
           .content()
           .contains("stored: ")
@@ -66,7 +66,7 @@ final class LauncherIT {
   @Test
   void aNodeRemembersItsHostAndNamesTheWayOutIfTheOthersHaveMoved() throws Exception {
     try (Launcher creation = Launcher.start(directory, "create-node", "data")) {
-      assertThat(creation.awaitEnd()).as(creation.err()).isZero();
+      assertThat(creation.awaitExit()).as(creation.err()).isZero();
     }
     serveAndStop("cluster=localhost:", "--data=data", "--host=localhost");
     serveAndStop("cluster=localhost:", "--data=data");
@@ -74,7 +74,7 @@ final class LauncherIT {
     Path own = NodeDirectory.find(directory.resolve("data")).orElseThrow();
     Files.writeString(own.resolve("members"), "[\"127.0.0.1:1\", \"127.0.0.1:2\"]");
     try (Launcher node = start("--data=data", "--set=ringo.node.rejoin-timeout=1s")) {
-      assertThat(node.awaitEnd()).isEqualTo(1);
+      assertThat(node.awaitExit()).isEqualTo(1);
       assertThat(node.err()).contains("127.0.0.1:2", "specify a running node with --join");
     }
   }
@@ -83,7 +83,7 @@ final class LauncherIT {
     try (Launcher node = start(options)) {
       node.awaitOut("ready ");
       node.terminate();
-      assertThat(node.awaitEnd()).isZero();
+      assertThat(node.awaitExit()).isZero();
       assertThat(node.out()).contains(expected);
     }
   }
@@ -93,7 +93,7 @@ final class LauncherIT {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(taken.getLocalPort());
       try (Launcher node = Launcher.start(directory, "start", "--port", port)) {
-        assertThat(node.awaitEnd()).isEqualTo(1);
+        assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.err())
             .isEqualTo("ringo start: --port " + port + ": the port is in use at 127.0.0.1\n");
       }
@@ -105,10 +105,10 @@ final class LauncherIT {
   void anEmptyVariableCountsAsNone() throws Exception {
     Map<String, String> empty = Map.of("RINGO_INVITATION", "", "RINGO_URL", "", "RINGO_CA", "");
     try (Launcher config = Launcher.start(empty, directory, "config")) {
-      assertThat(config.awaitEnd()).as(config.err()).isZero();
+      assertThat(config.awaitExit()).as(config.err()).isZero();
     }
     try (Launcher ls = Launcher.start(empty, directory, "ls")) {
-      ls.awaitEnd();
+      ls.awaitExit();
       assertThat(ls.err()).doesNotContain("--url : must be");
     }
   }
@@ -116,7 +116,7 @@ final class LauncherIT {
   @Test
   void aClusterThatCannotBeReachedEndsTheStart() throws Exception {
     try (Launcher node = start("--join", "127.0.0.1:1", "--set", "ringo.node.join-timeout=2s")) {
-      assertThat(node.awaitEnd()).isEqualTo(1);
+      assertThat(node.awaitExit()).isEqualTo(1);
       assertThat(node.err()).contains("no node of --join 127.0.0.1:1 accepted this one within 2 s");
       assertThat(node.out()).isEmpty();
     }
@@ -129,7 +129,7 @@ final class LauncherIT {
         Launcher node =
             start(
                 "--join=127.0.0.1:" + silent.getLocalPort(), "--set=ringo.node.start-timeout=2s")) {
-      assertThat(node.awaitEnd()).isEqualTo(1);
+      assertThat(node.awaitExit()).isEqualTo(1);
       assertThat(node.err()).contains("accepted this one within 2 s", "its cluster port");
     }
   }
@@ -137,7 +137,7 @@ final class LauncherIT {
   @Test
   void wrongUsageEndsWithTwo() throws Exception {
     try (Launcher node = start("--set", "ringo.no-such-setting=1")) {
-      assertThat(node.awaitEnd()).isEqualTo(2);
+      assertThat(node.awaitExit()).isEqualTo(2);
       // The first start after a build prints this line.
       assertThat(node.err().lines().filter(line -> !line.startsWith("ringo: preparing")))
           .singleElement(as(STRING))
@@ -149,7 +149,7 @@ final class LauncherIT {
   void argumentsAreUtf8InEveryLocale() throws Exception {
     String[] put = {"put", "d", "ä", "v", "--url", "http://127.0.0.1:1"};
     try (Launcher client = Launcher.start(directory, put)) {
-      assertThat(client.awaitEnd()).isEqualTo(1);
+      assertThat(client.awaitExit()).isEqualTo(1);
       assertThat(client.err()).contains("cannot connect to").hasLineCount(1);
     }
   }
@@ -158,7 +158,7 @@ final class LauncherIT {
   void itRunsThroughASymbolicLinkAndFromAnywhere() throws Exception {
     Path link = Files.createSymbolicLink(directory.resolve("r"), Launcher.SCRIPT);
     try (Launcher help = Launcher.start(link, directory, "--help")) {
-      assertThat(help.awaitEnd()).isZero();
+      assertThat(help.awaitExit()).isZero();
       assertThat(help.out()).contains("start-nodes");
     }
     Files.delete(link);

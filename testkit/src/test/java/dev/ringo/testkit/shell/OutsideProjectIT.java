@@ -188,7 +188,7 @@ final class OutsideProjectIT {
             .directory(project.toFile())
             .redirectOutput(out.toFile())
             .redirectError(errors.toFile());
-    // The programs end before the optimizing compiler has paid for itself.
+    // The programs exit before C2 compilation would pay off.
     program.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     Process process = program.start();
     try {

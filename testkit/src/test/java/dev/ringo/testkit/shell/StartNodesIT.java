@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class StartNodesIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
-  private static final int MOST_NODES = 3;
+  private static final int MAX_NODES = 3;
 
   @TempDir private Path directory;
 
@@ -40,7 +40,7 @@ final class StartNodesIT {
   }
 
   private static String firstOfFreePorts() throws IOException {
-    return Integer.toString(PortRange.firstOf(MOST_NODES));
+    return Integer.toString(PortRange.firstOf(MAX_NODES));
   }
 
   /** Returns the processes in the last column of the table. */
@@ -80,7 +80,7 @@ final class StartNodesIT {
       fleet.awaitErr("exited with 137; 2 of 3 still running");
 
       signal("INT", fleet.pid());
-      assertThat(fleet.awaitEnd()).isZero();
+      assertThat(fleet.awaitExit()).isZero();
       assertThat(nodes).noneMatch(ProcessHandle::isAlive);
     }
   }
@@ -104,7 +104,7 @@ final class StartNodesIT {
               .map(row -> row.substring(0, row.indexOf(' ')))
               .collect(Collectors.toSet());
       fleet.terminate();
-      assertThat(fleet.awaitEnd()).isZero();
+      assertThat(fleet.awaitExit()).isZero();
       return ids;
     }
   }
@@ -114,7 +114,7 @@ final class StartNodesIT {
     try (Launcher fleet = start(1)) {
       fleet.awaitOut("pid");
       nodesIn(fleet.out()).get(0).destroyForcibly();
-      assertThat(fleet.awaitEnd()).isEqualTo(1);
+      assertThat(fleet.awaitExit()).isEqualTo(1);
       assertThat(fleet.err()).contains("exited with 137; 0 of 1 still running");
     }
   }

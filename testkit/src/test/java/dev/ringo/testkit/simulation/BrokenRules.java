@@ -2,8 +2,6 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
-import dev.ringo.replication.Copies;
-import dev.ringo.replication.CopiesAt;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
@@ -11,6 +9,8 @@ import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -19,9 +19,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The production rules, each with one mistake. Three further mistakes cause harm too rarely to be
- * found like this: to commit entries of older epochs by counting, to rest while a copy is excused,
- * and to read a domain with the answer of a majority. Tests of the rules cover them.
+ * The production rules, each with one injected bug. Three further bugs cause harm too rarely to be
+ * found like this: to commit entries of older epochs by counting, to go idle while a replica is
+ * excused, and to read a domain with the reply of a majority. Tests of the rules cover them.
  */
 enum BrokenRules implements Rules {
   A_REPLICA_GRANTS_A_LOWER_EPOCH {
@@ -32,7 +32,8 @@ enum BrokenRules implements Rules {
         public Optional<Event> claimed(Claim claim) {
           return claim.epoch().equals(promised())
               ? Optional.empty()
-              : Optional.of(new Claimed(claim.copy(), claim.epoch(), claim.info(), claim.copies()));
+              : Optional.of(
+                  new Claimed(claim.replica(), claim.epoch(), claim.info(), claim.replicaSet()));
         }
       };
     }
@@ -41,12 +42,13 @@ enum BrokenRules implements Rules {
   A_LEARNER_VOTES(24_700) {
     @Override
     public Ownership ownership(
-        Epoch epoch, ChunkInfo info, CopiesAt copies, Ownership.Effects effects) {
+        Epoch epoch, ChunkInfo info, ReplicaSetAt replicas, Ownership.Effects effects) {
       Set<ReplicaId> learners = new HashSet<>();
       Quorum withLearners =
-          new Quorum(copies) {
+          new Quorum(replicas) {
             @Override
-            protected long reachedByMajority(Copies inForce, ToLongFunction<ReplicaId> reached) {
+            protected long reachedByMajority(
+                ReplicaSet inForce, ToLongFunction<ReplicaId> reached) {
               Stream<ReplicaId> others =
                   learners.stream().filter(learner -> !inForce.contains(learner));
               long[] sorted =
@@ -67,12 +69,12 @@ enum BrokenRules implements Rules {
     }
   },
 
-  ONE_COPY_IS_ENOUGH_TO_COMMIT {
+  ONE_REPLICA_IS_ENOUGH_TO_COMMIT {
     @Override
-    public Quorum quorum(CopiesAt copies) {
-      return new Quorum(copies) {
+    public Quorum quorum(ReplicaSetAt replicas) {
+      return new Quorum(replicas) {
         @Override
-        protected long reachedByMajority(Copies inForce, ToLongFunction<ReplicaId> reached) {
+        protected long reachedByMajority(ReplicaSet inForce, ToLongFunction<ReplicaId> reached) {
           return inForce.members().stream().mapToLong(reached).max().orElseThrow();
         }
       };
@@ -81,10 +83,10 @@ enum BrokenRules implements Rules {
 
   A_MAJORITY_IS_ENOUGH_TO_COMMIT {
     @Override
-    public Quorum quorum(CopiesAt copies) {
-      return new Quorum(copies) {
+    public Quorum quorum(ReplicaSetAt replicas) {
+      return new Quorum(replicas) {
         @Override
-        protected boolean mayLack(ReplicaId copy) {
+        protected boolean canCommitWithout(ReplicaId replica) {
           return true;
         }
       };
@@ -96,9 +98,9 @@ enum BrokenRules implements Rules {
     public ReplicaLog replicaLog() {
       return new ReplicaLog() {
         @Override
-        public CopiesAt copies() {
-          CopiesAt known = super.copies();
-          return new CopiesAt(known.position(), known.copies(), LogPosition.ORIGIN);
+        public ReplicaSetAt replicaSet() {
+          ReplicaSetAt known = super.replicaSet();
+          return new ReplicaSetAt(known.position(), known.replicas(), LogPosition.ORIGIN);
         }
       };
     }
@@ -127,14 +129,14 @@ enum BrokenRules implements Rules {
 
   A_CREATOR_IS_PROMISED_NOTHING {
     @Override
-    public boolean creationIsPromised() {
+    public boolean creationIsReserved() {
       return false;
     }
   },
 
   THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN(8_400) {
     @Override
-    public boolean promiseOutlivesRestart() {
+    public boolean reservationSurvivesRestart() {
       return false;
     }
   },
@@ -146,32 +148,32 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_CLIENT_ASKS_NO_OTHER_COPY(250) {
+  A_CLIENT_ASKS_NO_OTHER_REPLICA(250) {
     @Override
     public ConfirmedRead confirmedRead(boolean isOfTable) {
       return new ConfirmedRead(isOfTable) {
         @Override
         public State state() {
-          return standing().isPresent() ? State.CONFIRMED : State.WAITING;
+          return basis().isPresent() ? State.CONFIRMED : State.WAITING;
         }
       };
     }
   },
 
-  A_CLIENT_DOES_NOT_ASK_WHICH_EPOCH_A_COPY_FOLLOWS(250) {
+  A_CLIENT_DOES_NOT_ASK_WHICH_EPOCH_A_REPLICA_FOLLOWS(250) {
     @Override
     public ConfirmedRead confirmedRead(boolean isOfTable) {
       return new ConfirmedRead(isOfTable) {
         private final Set<ReplicaId> answered = new HashSet<>();
 
         @Override
-        public void confirmed(ReplicaId copy, Epoch promised) {
-          answered.add(copy);
+        public void confirmed(ReplicaId replica, Epoch promised) {
+          answered.add(replica);
         }
 
         @Override
         public State state() {
-          return standing().filter(by -> by.copies().hasMajority(answered)).isPresent()
+          return basis().filter(by -> by.replicas().hasMajority(answered)).isPresent()
               ? State.CONFIRMED
               : State.WAITING;
         }
@@ -181,7 +183,7 @@ enum BrokenRules implements Rules {
 
   KNOWN_ENTRIES_DIE_WITH_THEIR_OWNER {
     @Override
-    public boolean knownEntriesOutliveOwner() {
+    public boolean deduplicationSurvivesTakeover() {
       return false;
     }
   };

@@ -40,7 +40,8 @@ final class MembershipWorldTest {
                 (self, state) ->
                     new MembershipVote(self, state) {
                       @Override
-                      public List<Sent> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
+                      public List<Outgoing> propose(
+                          Change wanted, Set<Voter> needed, Set<Voter> lost) {
                         return roster().isDecidedBy(wanted.voters(), lost)
                             ? decided(wanted)
                             : List.of();

@@ -32,7 +32,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void aNumberThatIsNoneIsRefused() {
+  void anInvalidNumberIsRejected() {
     assertThat(run("--seeds", "many")).isEqualTo(2);
   }
 }

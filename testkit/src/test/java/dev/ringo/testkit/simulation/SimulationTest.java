@@ -19,7 +19,7 @@ class SimulationTest {
   private static final long SEEDS_UNTIL_FOUND = 8_000;
 
   @Test
-  void noPromiseIsBrokenInAnyOfManyWorlds() {
+  void noInvariantIsViolatedInAnyOfManyWorlds() {
     List<SimulationReport> reports =
         LongStream.rangeClosed(1, SEEDS)
             .parallel()
@@ -27,10 +27,10 @@ class SimulationTest {
             .toList();
     assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
 
-    Figures all = new Figures();
-    reports.forEach(report -> all.addAll(report.figures()));
-    assertThat(Figure.values()).allSatisfy(figure -> assertThat(all.of(figure)).isPositive());
-    assertThat(all.of(Figure.ENTRIES_ACKNOWLEDGED)).isGreaterThan(10 * SEEDS);
+    Counters all = new Counters();
+    reports.forEach(report -> all.addAll(report.counters()));
+    assertThat(Counter.values()).allSatisfy(figure -> assertThat(all.of(figure)).isPositive());
+    assertThat(all.of(Counter.ENTRIES_ACKNOWLEDGED)).isGreaterThan(10 * SEEDS);
   }
 
   @ParameterizedTest
@@ -66,7 +66,9 @@ class SimulationTest {
         false);
   }
 
-  /** Returns the first world with a broken promise. A world that does not settle is not enough. */
+  /**
+   * Returns the first world with a violated invariant. A world that does not settle is not enough.
+   */
   private static Optional<SimulationReport> firstBroken(
       BrokenRules rules, LongFunction<SimulationReport> simulation) {
     return LongStream.range(rules.firstSeed(), rules.firstSeed() + SEEDS_UNTIL_FOUND)
@@ -84,12 +86,12 @@ class SimulationTest {
     Simulation.run(7, Rules.PRODUCTION, Trace.to(first::add));
     SimulationReport report = Simulation.run(7, Rules.PRODUCTION, Trace.to(second::add));
     assertThat(second).isEqualTo(first);
-    assertThat(first).hasSizeGreaterThan((int) report.figures().of(Figure.STEPS));
+    assertThat(first).hasSizeGreaterThan((int) report.counters().of(Counter.STEPS));
   }
 
   @Test
   void aFailureSaysHowToSeeIt() {
-    BrokenRules rules = BrokenRules.ONE_COPY_IS_ENOUGH_TO_COMMIT;
+    BrokenRules rules = BrokenRules.ONE_REPLICA_IS_ENOUGH_TO_COMMIT;
     SimulationReport broken =
         firstBroken(rules, seed -> Simulation.run(seed, rules, Trace.off())).orElseThrow();
     List<String> trace = new ArrayList<>();

@@ -21,7 +21,7 @@ final class Exchange {
   static final String LEFT = "left";
 
   private static final int PATIENCE_MILLIS = 20_000;
-  private static final int MOST_OF_A_REPLY = 256 * 1024;
+  private static final int MAX_OF_A_REPLY = 256 * 1024;
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** The status of a reply, or {@link #CLOSED} or {@link #LEFT}, and the received body. */
@@ -109,9 +109,9 @@ final class Exchange {
         isChunked |= lower.equals("transfer-encoding: chunked");
       }
       if (!isChunked) {
-        body.write(in.readNBytes(Math.min(length, MOST_OF_A_REPLY)));
+        body.write(in.readNBytes(Math.min(length, MAX_OF_A_REPLY)));
       }
-      while (isChunked && body.size() < MOST_OF_A_REPLY) {
+      while (isChunked && body.size() < MAX_OF_A_REPLY) {
         int size = Integer.parseInt(line(in), 16);
         body.write(in.readNBytes(size));
         line(in);

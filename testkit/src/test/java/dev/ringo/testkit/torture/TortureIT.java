@@ -43,9 +43,9 @@ final class TortureIT {
   private static final int WARM_UP = 600;
 
   private static final int SENDERS = 24;
-  private static final long MOST_GROWTH = 3_000_000;
+  private static final long MAX_GROWTH = 3_000_000;
 
-  /** Slow senders are refused soon, and the batches of all senders have room together. */
+  /** Slow senders are refused soon, and the batches of all senders have capacity together. */
   private static final NodeSpec NODE =
       NodeSpec.small("192m")
           .withSettings(
@@ -69,9 +69,9 @@ final class TortureIT {
     System.out.println("TortureIT: seed " + seed);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "torture"))) {
       ProcessNode node = cluster.start(NODE);
-      CalmClients calm = new CalmClients(node.gateway());
+      SteadyClients calm = new SteadyClients(node.gateway());
       calm.create(Fuzzer.DOMAIN);
-      calm.create(CalmClients.DOMAIN);
+      calm.create(SteadyClients.DOMAIN);
       send(node, new Fuzzer(seed + 1), WARM_UP);
       long before = heap(node);
       long began = System.nanoTime();
@@ -88,7 +88,7 @@ final class TortureIT {
           .atMost(Duration.ofSeconds(30))
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
-              () -> assertThat(heap(node) - before).as("bytes more").isLessThan(MOST_GROWTH));
+              () -> assertThat(heap(node) - before).as("bytes more").isLessThan(MAX_GROWTH));
       System.out.printf("heap: %,d bytes before, %,d after%n", before, heap(node));
       assertThat(node.isAlive()).isTrue();
     }

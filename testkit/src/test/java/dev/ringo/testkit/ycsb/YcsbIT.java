@@ -3,9 +3,9 @@ package dev.ringo.testkit.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.typed.Cluster;
+import dev.ringo.client.SizeResult.Size;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.client.SizeResult.Size;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.bench.BenchCommand;
 import java.nio.file.Path;

@@ -2,19 +2,19 @@ package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
 import dev.ringo.format.Frame;
-import dev.ringo.http.gateway.data.BatchItem.Malformed;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Refusal;
+import dev.ringo.http.gateway.data.BatchItem.Malformed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The body of a batch, cut into items up to the first malformed one. For one thread at a time. */
+/** The body of a batch, split into items up to the first malformed one. Not thread-safe. */
 abstract class BatchBody {
 
   private final long drainLimit;
   private ByteString rest = ByteString.emptyByteString();
-  private boolean isOver;
+  private boolean isFinished;
   private long dropped;
 
   BatchBody(long drainLimit) {
@@ -28,7 +28,7 @@ abstract class BatchBody {
   /** Adds bytes, and returns the items that are now complete. */
   final List<BatchItem> add(ByteString part) {
     List<BatchItem> items = new ArrayList<>();
-    if (isOver) {
+    if (isFinished) {
       dropped += part.size();
       return items;
     }
@@ -36,7 +36,7 @@ abstract class BatchBody {
     Optional<BatchItem> item = tryNext();
     while (item.isPresent()) {
       items.add(item.get());
-      item = isOver ? Optional.empty() : tryNext();
+      item = isFinished ? Optional.empty() : tryNext();
     }
     rest = rest.compact();
     return items;
@@ -45,7 +45,7 @@ abstract class BatchBody {
   private Optional<BatchItem> tryNext() {
     Optional<BatchItem> item = next();
     if (item.filter(found -> found instanceof Malformed).isPresent()) {
-      isOver = true;
+      isFinished = true;
       rest = ByteString.emptyByteString();
     }
     return item;
@@ -53,13 +53,13 @@ abstract class BatchBody {
 
   /** Returns the item that the end of the body completes, if there is one. */
   final List<BatchItem> end() {
-    return isOver || rest.isEmpty() ? List.of() : last().map(List::of).orElseGet(List::of);
+    return isFinished || rest.isEmpty() ? List.of() : last().map(List::of).orElseGet(List::of);
   }
 
-  /** Ends the body early, with a malformed item for the reason. */
-  final List<BatchItem> breakOff(Refusal why) {
-    List<BatchItem> last = isOver ? List.of() : List.of(new Malformed(why));
-    isOver = true;
+  /** Aborts the body with a malformed item that carries the reason. */
+  final List<BatchItem> abort(Refusal why) {
+    List<BatchItem> last = isFinished ? List.of() : List.of(new Malformed(why));
+    isFinished = true;
     return last;
   }
 
@@ -74,7 +74,7 @@ abstract class BatchBody {
   /** Returns the next item if it is complete, or already known to be malformed. */
   abstract Optional<BatchItem> next();
 
-  /** Returns the item that the remaining bytes are when the body has ended. */
+  /** Parses the bytes that remain at the end of the body. */
   abstract Optional<BatchItem> last();
 
   static BatchItem malformed(ErrorCode code, String message) {
@@ -84,10 +84,12 @@ abstract class BatchBody {
   static BatchItem tooLarge(int maxValue) {
     return malformed(
         ErrorCode.VALUE_TOO_LARGE,
-        "A value in a batch must not exceed " + maxValue + " bytes. Put larger values individually.");
+        "A value in a batch must not exceed "
+            + maxValue
+            + " bytes. Put larger values individually.");
   }
 
-  static BatchItem wrongKey(long length) {
+  static BatchItem invalidKey(long length) {
     return malformed(
         ErrorCode.BAD_ITEM,
         "A key must be 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + length + ".");

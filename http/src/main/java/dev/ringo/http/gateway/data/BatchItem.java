@@ -6,12 +6,12 @@ import java.util.Optional;
 
 sealed interface BatchItem {
 
-  /** An item to put. An item that is restored has the id of its entry. */
-  record Wanted(
+  /** An item to put. A restored item carries its original entry id. */
+  record Valid(
       byte[] key, byte[] value, Optional<String> idempotencyKey, Optional<EntryId> restored)
       implements BatchItem {
 
-    Wanted(byte[] key, byte[] value, Optional<String> idempotencyKey) {
+    Valid(byte[] key, byte[] value, Optional<String> idempotencyKey) {
       this(key, value, idempotencyKey, Optional.empty());
     }
 

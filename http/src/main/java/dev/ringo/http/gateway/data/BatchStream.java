@@ -7,14 +7,14 @@ import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.PutResult.Unknown;
-import dev.ringo.http.gateway.data.BatchItem.Malformed;
-import dev.ringo.http.gateway.data.BatchItem.Wanted;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedBody;
+import dev.ringo.http.gateway.data.BatchItem.Malformed;
+import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,37 +28,37 @@ import org.slf4j.LoggerFactory;
 /** The reply to a batch: a line for each item, and a last line with the counts. */
 final class BatchStream {
 
-  private static final long BYTES_UNDER_WAY = 1024 * 1024;
-  private static final int PUTS_UNDER_WAY = 256;
+  private static final long BYTES_IN_FLIGHT = 1024 * 1024;
+  private static final int PUTS_IN_FLIGHT = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchStream.class);
 
   interface Put {
-    CompletionStage<PutResult> put(Wanted item, long number);
+    CompletionStage<PutResult> put(Valid item, long number);
   }
 
   /** The line of the reply for one item, and the error if the item is not stored. */
-  private record Answer(List<Object> line, Optional<Refusal> refusal) {
+  private record ItemResult(List<Object> line, Optional<Refusal> refusal) {
 
-    static Answer stored(Stored stored) {
-      return new Answer(Replies.stored(stored), Optional.empty());
+    static ItemResult stored(Stored stored) {
+      return new ItemResult(Replies.stored(stored), Optional.empty());
     }
 
-    static Answer refused(Refusal why) {
-      return new Answer(List.of("error", why.code().code(), why.message()), Optional.of(why));
+    static ItemResult refused(Refusal why) {
+      return new ItemResult(List.of("error", why.code().code(), why.message()), Optional.of(why));
     }
   }
 
-  private final ByteBudget underWay = new ByteBudget(BYTES_UNDER_WAY);
+  private final ByteBudget inFlight = new ByteBudget(BYTES_IN_FLIGHT);
   private final Put put;
   private final BatchBody items;
-  private final StreamedBody whole;
+  private final StreamedBody body;
 
-  /** Longest value that is sent in a message, in bytes. Longer ones take a slower way. */
+  /** Maximum size of an inline value in bytes. Larger values take the slower blob path. */
   private final int inline;
 
   /** Whether the items after a failed one are refused, which preserves the order of entries. */
-  private final boolean endsAtFailure;
+  private final boolean stopOnFailure;
 
   private volatile Optional<Refusal> failure = Optional.empty();
 
@@ -68,25 +68,25 @@ final class BatchStream {
   private boolean isBroken;
   private Optional<Refusal> worst = Optional.empty();
 
-  BatchStream(StreamedBody whole, BatchBody items, int inline, boolean endsAtFailure, Put put) {
-    this.whole = whole;
+  BatchStream(StreamedBody body, BatchBody items, int inline, boolean stopOnFailure, Put put) {
+    this.body = body;
     this.inline = inline;
-    this.endsAtFailure = endsAtFailure;
+    this.stopOnFailure = stopOnFailure;
     this.items = items;
     this.put = put;
   }
 
-  Source<ByteString, ?> answering(Source<ByteString, ?> parts) {
+  Source<ByteString, ?> process(Source<ByteString, ?> parts) {
     return parts
         .takeWhile(part -> items.wantsMore())
         .map(items::add)
-        .recover(TimeoutException.class, () -> items.breakOff(Refusal.TOO_SLOW))
-        .recover(Throwable.class, () -> items.breakOff(Refusal.CUT_OFF))
+        .recover(TimeoutException.class, () -> items.abort(Refusal.TOO_SLOW))
+        .recover(Throwable.class, () -> items.abort(Refusal.TRUNCATED))
         .concatLazy(Source.lazySource(() -> Source.single(atEnd())))
         .<BatchItem>mapConcat(some -> some)
         .zipWithIndex()
-        .mapAsync(1, item -> underWay.takeInTurn(bytesOf(item.first())).thenApply(done -> item))
-        .mapAsync(PUTS_UNDER_WAY, item -> answer(item.first(), item.second()))
+        .mapAsync(1, item -> inFlight.acquireAsync(bytesOf(item.first())).thenApply(done -> item))
+        .mapAsync(PUTS_IN_FLIGHT, item -> answer(item.first(), item.second()))
         .map(this::line)
         .concatLazy(Source.lazySource(() -> Source.single(Replies.line(end()))));
   }
@@ -99,63 +99,66 @@ final class BatchStream {
   }
 
   private List<BatchItem> atEnd() {
-    return whole.broken(null).map(items::breakOff).orElseGet(items::end);
+    return body.broken(null).map(items::abort).orElseGet(items::end);
   }
 
-  /** Returns an item's share of the bytes under way. A long value takes all: none overtakes it. */
+  /**
+   * Returns an item's share of the bytes in flight. A blob takes the whole budget, so that no item
+   * can overtake it.
+   */
   private long bytesOf(BatchItem item) {
-    if (!(item instanceof Wanted wanted)) {
+    if (!(item instanceof Valid wanted)) {
       return 0;
     }
-    return wanted.value().length > inline ? BYTES_UNDER_WAY : wanted.bytes();
+    return wanted.value().length > inline ? BYTES_IN_FLIGHT : wanted.bytes();
   }
 
-  private CompletionStage<Answer> answer(BatchItem item, long number) {
+  private CompletionStage<ItemResult> answer(BatchItem item, long number) {
     if (item instanceof Malformed malformed) {
       isBroken = true;
-      return CompletableFuture.completedFuture(Answer.refused(malformed.why()));
+      return CompletableFuture.completedFuture(ItemResult.refused(malformed.why()));
     }
-    if (endsAtFailure && failure.isPresent()) {
-      underWay.giveBack(bytesOf(item));
-      return CompletableFuture.completedFuture(Answer.refused(failure.get()));
+    if (stopOnFailure && failure.isPresent()) {
+      inFlight.release(bytesOf(item));
+      return CompletableFuture.completedFuture(ItemResult.refused(failure.get()));
     }
-    return put.put((Wanted) item, number)
+    return put.put((Valid) item, number)
         .handle(
             (result, bug) -> {
-              Answer answer = bug == null ? answer(result) : bug(bug);
+              ItemResult answer = bug == null ? answer(result) : bug(bug);
               if (answer.refusal().isPresent()) {
                 failure = answer.refusal();
               }
-              underWay.giveBack(bytesOf(item));
+              inFlight.release(bytesOf(item));
               return answer;
             });
   }
 
-  private static Answer answer(PutResult result) {
+  private static ItemResult answer(PutResult result) {
     if (result instanceof Stored stored) {
-      return Answer.stored(stored);
+      return ItemResult.stored(stored);
     } else if (result instanceof NotStored not) {
       return error(Failures.code(not.failure()), not.failure().message());
     }
     return error(ErrorCode.TIMEOUT, ((Unknown) result).message());
   }
 
-  private static Answer bug(Throwable bug) {
+  private static ItemResult bug(Throwable bug) {
     LOG.error("Failed to put a batch item", bug);
     return error(ErrorCode.INTERNAL, "Internal error; see the node's log.");
   }
 
-  private static Answer error(ErrorCode code, String message) {
-    return Answer.refused(new Refusal(code, message));
+  private static ItemResult error(ErrorCode code, String message) {
+    return ItemResult.refused(new Refusal(code, message));
   }
 
-  private ByteString line(Answer answer) {
+  private ByteString line(ItemResult answer) {
     lines++;
     stored += answer.refusal().isEmpty() ? 1 : 0;
     worst =
         answer
             .refusal()
-            .filter(why -> worst.isEmpty() || (!endsAtFailure && why.isWorseThan(worst.get())))
+            .filter(why -> worst.isEmpty() || (!stopOnFailure && why.isWorseThan(worst.get())))
             .or(() -> worst);
     return Replies.line(answer.line());
   }

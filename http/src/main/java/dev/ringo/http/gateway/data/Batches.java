@@ -7,6 +7,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutSequence;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.GatewayContext;
@@ -15,7 +16,6 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedBody;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.client.PutSequence;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,25 +23,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/** The puts of batches: stores items while the body arrives, and answers in their order. */
+/** Handles batch puts: stores items as the body arrives, and replies in item order. */
 record Batches(GatewayContext context, Uploads uploads) {
 
-  /** Memory that a batch is charged for, in bytes: the puts under way and the next item. */
+  /** Memory that a batch is charged for, in bytes: the puts in flight and the next item. */
   static final long CHARGE = 6L * 1024 * 1024;
 
   private static final int MAX_VALUE = 1024 * 1024;
 
   /**
-   * Puts the items of a body. One without an idempotency key gets the request's and its number.
+   * Puts the items of a body. An item without an idempotency key gets the request's key plus its
+   * index.
    *
-   * @param isSummed whether the reply is one line for the whole batch
+   * @param summaryOnly whether the reply is one line for the whole batch
    */
   CompletionStage<HttpResponse> put(
       HttpRequest request,
       DomainName domain,
       PutOptions options,
       Optional<String> idempotencyKey,
-      boolean isSummed) {
+      boolean summaryOnly) {
     String type = request.entity().getContentType().mediaType().toString();
     int maxValue = (int) Math.min(MAX_VALUE, context.client().limits().max());
     BatchBody items;
@@ -50,18 +51,18 @@ record Batches(GatewayContext context, Uploads uploads) {
     } else if (type.equals("application/octet-stream") || type.equals("none/none")) {
       items = new PrefixedItems(maxValue, context.bodies().drain());
     } else {
-      return refused(
+      return refuse(
           request,
           ErrorCode.UNSUPPORTED_TYPE.reply(
               "A batch must have Content-Type application/json (JSON lines) or"
-            + " application/octet-stream, not "
+                  + " application/octet-stream, not "
                   + type
                   + "."));
     }
     return put(
         request,
         items,
-        isSummed,
+        summaryOnly,
         false,
         (item, number) -> {
           PutOptions once =
@@ -76,9 +77,9 @@ record Batches(GatewayContext context, Uploads uploads) {
   /** Restores entries that were read from a domain, with their ids and in their order. */
   CompletionStage<HttpResponse> restore(
       HttpRequest request, DomainName domain, PutOptions options) {
-    // Long values are restored one by one, each with a request of its own.
+    // Blobs are restored one by one, each with a request of its own.
     int maxValue = Math.min(MAX_VALUE, context.client().limits().inline());
-    // A restored domain always has the beginning of its backup, so that a restore can go on.
+    // A restored domain is always a prefix of its backup, so that a restore can be resumed.
     PutOptions inOrder = options.withSequence(new PutSequence());
     return put(
         request,
@@ -94,22 +95,22 @@ record Batches(GatewayContext context, Uploads uploads) {
   private CompletionStage<HttpResponse> put(
       HttpRequest request,
       BatchBody items,
-      boolean isSummed,
-      boolean endsAtFailure,
+      boolean summaryOnly,
+      boolean stopOnFailure,
       BatchStream.Put put) {
     Charge charge = Charge.to(context.budgets().uploads());
     if (!charge.hold(CHARGE)) {
-      return refused(request, Refusal.TOO_MANY_PUTS.reply());
+      return refuse(request, Refusal.TOO_MANY_PUTS.reply());
     }
-    StreamedBody whole = new StreamedBody(request);
+    StreamedBody body = new StreamedBody(request);
     int inline = context.client().limits().inline();
-    BatchStream stream = new BatchStream(whole, items, inline, endsAtFailure, put);
-    return begun(request, whole.parts())
+    BatchStream stream = new BatchStream(body, items, inline, stopOnFailure, put);
+    return start(request, body.parts())
         .handle(
             (parts, failure) ->
                 failure != null
-                    ? CompletableFuture.completedFuture(notBegun(failure, charge))
-                    : isSummed
+                    ? CompletableFuture.completedFuture(failedToStart(failure, charge))
+                    : summaryOnly
                         ? summary(stream, parts, charge)
                         : CompletableFuture.completedFuture(reply(stream, parts, charge)))
         .thenCompose(reply -> reply);
@@ -119,15 +120,18 @@ record Batches(GatewayContext context, Uploads uploads) {
   private CompletionStage<HttpResponse> summary(
       BatchStream stream, Source<ByteString, ?> parts, Charge charge) {
     return stream
-        .answering(parts.idleTimeout(idleTimeout()))
+        .process(parts.idleTimeout(idleTimeout()))
         .runWith(Sink.ignore(), context.materializer())
         .thenApply(done -> stream.summary())
         .whenComplete((reply, bug) -> charge.close());
   }
 
-  /** Returns a reply that holds its own charge while it is sent. The first charge ends then. */
+  /**
+   * Returns a reply that holds its own charge while it is sent. The first charge is then released.
+   */
   private HttpResponse reply(BatchStream stream, Source<ByteString, ?> parts, Charge first) {
-    // If the connection is gone, the reply never starts, and nothing else ends the first charge.
+    // If the connection is gone, the reply never starts, and nothing else releases the first
+    // charge.
     context
         .materializer()
         .system()
@@ -139,7 +143,7 @@ record Batches(GatewayContext context, Uploads uploads) {
         context
             .budgets()
             .uploads()
-            .during(stream.answering(parts.idleTimeout(idleTimeout())), CHARGE)
+            .holdDuring(stream.process(parts.idleTimeout(idleTimeout())), CHARGE)
             .mapMaterializedValue(
                 running -> {
                   first.close();
@@ -152,22 +156,22 @@ record Batches(GatewayContext context, Uploads uploads) {
     return context.bodies().timeout().plus(context.timeouts().longest());
   }
 
-  private static HttpResponse notBegun(Throwable failure, Charge charge) {
+  private static HttpResponse failedToStart(Throwable failure, Charge charge) {
     charge.close();
-    return (failure instanceof TimeoutException ? Refusal.TOO_SLOW : Refusal.CUT_OFF).reply();
+    return (failure instanceof TimeoutException ? Refusal.TOO_SLOW : Refusal.TRUNCATED).reply();
   }
 
   /** Returns the body's parts. If the client expects a "100 Continue", asks for the first part. */
-  private CompletionStage<Source<ByteString, NotUsed>> begun(
+  private CompletionStage<Source<ByteString, NotUsed>> start(
       HttpRequest request, Source<ByteString, ?> parts) {
     return request.getHeader("Expect").isEmpty()
         ? CompletableFuture.completedFuture(
-            parts.mapMaterializedValue(begun -> NotUsed.getInstance()))
-        : StreamedReply.begun(
+            parts.mapMaterializedValue(start -> NotUsed.getInstance()))
+        : StreamedReply.start(
             parts.initialTimeout(context.bodies().timeout()), context.materializer());
   }
 
-  private CompletionStage<HttpResponse> refused(HttpRequest request, HttpResponse reply) {
+  private CompletionStage<HttpResponse> refuse(HttpRequest request, HttpResponse reply) {
     return uploads.drain(request).thenApply(done -> reply);
   }
 }

@@ -1,30 +1,30 @@
 package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
+import dev.ringo.client.ReadException;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.FlowStage;
-import dev.ringo.client.ReadException;
 import java.time.Duration;
 
 /**
  * A stage that charges the changes of a watch to the budget for replies until the client has taken
  * them, which a timer checks. A client that keeps up is charged for the last change, a slower one
- * for all changes since it fell behind. Fails with {@link Charge#NO_ROOM}.
+ * for all changes since it fell behind. Fails with {@link Charge#BUDGET_EXHAUSTED}.
  */
 final class ChargedChanges extends FlowStage<ByteString, ByteString> {
 
   /** Number of copies of a change in memory: as received, as text, and in pieces. */
-  private static final int TIMES_ONE_CHANGE = 3;
+  private static final int COPIES_PER_CHANGE = 3;
 
-  private static final Duration LOOK = Duration.ofMillis(200);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
   private final ByteBudget replies;
-  private final long most;
+  private final long max;
 
-  ChargedChanges(ByteBudget replies, long most) {
+  ChargedChanges(ByteBudget replies, long max) {
     this.replies = replies;
-    this.most = most;
+    this.max = max;
   }
 
   @Override
@@ -34,7 +34,7 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
 
   private final class Logic extends FlowLogic {
 
-    private final Charge charge = Charge.ofWatch(replies, most);
+    private final Charge charge = Charge.ofWatch(replies, max);
     private boolean isMoving;
     private boolean keepsUp = true;
 
@@ -42,25 +42,25 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
     public void onPush() {
       ByteString change = grab(in);
       isMoving = true;
-      if (!isTimerActive(LOOK)) {
-        scheduleWithFixedDelay(LOOK, LOOK, LOOK);
+      if (!isTimerActive(CHECK_INTERVAL)) {
+        scheduleWithFixedDelay(CHECK_INTERVAL, CHECK_INTERVAL, CHECK_INTERVAL);
       }
-      long bytes = (long) TIMES_ONE_CHANGE * change.size();
+      long bytes = (long) COPIES_PER_CHANGE * change.size();
       if (keepsUp ? charge.hold(bytes) : charge.add(bytes)) {
         push(out, change);
       } else {
-        failStage(new ReadException(Charge.NO_ROOM));
+        failStage(new ReadException(Charge.BUDGET_EXHAUSTED));
       }
     }
 
     @Override
-    public void onTimer(Object look) {
+    public void onTimer(Object timerKey) {
       keepsUp = hasBeenPulled(in);
       if (keepsUp) {
         charge.hold(0);
-        cancelTimer(look);
-      } else if (!isMoving && !charge.hold(most)) {
-        failStage(new ReadException(Charge.NO_ROOM));
+        cancelTimer(timerKey);
+      } else if (!isMoving && !charge.hold(max)) {
+        failStage(new ReadException(Charge.BUDGET_EXHAUSTED));
       }
       isMoving = false;
     }

@@ -67,7 +67,7 @@ record DomainList(RingoClient client, Caller caller, boolean withSizes, Duration
   }
 
   private boolean isShown(CatalogEntry domain) {
-    return Route.pathToOwn(domain.domain()).isEmpty() && caller.mayRead(domain.domain());
+    return Route.systemTablePath(domain.domain()).isEmpty() && caller.mayRead(domain.domain());
   }
 
   private static void put(Map<String, Object> line, DomainSize size) {

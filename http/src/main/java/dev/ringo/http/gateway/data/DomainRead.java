@@ -4,13 +4,15 @@ import akka.NotUsed;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.client.ScanResult.Entry;
 import dev.ringo.client.ScanResult.ScanFailed;
-import dev.ringo.http.gateway.data.ValueWriter.Item;
+import dev.ringo.client.ValueLimits;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.Failures;
@@ -18,9 +20,7 @@ import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
-import dev.ringo.client.Failure;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ValueLimits;
+import dev.ringo.http.gateway.data.ValueWriter.Item;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -31,13 +31,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A read of a domain's entries at the pace of the client, with a note at the end. Holds one page of
- * entries at a time, or a part of a long value. A read that ends is charged for a page all the
- * time, and a read that follows the domain only while there are entries to send.
+ * A read of a domain's entries at the pace of the client, with a metadata record at the end. Holds
+ * one page of entries at a time, or a part of a blob. A bounded read is always charged for one
+ * page, and a read that follows the domain only while there are entries to send.
  *
  * <pre>
  *   page --more--> page --no more--> end
- *                       --no more, follow--> wait --> page, or where the reader is by now
+ *                       --no more, follow--> wait --> page, or the current position
  *   page --failure--> failure
  * </pre>
  */
@@ -46,46 +46,46 @@ final class DomainRead {
   /** Size of a page of short entries in bytes, as received and as written. */
   private static final long PAGE = 512 * 1024;
 
-  /** Number of copies of a value in memory: as received, and in base64 in pieces. */
+  /** Number of copies of a value in memory: as received, and as pieces of base64. */
   private static final int COPIES = 5;
 
   /** Size of the pieces of a reply in bytes. The reply's charge covers it. */
   private static final int PIECE = 128 * 1024;
 
-  /** Interval at which a read that follows a domain looks for new entries. */
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  /** Interval at which a read that follows a domain polls for new entries. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /** The part of a domain that a request reads, up to a limit or without an end. */
-  record Wanted(
+  record Query(
       DomainName domain,
-      EntryForm form,
+      EntryFormat format,
       Scan scan,
       long limit,
       boolean follow,
       GetOptions options) {}
 
-  /** The number of entries sent, the cursor after them, and the time of the last sign of life. */
-  private record Position(long given, ScanCursor next, long lastSentNanos) {}
+  /** The number of entries sent, the cursor after them, and the time of the last heartbeat. */
+  private record Position(long sent, ScanCursor next, long lastSentNanos) {}
 
-  private final Wanted wanted;
+  private final Query query;
   private final GatewayContext context;
   private final RingoClient client;
   private final Charge charge;
 
-  DomainRead(Wanted wanted, GatewayContext context) {
-    this.wanted = wanted;
+  DomainRead(Query query, GatewayContext context) {
+    this.query = query;
     this.context = context;
     this.client = context.client();
     this.charge = Charge.ofWatch(context.budgets().replies(), chargeOf(client.limits()));
   }
 
-  /** Returns the most bytes that a read holds. An entry larger than a page comes alone. */
+  /** Returns the maximum bytes that a read holds. An entry larger than a page is fetched alone. */
   static long chargeOf(ValueLimits limits) {
     return PAGE + (long) COPIES * limits.inline();
   }
 
   CompletionStage<HttpResponse> answer() {
-    return ask(wanted.scan(), wanted.limit())
+    return ask(query.scan(), query.limit())
         .thenApply(
             first ->
                 first instanceof ScanFailed failed
@@ -93,18 +93,18 @@ final class DomainRead {
                     : reply(first));
   }
 
-  private CompletionStage<ScanResult> ask(Scan scan, long most) {
-    int inOnePage = (int) Math.min(Integer.MAX_VALUE, most);
-    return client.entries(wanted.domain(), scan, inOnePage, wanted.options());
+  private CompletionStage<ScanResult> ask(Scan scan, long max) {
+    int inOnePage = (int) Math.min(Integer.MAX_VALUE, max);
+    return client.entries(query.domain(), scan, inOnePage, query.options());
   }
 
   private HttpResponse reply(ScanResult first) {
-    ByteBudget budget = wanted.follow() ? context.budgets().watches() : context.budgets().replies();
-    long bytes = wanted.follow() ? Charge.WAITING : chargeOf(client.limits());
-    if (!budget.hasRoom(bytes)) {
-      return (wanted.follow() ? Refusal.TOO_MANY_WATCHES : Refusal.TOO_MANY_REPLIES).reply();
+    ByteBudget budget = query.follow() ? context.budgets().watches() : context.budgets().replies();
+    long bytes = query.follow() ? Charge.IDLE_WATCH_BYTES : chargeOf(client.limits());
+    if (!budget.hasCapacity(bytes)) {
+      return (query.follow() ? Refusal.TOO_MANY_WATCHES : Refusal.TOO_MANY_REPLIES).reply();
     }
-    Position begin = new Position(0, wanted.scan().from(), System.nanoTime());
+    Position begin = new Position(0, query.scan().from(), System.nanoTime());
     Source<ByteString, NotUsed> pieces =
         Page.from(() -> CompletableFuture.completedFuture(page(charged(first), begin)))
             .watchTermination(
@@ -113,19 +113,19 @@ final class DomainRead {
                   return nothing;
                 });
     return StreamedReply.chunked(
-        wanted.form() == EntryForm.FRAMES ? Replies.BYTES : Replies.JSON_LINES,
-        budget.during(pieces, bytes));
+        query.format() == EntryFormat.FRAMES ? Replies.BYTES : Replies.JSON_LINES,
+        budget.holdDuring(pieces, bytes));
   }
 
-  /** Charges a page of a read that follows. Returns a failure if there is no room. */
+  /** Charges for a page in follow mode. Returns a failure if the budget is exhausted. */
   private ScanResult charged(ScanResult result) {
-    boolean hasRoom = !(result instanceof ScanResult.Page page) || charge.add(bytesOf(page));
-    return hasRoom ? result : new ScanFailed(Charge.NO_ROOM);
+    boolean hasCapacity = !(result instanceof ScanResult.Page page) || charge.add(bytesOf(page));
+    return hasCapacity ? result : new ScanFailed(Charge.BUDGET_EXHAUSTED);
   }
 
   /** Returns the memory of a page and of the next one, which is fetched meanwhile. */
   private long bytesOf(ScanResult.Page page) {
-    if (!wanted.follow()) {
+    if (!query.follow()) {
       // The whole read is charged already.
       return 0;
     }
@@ -134,7 +134,8 @@ final class DomainRead {
         : page.entries().stream()
                 .mapToLong(
                     entry ->
-                        entry.key().length + (entry.value().isHere() ? entry.value().length() : 0))
+                        entry.key().length
+                            + (entry.value().isInline() ? entry.value().length() : 0))
                 .sum()
             * COPIES;
   }
@@ -145,80 +146,83 @@ final class DomainRead {
     }
     ScanResult.Page page = (ScanResult.Page) result;
     List<Entry> entries = page.entries();
-    long given = before.given() + entries.size();
-    boolean isEnough = given >= wanted.limit();
-    if (isEnough || (page.more().isEmpty() && !wanted.follow())) {
-      ScanCursor next = isEnough ? entries.get(entries.size() - 1).next() : page.next();
+    long sent = before.sent() + entries.size();
+    boolean limitReached = sent >= query.limit();
+    if (limitReached || (page.more().isEmpty() && !query.follow())) {
+      ScanCursor next = limitReached ? entries.get(entries.size() - 1).next() : page.next();
       return Page.last(
-          written(entries, Replies.object("end", true, "entries", given, "next", next.toString())));
+          encode(entries, Replies.object("end", true, "entries", sent, "next", next.toString())));
     }
     boolean isQuiet = entries.isEmpty();
-    CompletableFuture<ScanResult> coming = after(page, wanted.limit() - given);
+    CompletableFuture<ScanResult> nextPage = prefetch(page, query.limit() - sent);
     long lastSent = isQuiet ? before.lastSentNanos() : System.nanoTime();
-    Position now = new Position(given, page.next(), lastSent);
-    boolean saysWhere = !isQuiet && wanted.form() == EntryForm.FRAMES;
+    Position now = new Position(sent, page.next(), lastSent);
+    boolean includesPosition = !isQuiet && query.format() == EntryFormat.FRAMES;
     long bytes = bytesOf(page);
     return new Page(
-        written(entries, saysWhere ? placeOf(now) : Map.of()),
+        encode(entries, includesPosition ? positionFields(now) : Map.of()),
         Optional.of(
             () -> {
               // The client has taken this page.
               charge.add(-bytes);
-              return next(coming, now);
+              return next(nextPage, now);
             }));
   }
 
   /** Fetches the next page while this one is sent. Pauses first if there are no entries yet. */
-  private CompletableFuture<ScanResult> after(ScanResult.Page page, long most) {
-    CompletionStage<ScanResult> coming =
+  private CompletableFuture<ScanResult> prefetch(ScanResult.Page page, long max) {
+    CompletionStage<ScanResult> nextPage =
         page.more().isPresent()
-            ? ask(page.more().get(), most)
+            ? ask(page.more().get(), max)
             : CompletableFuture.supplyAsync(
-                    () -> ask(page.later(), most),
-                    CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS))
+                    () -> ask(page.later(), max),
+                    CompletableFuture.delayedExecutor(
+                        POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))
                 .thenCompose(asked -> asked);
-    return coming
+    return nextPage
         .thenApply(this::charged)
         .exceptionally(bug -> new ScanFailed(LineLists.reason(bug)))
         .toCompletableFuture();
   }
 
-  /** Returns the next page, or a sign of life if the page is late. */
-  private CompletionStage<Page> next(CompletableFuture<ScanResult> coming, Position now) {
-    if (wanted.follow() && context.ending().isDone()) {
-      return CompletableFuture.completedFuture(failed(Failures.STOPS, now));
+  /** Returns the next page, or a heartbeat if the page is late. */
+  private CompletionStage<Page> next(CompletableFuture<ScanResult> nextPage, Position now) {
+    if (query.follow() && context.stopping().isDone()) {
+      return CompletableFuture.completedFuture(failed(Failures.SHUTTING_DOWN, now));
     }
-    long silent = System.nanoTime() - now.lastSentNanos();
-    return coming
+    long idleNanos = System.nanoTime() - now.lastSentNanos();
+    return nextPage
         .thenApply(Optional::of)
         .completeOnTimeout(
             Optional.empty(),
-            context.signOfLife().minusNanos(silent).toNanos(),
+            context.heartbeatInterval().minusNanos(idleNanos).toNanos(),
             TimeUnit.NANOSECONDS)
         .thenApply(
             result ->
-                result.map(there -> page(there, now)).orElseGet(() -> signOfLife(coming, now)));
+                result.map(there -> page(there, now)).orElseGet(() -> heartbeat(nextPage, now)));
   }
 
-  private Page signOfLife(CompletableFuture<ScanResult> coming, Position at) {
-    Position now = new Position(at.given(), at.next(), System.nanoTime());
-    return new Page(written(List.of(), placeOf(now)), Optional.of(() -> next(coming, now)));
+  private Page heartbeat(CompletableFuture<ScanResult> nextPage, Position at) {
+    Position now = new Position(at.sent(), at.next(), System.nanoTime());
+    return new Page(encode(List.of(), positionFields(now)), Optional.of(() -> next(nextPage, now)));
   }
 
-  private static Map<String, Object> placeOf(Position position) {
+  private static Map<String, Object> positionFields(Position position) {
     return Map.of("next", position.next().toString());
   }
 
   private Page failed(Failure failure, Position at) {
     Map<String, Object> end = Failures.end(failure);
-    end.putAll(placeOf(at));
-    return Page.last(written(List.of(), end));
+    end.putAll(positionFields(at));
+    return Page.last(encode(List.of(), end));
   }
 
-  /** Writes entries, and a note after them unless the note is empty. */
-  private Source<ByteString, NotUsed> written(List<Entry> entries, Map<String, Object> note) {
-    List<Item> items = entries.stream().map(wanted.form()::itemOf).toList();
-    ByteString end = note.isEmpty() ? ByteString.emptyByteString() : wanted.form().noteOf(note);
-    return ValueWriter.charged(context, wanted.form() == EntryForm.LINES, PIECE).write(items, end);
+  /** Encodes entries, followed by the metadata unless it is empty. */
+  private Source<ByteString, NotUsed> encode(List<Entry> entries, Map<String, Object> metadata) {
+    List<Item> items = entries.stream().map(query.format()::itemOf).toList();
+    ByteString end =
+        metadata.isEmpty() ? ByteString.emptyByteString() : query.format().encodeMetadata(metadata);
+    return ValueWriter.charged(context, query.format() == EntryFormat.LINES, PIECE)
+        .write(items, end);
   }
 }

@@ -5,15 +5,18 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.DeleteResult.NotDeleted;
 import dev.ringo.client.DeleteResult;
+import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.format.Frame;
@@ -26,9 +29,6 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.Failure;
-import dev.ringo.client.GetOptions;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class DomainRequests {
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
   /** Bytes that an item's number adds to the idempotency key of its batch. */
-  private static final int NUMBER_OF_ITEM = 11;
+  private static final int ITEM_SUFFIX_BYTES = 11;
 
   private final GatewayContext context;
   private final RingoClient client;
@@ -71,7 +71,7 @@ public final class DomainRequests {
           new DomainList(client, call.caller(), withSizes, call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
-    String[] parts = call.partsBehind(Call.DOMAINS + "/");
+    String[] parts = call.partsAfter(Call.DOMAINS + "/");
     Optional<DomainName> domain = call.name("domain", parts[0]);
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
@@ -139,9 +139,9 @@ public final class DomainRequests {
     if (result instanceof Created created) {
       List<String> where = List.of(created.owner().toString(), created.chunk().toString());
       HttpResponse reply = Replies.ok(List.of("ok", where));
-      return created.copies() < created.wanted()
+      return created.replicas() < created.wanted()
           ? reply.addHeader(
-              RawHeader.create("Ringo-Replicas", created.copies() + " of " + created.wanted()))
+              RawHeader.create("Ringo-Replicas", created.replicas() + " of " + created.wanted()))
           : reply;
     } else if (result instanceof CreateFailed failed) {
       HttpResponse reply = Failures.reply(failed.failure());
@@ -169,13 +169,13 @@ public final class DomainRequests {
                     .thenApply(DomainRequests::stored));
   }
 
-  /** Adds time for a long value, unless the client sets a timeout. */
+  /** Adds time for a blob, unless the client sets a timeout. */
   private PutOptions optionsFor(Call call, PutOptions options, long length) {
     Duration longest = context.timeouts().longest();
-    Duration wanted = options.timeout().plus(context.bodies().more(length));
+    Duration requested = options.timeout().plus(context.bodies().extraTime(length));
     return call.parameters().flag("timeout")
         ? options
-        : options.withTimeout(wanted.compareTo(longest) < 0 ? wanted : longest);
+        : options.withTimeout(requested.compareTo(longest) < 0 ? requested : longest);
   }
 
   private static HttpResponse stored(PutResult result) {
@@ -213,9 +213,9 @@ public final class DomainRequests {
 
   private Operation.OnBody batch(Call call, DomainName domain) {
     PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
-    Optional<String> key = idempotencyKey(call, NUMBER_OF_ITEM);
-    boolean isSummed = call.parameters().flag("summary");
-    return () -> batches.put(call.request(), domain, options, key, isSummed);
+    Optional<String> key = idempotencyKey(call, ITEM_SUFFIX_BYTES);
+    boolean summaryOnly = call.parameters().flag("summary");
+    return () -> batches.put(call.request(), domain, options, key, summaryOnly);
   }
 
   private Operation get(Call call, DomainName domain, byte[] key) {
@@ -228,24 +228,24 @@ public final class DomainRequests {
   private Operation read(Call call, DomainName domain) {
     Parameters parameters = call.parameters();
     if (parameters.flag("keys")) {
-      WantedKeys keys = WantedKeys.of(parameters);
+      KeyQuery keys = KeyQuery.of(parameters);
       GetOptions options = call.getOptions();
       return () ->
           lists.keys(
               client
                   .domain(domain)
                   .withGets(options)
-                  .keys(keys.prefix(), keys.after(), keys.most()));
+                  .keys(keys.prefix(), keys.after(), keys.limit()));
     }
-    EntryForm form = call.wantsJson() ? EntryForm.LINES : EntryForm.FRAMES;
+    EntryFormat format = call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
     Scan scan = parameters.scan();
     long limit = parameters.limit();
     boolean follow = parameters.flag("follow");
     if (follow && scan.end().isPresent()) {
       parameters.refuse(ErrorCode.BAD_PARAMETER, "to cannot be combined with follow.");
     }
-    DomainRead.Wanted wanted =
-        new DomainRead.Wanted(domain, form, scan, limit, follow, call.getOptions());
-    return () -> new DomainRead(wanted, context).answer();
+    DomainRead.Query requested =
+        new DomainRead.Query(domain, format, scan, limit, follow, call.getOptions());
+    return () -> new DomainRead(requested, context).answer();
   }
 }

@@ -6,6 +6,7 @@ import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.ErasureReport;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Failures;
@@ -13,7 +14,6 @@ import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
-import dev.ringo.client.ReadException;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +38,7 @@ public record ErasureRequests(RingoClient client) {
     ErasureReport report = erased.report();
     Map<String, Object> fields = Replies.object("values", erased.values());
     fields.putAll(fields(report));
-    boolean isComplete = report.working().isEmpty() && report.away().isEmpty();
+    boolean isComplete = report.working().isEmpty() && report.unreachable().isEmpty();
     return Replies.json(isComplete ? StatusCodes.OK : StatusCodes.ACCEPTED, fields);
   }
 
@@ -51,7 +51,7 @@ public record ErasureRequests(RingoClient client) {
         "up_to", report.upTo().toString(),
         "done", report.done(),
         "working", report.working(),
-        "away", report.away());
+        "away", report.unreachable());
   }
 
   /** Lists the erasures. The last line has the time that an erasure would get now. */

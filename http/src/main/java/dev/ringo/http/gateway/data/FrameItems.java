@@ -1,15 +1,15 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.format.FrameDecoder.Corrupt;
-import dev.ringo.format.FrameDecoder.Incomplete;
-import dev.ringo.format.FrameDecoder.Intact;
-import dev.ringo.format.FrameDecoder;
 import dev.ringo.format.Frame;
+import dev.ringo.format.codec.FrameDecoder;
+import dev.ringo.format.codec.FrameDecoder.Corrupt;
+import dev.ringo.format.codec.FrameDecoder.Incomplete;
+import dev.ringo.format.codec.FrameDecoder.Intact;
 import dev.ringo.http.exchange.ErrorCode;
-import dev.ringo.http.gateway.data.BatchItem.Wanted;
+import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.util.Optional;
 
-/** Items in the format on disk, with the ids of their entries, as reads of domains return them. */
+/** Items in the on-disk format, with their entry ids, as a domain read returns them. */
 final class FrameItems extends BatchBody {
 
   private final int maxValue;
@@ -25,7 +25,8 @@ final class FrameItems extends BatchBody {
   @Override
   Optional<BatchItem> next() {
     while (rest().size() >= required) {
-      FrameDecoder.Result result = FrameDecoder.decode(rest().take(required).toArray(), 0, required);
+      FrameDecoder.Result result =
+          FrameDecoder.decode(rest().take(required).toArray(), 0, required);
       if (result instanceof Incomplete more) {
         if (more.required() > Frame.OVERHEAD + Frame.MAX_KEY_BYTES + (long) maxValue) {
           return Optional.of(tooLarge(maxValue));
@@ -34,36 +35,37 @@ final class FrameItems extends BatchBody {
       } else if (result instanceof Intact intact) {
         take(required);
         required = 0;
-        Optional<BatchItem> item = itemIn(intact.frame());
+        Optional<BatchItem> item = parse(intact.frame());
         if (item.isPresent()) {
           return item;
         }
       } else {
-        return Optional.of(wrong(result instanceof Corrupt ? "is damaged" : "has an invalid header"));
+        return Optional.of(
+            invalid(result instanceof Corrupt ? "is damaged" : "has an invalid header"));
       }
     }
     return Optional.empty();
   }
 
   /** Returns the item in a frame; empty if the frame has no user data. */
-  private Optional<BatchItem> itemIn(Frame frame) {
+  private Optional<BatchItem> parse(Frame frame) {
     if (frame.has(Frame.SKIP)) {
       return Optional.empty();
     } else if (frame.has(Frame.EXTERNAL)) {
-      return Optional.of(wrong("has its value in another file"));
+      return Optional.of(invalid("has its value in another file"));
     }
     byte[] key = frame.key();
     byte[] value = frame.value();
     if (key.length < 1 || key.length > Frame.MAX_KEY_BYTES) {
-      return Optional.of(wrongKey(key.length));
+      return Optional.of(invalidKey(key.length));
     }
     return Optional.of(
         value.length > maxValue
             ? tooLarge(maxValue)
-            : new Wanted(key, value, Optional.empty(), Optional.of(frame.id())));
+            : new Valid(key, value, Optional.empty(), Optional.of(frame.id())));
   }
 
-  private static BatchItem wrong(String how) {
+  private static BatchItem invalid(String how) {
     return malformed(ErrorCode.BAD_ITEM, "An entry " + how + ".");
   }
 

@@ -11,12 +11,13 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.japi.pf.PFBuilder;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.http.gateway.data.ValueWriter.Item;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.EntityTag;
@@ -28,8 +29,7 @@ import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.exchange.StreamedReply;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
+import dev.ringo.http.gateway.data.ValueWriter.Item;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,11 +41,11 @@ import org.slf4j.LoggerFactory;
 /** The replies to gets: values as bytes or JSON. Holds one page of values at a time. */
 final class Gets {
 
-  /** The text of a reply in place of a value that no copy could return. */
+  /** The text of a reply in place of a value that no replica could return. */
   private static final ByteString UNREADABLE = ByteString.fromString("0 error ");
 
-  /** Most bytes that a reply has around a value. */
-  private static final int AROUND_A_VALUE = 100;
+  /** Maximum framing overhead per value, in bytes. */
+  private static final int VALUE_OVERHEAD = 100;
 
   private static final HttpResponse NO_VALUES =
       HttpResponse.create().withEntity(Replies.BYTES, new byte[0]);
@@ -102,18 +102,18 @@ final class Gets {
         : withValues.apply(found);
   }
 
-  /** Returns the memory for sending values. At most one long value is in memory at a time. */
+  /** Returns the memory for sending values. At most one blob is in memory at a time. */
   private static long bytesOf(List<Value> values) {
-    long here = 0;
+    long inline = 0;
     long window = 0;
     for (Value value : values) {
-      if (value.isHere()) {
-        here += value.length();
+      if (value.isInline()) {
+        inline += value.length();
       } else {
         window = Math.max(window, value.length());
       }
     }
-    return here + Math.min(window, IncomingBody.IN_FILE);
+    return inline + Math.min(window, IncomingBody.SPOOL_CHARGE);
   }
 
   private HttpResponse first(Call call, Value value, boolean isJson) {
@@ -125,13 +125,13 @@ final class Gets {
     DateTime time = DateTime.create(1000 * value.entry().seconds());
     return reply.status().isFailure()
         ? reply
-        : EntityTag.addedTo(reply, tag).addHeader(LastModified.create(time));
+        : EntityTag.addTo(reply, tag).addHeader(LastModified.create(time));
   }
 
-  private HttpResponse range(Value value, Optional<ByteRange> asked) {
+  private HttpResponse range(Value value, Optional<ByteRange> requested) {
     long length = value.length();
-    ByteRange range = asked.orElse(new ByteRange(0, length));
-    if (asked.isPresent() && range.isEmpty()) {
+    ByteRange range = requested.orElse(new ByteRange(0, length));
+    if (requested.isPresent() && range.isEmpty()) {
       return ErrorCode.RANGE_NOT_SATISFIABLE
           .reply("The value has " + length + " bytes.")
           .addHeader(RawHeader.create(CONTENT_RANGE, "bytes */" + length));
@@ -141,7 +141,7 @@ final class Gets {
       return reply;
     }
     String part = "bytes " + range.from() + "-" + (range.to() - 1) + "/" + length;
-    return asked.isEmpty()
+    return requested.isEmpty()
         ? reply.addHeader(ACCEPT_RANGES)
         : reply
             .withStatus(StatusCodes.PARTIAL_CONTENT)
@@ -151,27 +151,27 @@ final class Gets {
 
   private HttpResponse part(Value value, ByteRange range) {
     long charge = bytesOf(List.of(value));
-    if (value.isHere()) {
+    if (value.isInline()) {
       ByteString bytes = ByteString.fromArrayUnsafe(value.bytes());
       ByteString part = bytes.slice((int) range.from(), (int) range.to());
       return StreamedReply.inMemory(Replies.BYTES, part, charge, replies);
     }
-    return replies.hasRoom(charge)
+    return replies.hasCapacity(charge)
         ? StreamedReply.ofLength(
             Replies.BYTES,
             range.to() - range.from(),
-            replies.during(client.stream(value, range.from(), range.to()), charge))
+            replies.holdDuring(client.stream(value, range.from(), range.to()), charge))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 
   private HttpResponse object(Value value) {
-    long here = value.isHere() ? 2 * value.length() : 0;
-    return replies.hasRoom(bytesOf(List.of(value)))
+    long inline = value.isInline() ? 2 * value.length() : 0;
+    return replies.hasCapacity(bytesOf(List.of(value)))
         ? StreamedReply.chunked(
             ContentTypes.APPLICATION_JSON,
-            replies.during(
+            replies.holdDuring(
                 json.write(List.of(itemOf(value, "\"}")), ByteString.emptyByteString()),
-                StreamedReply.PIECE + here))
+                StreamedReply.PIECE + inline))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 
@@ -184,21 +184,21 @@ final class Gets {
     return new Item(Replies.withValue(head), value, ByteString.fromString(after));
   }
 
-  /** Whether all values make one piece. */
+  /** Whether all values fit into one piece. */
   private static boolean isShort(Found<Value> found) {
     List<Value> values = found.values();
     return found.more().isEmpty()
-        && values.stream().allMatch(Value::isHere)
-        && bytesOf(values) + (long) AROUND_A_VALUE * values.size() <= StreamedReply.PIECE;
+        && values.stream().allMatch(Value::isInline)
+        && bytesOf(values) + (long) VALUE_OVERHEAD * values.size() <= StreamedReply.PIECE;
   }
 
   /** Writes the length, "ok" and the value for each value: {@code 3 ok abc}. */
   private HttpResponse framed(Found<Value> first) {
     if (isShort(first)) {
       return SingleChunkReplies.reply(
-          Replies.BYTES, frames.joined(frames(first), ByteString.emptyByteString()));
+          Replies.BYTES, frames.join(frames(first), ByteString.emptyByteString()));
     }
-    if (!replies.hasRoom(bytesOf(first.values()))) {
+    if (!replies.hasCapacity(bytesOf(first.values()))) {
       return Refusal.TOO_MANY_REPLIES.reply();
     }
     return StreamedReply.chunked(
@@ -218,7 +218,7 @@ final class Gets {
     Found<Value> page = (Found<Value>) result;
     ValueWriter writer = new ValueWriter(this::framed, false, StreamedReply.PIECE);
     return new Page(
-        replies.during(
+        replies.holdDuring(
             writer.write(frames(page), ByteString.emptyByteString()), bytesOf(page.values())),
         page.more().map(more -> () -> next(more).thenApply(this::page)));
   }
@@ -228,7 +228,7 @@ final class Gets {
         .map(
             value ->
                 new Item(
-                    value.isHere() ? prefix(value) : ByteString.emptyByteString(),
+                    value.isInline() ? prefix(value) : ByteString.emptyByteString(),
                     value,
                     ByteString.emptyByteString()))
         .toList();
@@ -238,7 +238,10 @@ final class Gets {
     return ByteString.fromString(value.length() + " ok ");
   }
 
-  /** Writes a long value and its length. Waits for the first bytes, to write an error instead. */
+  /**
+   * Writes a blob and its length. Waits for the first bytes, so that an error can still be written
+   * instead.
+   */
   private Source<ByteString, NotUsed> framed(Value value) {
     return client.stream(value, 0, value.length())
         .prefixAndTail(1)
@@ -264,12 +267,12 @@ final class Gets {
   private HttpResponse lines(Found<Value> first) {
     if (isShort(first)) {
       return SingleChunkReplies.reply(
-          Replies.JSON_LINES, json.joined(lineItems(first), end(first.values().size())));
+          Replies.JSON_LINES, json.join(lineItems(first), end(first.values().size())));
     }
     long charge = DomainRead.chargeOf(client.limits());
-    return replies.hasRoom(Math.max(charge, bytesOf(first.values())))
+    return replies.hasCapacity(Math.max(charge, bytesOf(first.values())))
         ? StreamedReply.chunked(
-            Replies.JSON_LINES, replies.during(lines(first, 0).andRest(), charge))
+            Replies.JSON_LINES, replies.holdDuring(lines(first, 0).andRest(), charge))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 
@@ -278,11 +281,11 @@ final class Gets {
       return Page.last(Source.single(Replies.line(Failures.end(failed.failure()))));
     }
     Found<Value> page = (Found<Value>) result;
-    long given = before + page.values().size();
+    long sent = before + page.values().size();
     return new Page(
         json.write(
-            lineItems(page), page.more().isPresent() ? ByteString.emptyByteString() : end(given)),
-        page.more().map(more -> () -> next(more).thenApply(next -> lines(next, given))));
+            lineItems(page), page.more().isPresent() ? ByteString.emptyByteString() : end(sent)),
+        page.more().map(more -> () -> next(more).thenApply(next -> lines(next, sent))));
   }
 
   private static List<Item> lineItems(Found<Value> page) {

@@ -51,7 +51,8 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
         boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
         if (FIELDS.contains(field)) {
           require(isText, "'" + field + "' must be a string");
-          require(fields.put(field, bytes(field, parser)) == null, "it contains '" + field + "' twice");
+          require(
+              fields.put(field, bytes(field, parser)) == null, "it contains '" + field + "' twice");
         } else {
           parser.skipChildren();
         }
@@ -72,8 +73,8 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
         key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode));
   }
 
-  private static void require(boolean isRight, String otherwise) {
-    if (!isRight) {
+  private static void require(boolean isValid, String otherwise) {
+    if (!isValid) {
       throw new IllegalArgumentException(otherwise);
     }
   }
@@ -87,11 +88,12 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
       };
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
-          field.equals("value") ? "'value' must be base64: use 'text' for plain text" : NO_OBJECT, e);
+          field.equals("value") ? "'value' must be base64: use 'text' for plain text" : NO_OBJECT,
+          e);
     } catch (CodecException e) {
       throw new IllegalArgumentException(
           "an unpaired surrogate cannot be encoded as UTF-8; pass the bytes as 'path' and"
-            + " 'value'",
+              + " 'value'",
           e);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("in 'path', '%' must be followed by two hex digits", e);

@@ -3,8 +3,8 @@ package dev.ringo.http.gateway.data;
 import akka.util.ByteString;
 import dev.ringo.client.PutOptions;
 import dev.ringo.format.Frame;
-import dev.ringo.http.gateway.data.BatchItem.Wanted;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -13,35 +13,35 @@ import java.util.Optional;
 final class LineItems extends BatchBody {
 
   /** Bytes that a line may have besides its value. */
-  private static final int AROUND_A_VALUE = 32 * 1024;
+  private static final int LINE_OVERHEAD = 32 * 1024;
 
   private final int maxValue;
   private final int maxLine;
 
-  /** Bytes at the beginning of the rest that were searched for a line end without finding one. */
-  private int looked;
+  /** Number of buffered bytes already scanned for a line end. */
+  private int scanned;
 
   LineItems(int maxValue, long drainLimit) {
     super(drainLimit);
     this.maxValue = maxValue;
-    this.maxLine = maxValue / 3 * 4 + AROUND_A_VALUE;
+    this.maxLine = maxValue / 3 * 4 + LINE_OVERHEAD;
   }
 
   @Override
   Optional<BatchItem> next() {
     while (true) {
-      int end = rest().indexOf('\n', looked);
+      int end = rest().indexOf('\n', scanned);
       int length = end < 0 ? rest().size() : end;
       if (length > maxLine) {
         return Optional.of(tooLong());
       } else if (end < 0) {
-        looked = rest().size();
+        scanned = rest().size();
         return Optional.empty();
       }
       ByteString line = rest().take(end);
       take(end + 1);
-      looked = 0;
-      Optional<BatchItem> item = itemIn(line);
+      scanned = 0;
+      Optional<BatchItem> item = parse(line);
       if (item.isPresent()) {
         return item;
       }
@@ -50,11 +50,11 @@ final class LineItems extends BatchBody {
 
   @Override
   Optional<BatchItem> last() {
-    return itemIn(rest());
+    return parse(rest());
   }
 
   /** Parses a line; returns empty if it is blank. */
-  private Optional<BatchItem> itemIn(ByteString line) {
+  private Optional<BatchItem> parse(ByteString line) {
     String text;
     try {
       text = StandardCharsets.UTF_8.newDecoder().decode(line.asByteBuffer()).toString().strip();
@@ -72,7 +72,7 @@ final class LineItems extends BatchBody {
       return bad("A line is malformed: " + e.getMessage() + ".");
     }
     if (item.key().length < 1 || item.key().length > Frame.MAX_KEY_BYTES) {
-      return wrongKey(item.key().length);
+      return invalidKey(item.key().length);
     } else if (item.idempotencyKey().filter(k -> !PutOptions.isIdempotencyKey(k)).isPresent()) {
       return malformed(
           ErrorCode.BAD_IDEMPOTENCY_KEY,
@@ -80,7 +80,7 @@ final class LineItems extends BatchBody {
     }
     return item.value().length > maxValue
         ? tooLarge(maxValue)
-        : new Wanted(item.key(), item.value(), item.idempotencyKey());
+        : new Valid(item.key(), item.value(), item.idempotencyKey());
   }
 
   private BatchItem tooLong() {

@@ -5,14 +5,14 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.japi.pf.PFBuilder;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
-import dev.ringo.client.Failure;
-import dev.ringo.client.ReadException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replies that are lists in lines of JSON, sent at the pace of the client.
+ * List replies as JSON lines, sent with backpressure.
  *
  * @param refusal returns the reply for a list that fails before its first line
  * @param end returns the last line of a list that fails later
@@ -51,26 +51,26 @@ record LineLists(
   CompletionStage<HttpResponse> reply(Source<ByteString, NotUsed> lines, String name) {
     ByteBudget replies = context.budgets().replies();
     long charge = DomainRead.chargeOf(context.client().limits());
-    return replies.hasRoom(charge)
-        ? begun(
+    return replies.hasCapacity(charge)
+        ? start(
             lines,
             all ->
                 StreamedReply.chunked(
-                    Replies.JSON_LINES, replies.during(counted(all, name, end), charge)))
+                    Replies.JSON_LINES, replies.holdDuring(withCount(all, name, end), charge)))
         : CompletableFuture.completedFuture(Refusal.TOO_MANY_REPLIES.reply());
   }
 
   /** Begins a reply, or returns an error if the stream fails before its first element. */
-  CompletionStage<HttpResponse> begun(
+  CompletionStage<HttpResponse> start(
       Source<ByteString, NotUsed> stream,
       Function<Source<ByteString, NotUsed>, HttpResponse> reply) {
-    return StreamedReply.begun(stream, context.materializer())
+    return StreamedReply.start(stream, context.materializer())
         .thenApply(reply)
         .exceptionally(failed -> refusal.apply(reason(failed.getCause())));
   }
 
   /** Adds a last line that says whether the list is complete, and joins lines to pieces. */
-  static Source<ByteString, NotUsed> counted(
+  static Source<ByteString, NotUsed> withCount(
       Source<ByteString, NotUsed> lines,
       String name,
       Function<Failure, Map<String, Object>> brokenEnd) {

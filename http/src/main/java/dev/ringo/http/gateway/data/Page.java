@@ -3,8 +3,8 @@ package dev.ringo.http.gateway.data;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.client.internal.PageAndRest;
-import dev.ringo.client.internal.PageAndRest.Ask;
+import dev.ringo.client.internal.Paged;
+import dev.ringo.client.internal.Paged.PageRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -21,13 +21,16 @@ public record Page(
     return next.map(rest -> pieces.concatLazy(from(rest))).orElse(pieces);
   }
 
-  /** Returns the pieces of all pages. Asks for a page when the client has taken the one before. */
+  /**
+   * Returns the pieces of all pages. Requests a page once the client has consumed the previous one.
+   */
   public static Source<ByteString, NotUsed> from(Supplier<CompletionStage<Page>> first) {
-    return PageAndRest.all(ask(first)).flatMapConcat(pieces -> pieces);
+    return Paged.all(ask(first)).flatMapConcat(pieces -> pieces);
   }
 
-  private static Ask<Source<ByteString, NotUsed>> ask(Supplier<CompletionStage<Page>> page) {
+  private static PageRequest<Source<ByteString, NotUsed>> ask(
+      Supplier<CompletionStage<Page>> page) {
     return () ->
-        page.get().thenApply(found -> new PageAndRest<>(found.pieces, found.next.map(Page::ask)));
+        page.get().thenApply(found -> new Paged<>(found.pieces, found.next.map(Page::ask)));
   }
 }

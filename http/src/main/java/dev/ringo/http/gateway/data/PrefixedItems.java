@@ -2,8 +2,8 @@ package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
 import dev.ringo.format.Frame;
-import dev.ringo.http.gateway.data.BatchItem.Wanted;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ final class PrefixedItems extends BatchBody {
     long keyLength = Integer.toUnsignedLong(lengths.getInt(ByteOrder.LITTLE_ENDIAN));
     long valueLength = Integer.toUnsignedLong(lengths.getInt(ByteOrder.LITTLE_ENDIAN));
     if (keyLength < 1 || keyLength > Frame.MAX_KEY_BYTES) {
-      return Optional.of(wrongKey(keyLength));
+      return Optional.of(invalidKey(keyLength));
     } else if (valueLength > maxValue) {
       return Optional.of(tooLarge(maxValue));
     } else if (rest().size() < LENGTHS + keyLength + valueLength) {
@@ -38,7 +38,7 @@ final class PrefixedItems extends BatchBody {
     byte[] key = body.take((int) keyLength).toArray();
     byte[] value = body.slice((int) keyLength, (int) (keyLength + valueLength)).toArray();
     take(LENGTHS + key.length + value.length);
-    return Optional.of(new Wanted(key, value, Optional.empty()));
+    return Optional.of(new Valid(key, value, Optional.empty()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.ringo.http.gateway.data;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
+import dev.ringo.client.ReadException;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
@@ -13,7 +14,6 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.client.ReadException;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
   private static final String NUMBER = "a number from an earlier proof";
 
   public Operation of(Call call) {
-    String[] parts = call.partsBehind(Call.PROOFS + "/");
+    String[] parts = call.partsAfter(Call.PROOFS + "/");
     Optional<DomainName> domain = call.name("domain", parts[0]);
     Duration timeout = call.timeout(Timeouts::get);
     if (domain.isEmpty()) {

@@ -1,21 +1,21 @@
 package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
-import dev.ringo.http.exchange.Failures;
-import dev.ringo.http.exchange.Replies;
 import dev.ringo.client.Failure;
 import dev.ringo.client.TableChange;
 import dev.ringo.client.TableChange.Deleted;
 import dev.ringo.client.TableChange.Put;
 import dev.ringo.client.TableChange.Reset;
 import dev.ringo.client.TableItem;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.Replies;
 import java.util.Map;
 import java.util.Optional;
 
 /** The changes of a table as server-sent events. A client can resume after an event by its id. */
 final class TableEvents {
 
-  static final ByteString SIGN_OF_LIFE = ByteString.fromString(":\n\n");
+  static final ByteString HEARTBEAT = ByteString.fromString(":\n\n");
 
   private TableEvents() {}
 

@@ -3,22 +3,22 @@ package dev.ringo.http.gateway.data;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.CreateTableResult.TableExists;
 import dev.ringo.client.CreateTableResult.TableNotCreated;
-import dev.ringo.client.CreateTableResult;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.SizeResult;
 import dev.ringo.client.SizeResult.NotCounted;
 import dev.ringo.client.SizeResult.Size;
-import dev.ringo.client.SizeResult;
 import dev.ringo.client.TableItem;
 import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Conflict;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.UnknownWrite;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.client.WriteResult;
 import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
@@ -68,14 +68,13 @@ final class TableReplies {
   }
 
   static HttpResponse created(DomainName table, CreateTableResult result) {
-    if (result instanceof TableCreated made) {
+    if (result instanceof TableCreated created) {
       Map<String, Object> body = Replies.object("table", table.toString());
-      body.putAll(shape(made.partitions(), made.replicas()));
+      body.putAll(shape(created.partitions(), created.replicas()));
       return Replies.json(StatusCodes.CREATED, body);
-    } else if (result instanceof TableExists there) {
+    } else if (result instanceof TableExists existing) {
       return ErrorCode.TABLE_EXISTS.reply(
-          "The table already exists.",
-          shape(there.partitions(), there.replicas()));
+          "The table already exists.", shape(existing.partitions(), existing.replicas()));
     }
     Failure failure = ((TableNotCreated) result).failure();
     HttpResponse reply = Failures.ofTable(failure);

@@ -5,9 +5,18 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.util.ByteString;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableCursor;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
-import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.EntityTag;
@@ -21,17 +30,8 @@ import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ValueLimits;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.DomainName;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.FetchResult.NotFetched;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.SizeResult;
-import dev.ringo.client.Table;
-import dev.ringo.client.TableCursor;
-import dev.ringo.client.TableOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,15 +42,15 @@ import java.util.function.Supplier;
 
 public final class TableRequests {
 
-  private static final HttpResponse IS_NEEDED =
+  private static final HttpResponse SYSTEM_TABLE =
       ErrorCode.FORBIDDEN.reply(
           "This is a system table. It can be deleted only if a majority of its replicas are"
-            + " lost.");
+              + " lost.");
 
   private static final HttpResponse NODES_ARE_MISSING =
       ErrorCode.UNAVAILABLE.reply(
           "The missing nodes may have replicas of this table: start them, or forget them"
-            + " first.");
+              + " first.");
 
   private final RingoClient client;
   private final Uploads uploads;
@@ -58,7 +58,7 @@ public final class TableRequests {
   private final TableStreams streams;
   private final LineLists lists;
 
-  /** Time in which a table of the cluster has to answer. The caller cannot shorten it. */
+  /** Timeout for reading a system table. The caller cannot shorten it. */
   private final Duration lookupTimeout;
 
   public TableRequests(GatewayContext context) {
@@ -71,23 +71,23 @@ public final class TableRequests {
   }
 
   public Operation of(Call call) {
-    String[] parts = call.partsBehind(Call.TABLES + "/");
+    String[] parts = call.partsAfter(Call.TABLES + "/");
     Optional<DomainName> table = call.name("table", parts[0]);
     if (table.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
     }
-    return parts.length < 2 ? whole(call, table.get()) : keyed(call, table.get(), parts[1]);
+    return parts.length < 2 ? onTable(call, table.get()) : keyed(call, table.get(), parts[1]);
   }
 
-  private Operation whole(Call call, DomainName name) {
+  private Operation onTable(Call call, DomainName name) {
     Parameters parameters = call.parameters();
     if (call.is(HttpMethods.POST)) {
       return create(call, name);
     } else if (call.is(HttpMethods.DELETE)) {
-      boolean isNeeded =
-          Route.pathToOwn(name).filter(path -> !call.path().startsWith(path)).isPresent();
+      boolean isSystemTable =
+          Route.systemTablePath(name).filter(path -> !call.path().startsWith(path)).isPresent();
       Duration timeout = call.timeout(Timeouts::create);
-      return () -> isNeeded ? deleteIfLost(name, timeout) : delete(name, timeout);
+      return () -> isSystemTable ? deleteIfLost(name, timeout) : delete(name, timeout);
     }
     GetOptions options = GetOptions.within(call.timeout(Timeouts::get));
     if (parameters.flag("watch")) {
@@ -99,8 +99,8 @@ public final class TableRequests {
     if (parameters.flag("size")) {
       return () -> table.get().size().thenApply(TableReplies::counted);
     } else if (parameters.flag("keys")) {
-      WantedKeys keys = WantedKeys.of(parameters);
-      return () -> lists.keys(table.get().keys(keys.prefix(), keys.after(), keys.most()));
+      KeyQuery keys = KeyQuery.of(parameters);
+      return () -> lists.keys(table.get().keys(keys.prefix(), keys.after(), keys.limit()));
     }
     return () ->
         lists.reply(
@@ -113,7 +113,7 @@ public final class TableRequests {
         .thenApply(result -> DomainRequests.deleted(name, result, Failures::ofTable));
   }
 
-  /** Deletes a table of the cluster if most of its copies are lost. */
+  /** Deletes a system table if a majority of its replicas are lost. */
   private CompletionStage<HttpResponse> deleteIfLost(DomainName name, Duration timeout) {
     return client
         .table(name)
@@ -128,12 +128,12 @@ public final class TableRequests {
   }
 
   /**
-   * Returns the refusal to delete a table of the cluster; empty if the table cannot be read, and no
-   * missing node can change that.
+   * Returns the refusal to delete a system table; empty if the table cannot be read, and no missing
+   * node can change that.
    */
   static Optional<HttpResponse> refusal(SizeResult size, ClusterHealth health) {
     if (!(size instanceof SizeResult.NotCounted failed)) {
-      return Optional.of(IS_NEEDED);
+      return Optional.of(SYSTEM_TABLE);
     }
     boolean isUnavailable =
         failed.failure().reason() == Reason.TIMEOUT
@@ -176,7 +176,9 @@ public final class TableRequests {
     if (key.length == 0 || key.length > Frame.MAX_KEY_BYTES || keyPart.indexOf('/') >= 0) {
       return Operation.reply(
           ErrorCode.BAD_KEY.reply(
-              "A key must be 1 to " + Frame.MAX_KEY_BYTES + " bytes, with slashes encoded as %2F."));
+              "A key must be 1 to "
+                  + Frame.MAX_KEY_BYTES
+                  + " bytes, with slashes encoded as %2F."));
     }
     if (call.isGet()) {
       return call.parameters().flag("watch") ? watch(call, name, key) : get(call, name, key);
@@ -222,7 +224,7 @@ public final class TableRequests {
           EntityTag.isKnown(call, tag)
               ? HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED)
               : value(present, isJson);
-      return reply.status().isFailure() ? reply : EntityTag.addedTo(reply, tag);
+      return reply.status().isFailure() ? reply : EntityTag.addTo(reply, tag);
     }
   }
 

@@ -10,6 +10,12 @@ import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableChange;
+import dev.ringo.client.TableCursor;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.Failures;
@@ -17,17 +23,11 @@ import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.StreamedReply;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.FetchResult.NotFetched;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.Table;
-import dev.ringo.client.TableChange;
-import dev.ringo.client.TableCursor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The replies to watches of tables, sent at the pace of the client. */
+/** Replies to table watches, sent with backpressure. */
 final class TableStreams {
 
   private static final ContentType EVENTS = ContentTypes.parse("text/event-stream");
@@ -43,24 +43,24 @@ final class TableStreams {
     this.budgets = context.budgets();
     this.charge = DomainRead.chargeOf(context.client().limits());
     this.lists = LineLists.ofTables(context);
-    CompletionStage<Done> ending = context.ending();
-    ending.thenRun(stop::shutdown);
+    CompletionStage<Done> stopping = context.stopping();
+    stopping.thenRun(stop::shutdown);
   }
 
   /** Watches a table. Even without changes there is a first event, with which the reply begins. */
   CompletionStage<HttpResponse> watch(Table<byte[], byte[]> table, Optional<TableCursor> from) {
-    if (!hasRoom()) {
+    if (!hasCapacity()) {
       return CompletableFuture.completedFuture(Refusal.TOO_MANY_WATCHES.reply());
     }
     Source<TableChange<byte[], byte[]>, NotUsed> changes =
         from.map(table::watch).orElseGet(table::watch);
-    return lists.begun(changes.map(TableEvents::of), this::reply);
+    return lists.start(changes.map(TableEvents::of), this::reply);
   }
 
   /** Watches a key. Reads the key first, to answer with an error if it cannot be read. */
   CompletionStage<HttpResponse> watch(
       Table<byte[], byte[]> table, byte[] key, Optional<Long> from) {
-    return hasRoom()
+    return hasCapacity()
         ? table.fetch(key).thenApply(now -> watch(table, key, from, now))
         : CompletableFuture.completedFuture(Refusal.TOO_MANY_WATCHES.reply());
   }
@@ -78,8 +78,8 @@ final class TableStreams {
             : Source.single(TableEvents.caughtUp(Long.toString(now))).concat(changes));
   }
 
-  private boolean hasRoom() {
-    return budgets.watches().hasRoom(Charge.WAITING);
+  private boolean hasCapacity() {
+    return budgets.watches().hasCapacity(Charge.IDLE_WATCH_BYTES);
   }
 
   private HttpResponse reply(Source<ByteString, NotUsed> events) {
@@ -87,7 +87,7 @@ final class TableStreams {
         events
             .via(new ChargedChanges(budgets.replies(), charge))
             .via(stop.flow())
-            .concat(Source.single(TableEvents.failed(Failures.STOPS)))
+            .concat(Source.single(TableEvents.failed(Failures.SHUTTING_DOWN)))
             .recover(
                 new PFBuilder<Throwable, ByteString>()
                     .matchAny(failed -> TableEvents.failed(LineLists.reason(failed)))
@@ -97,8 +97,9 @@ final class TableStreams {
                 event -> (long) event.size(),
                 event -> event,
                 ByteString::concat)
-            .keepAlive(context.signOfLife(), () -> TableEvents.SIGN_OF_LIFE);
-    return StreamedReply.chunked(EVENTS, budgets.watches().during(pieces, Charge.WAITING))
-        .addHeader(Replies.NOT_KEPT);
+            .keepAlive(context.heartbeatInterval(), () -> TableEvents.HEARTBEAT);
+    return StreamedReply.chunked(
+            EVENTS, budgets.watches().holdDuring(pieces, Charge.IDLE_WATCH_BYTES))
+        .addHeader(Replies.NO_STORE);
   }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A writer of values, as they are or in base64: short ones together, long ones in pieces.
+ * Writes values raw or in base64. Small values are batched and blobs are streamed.
  *
  * @param piece the size of a piece in bytes
  */
@@ -30,72 +30,73 @@ record ValueWriter(
   /** A value, and the bytes before and after it in a reply. */
   record Item(ByteString before, Value value, ByteString after) {}
 
-  /** Returns a writer that charges a long value to the budget while it reads the value. */
+  /** Returns a writer that charges a blob to the budget while it reads the value. */
   static ValueWriter charged(GatewayContext context, boolean inBase64, int piece) {
     RingoClient client = context.client();
     ByteBudget replies = context.budgets().replies();
     return new ValueWriter(
-        value -> replies.during(client.stream(value, 0, value.length()), IncomingBody.IN_FILE),
+        value ->
+            replies.holdDuring(client.stream(value, 0, value.length()), IncomingBody.SPOOL_CHARGE),
         inBase64,
         piece);
   }
 
   /** Joins items whose values are all in memory, and appends the end. */
-  ByteString joined(List<Item> items, ByteString end) {
-    ByteStringBuilder together = new ByteStringBuilder();
-    items.forEach(item -> appendAll(together, item));
-    return together.append(end).result();
+  ByteString join(List<Item> items, ByteString end) {
+    ByteStringBuilder builder = new ByteStringBuilder();
+    items.forEach(item -> appendAll(builder, item));
+    return builder.append(end).result();
   }
 
-  private void appendAll(ByteStringBuilder together, Item item) {
-    append(together, item.before());
-    append(together, whole(ByteString.fromArrayUnsafe(item.value().bytes())));
-    append(together, item.after());
+  private void appendAll(ByteStringBuilder builder, Item item) {
+    append(builder, item.before());
+    append(builder, encode(ByteString.fromArrayUnsafe(item.value().bytes())));
+    append(builder, item.after());
   }
 
   /** Writes items, and the end after them. */
   Source<ByteString, NotUsed> write(List<Item> items, ByteString end) {
     List<Source<ByteString, NotUsed>> parts = new ArrayList<>();
-    ByteStringBuilder together = new ByteStringBuilder();
+    ByteStringBuilder builder = new ByteStringBuilder();
     for (Item item : items) {
-      if (item.value().isHere()) {
-        appendAll(together, item);
+      if (item.value().isInline()) {
+        appendAll(builder, item);
       } else {
-        append(together, item.before());
-        parts.add(StreamedReply.pieces(together.result(), piece));
-        parts.add(inBase64 ? encoded(stream.apply(item.value())) : stream.apply(item.value()));
-        together.clear();
-        append(together, item.after());
+        append(builder, item.before());
+        parts.add(StreamedReply.pieces(builder.result(), piece));
+        parts.add(inBase64 ? encodeStream(stream.apply(item.value())) : stream.apply(item.value()));
+        builder.clear();
+        append(builder, item.after());
       }
     }
-    parts.add(StreamedReply.pieces(together.append(end).result(), piece));
+    parts.add(StreamedReply.pieces(builder.append(end).result(), piece));
     return parts.size() == 1 ? parts.get(0) : Source.from(parts).flatMapConcat(pieces -> pieces);
   }
 
-  /** Appends bytes. Copies short ones, as a piece of many small arrays would be slow. */
-  private static void append(ByteStringBuilder together, ByteString bytes) {
+  /** Appends bytes. Short arrays are copied, as a piece made of many small arrays would be slow. */
+  private static void append(ByteStringBuilder builder, ByteString bytes) {
     if (bytes.size() < StreamedReply.PIECE) {
-      together.putBytes(bytes.toArrayUnsafe());
+      builder.putBytes(bytes.toArrayUnsafe());
     } else {
-      together.append(bytes);
+      builder.append(bytes);
     }
   }
 
-  /** Encodes bytes in base64 if wanted. Their number is a multiple of three, except at the end. */
-  private ByteString whole(ByteString bytes) {
+  /** Encodes bytes in base64 if enabled. The length is a multiple of three, except at the end. */
+  private ByteString encode(ByteString bytes) {
     return inBase64
         ? ByteString.fromArrayUnsafe(Base64.getEncoder().encode(bytes.toArrayUnsafe()))
         : bytes;
   }
 
-  private Source<ByteString, NotUsed> encoded(Source<ByteString, NotUsed> value) {
+  private Source<ByteString, NotUsed> encodeStream(Source<ByteString, NotUsed> value) {
     return value.statefulMap(
         ByteString::emptyByteString,
         (rest, bytes) -> {
           ByteString all = rest.concat(bytes);
           int length = all.size() - all.size() % BASE64_GROUP;
-          return Pair.create(all.drop(length), whole(all.take(length)));
+          return Pair.create(all.drop(length), encode(all.take(length)));
         },
-        rest -> Optional.of(whole(rest)));
+        rest -> Optional.of(encode(rest)));
   }
 }

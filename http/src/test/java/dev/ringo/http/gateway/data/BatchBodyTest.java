@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.util.ByteString;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.http.gateway.data.BatchItem.Wanted;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class BatchBodyTest {
   }
 
   private static String text(BatchItem item) {
-    Wanted wanted = (Wanted) item;
+    Valid wanted = (Valid) item;
     return text(wanted.key(), wanted.value());
   }
 
@@ -51,7 +51,7 @@ final class BatchBodyTest {
   }
 
   @Property(tries = 300)
-  void prefixedItemsAreCutRight(
+  void prefixedItemsAreSplitCorrectly(
       @ForAll @Size(max = 8) List<@Size(min = 1, max = 20) byte[]> keys,
       @ForAll @Size(max = 8) List<@Size(max = 40) byte[]> values,
       @ForAll @IntRange(min = 1, max = 30) int part) {

@@ -2,24 +2,24 @@ package dev.ringo.http.gateway.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.SizeResult;
+import dev.ringo.client.SizeResult.NotCounted;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.AbsentChunks;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.NodeHealth;
-import dev.ringo.monitoring.OutdatedCopies;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.ring.NodeName;
+import dev.ringo.monitoring.OutdatedReplicas;
 import dev.ringo.replica.StoreHealth.Report;
-import dev.ringo.client.SizeResult;
-import dev.ringo.client.SizeResult.NotCounted;
+import dev.ringo.ring.NodeName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The deletion of a table that the cluster needs. */
+/** The deletion of a system table. */
 final class LostTableTest {
 
   private static final SizeResult SILENT = new NotCounted(new Failure(Reason.TIMEOUT, "silent"));
@@ -42,11 +42,12 @@ final class LostTableTest {
             List.of(missing),
             disk,
             Map.of(),
-            OutdatedCopies.NONE,
+            OutdatedReplicas.NONE,
             AbsentChunks.NONE);
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
-        List.of(new ClusterHealth.Answer(node, true, false, true, Optional.of(health))), List.of());
+        List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),
+        List.of());
   }
 
   @Test
@@ -58,7 +59,7 @@ final class LostTableTest {
   }
 
   @Test
-  void aTableWithoutMostOfItsCopiesIsDeletedOnceNoNodeIsMissing() {
+  void aTableWithoutMostOfItsReplicasIsDeletedOnceNoNodeIsMissing() {
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
     assertThat(TableRequests.refusal(SILENT, health(1, missing))).isPresent();
     assertThat(TableRequests.refusal(SILENT, health(1))).isEmpty();

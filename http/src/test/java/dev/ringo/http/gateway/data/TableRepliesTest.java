@@ -8,16 +8,16 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.http.exchange.Failures;
-import dev.ringo.http.exchange.Replies;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
-import dev.ringo.ring.DomainName;
-import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.TableItem;
 import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.client.WriteResult.UnknownWrite;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.ring.DomainName;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ final class TableRepliesTest {
   }
 
   private static String lines(Source<TableItem<byte[], byte[]>, akka.NotUsed> items) {
-    return LineLists.counted(
+    return LineLists.withCount(
             items.map(item -> Replies.line(TableReplies.entry(item))),
             "entries",
             Failures::endOfTable)
@@ -77,7 +77,7 @@ final class TableRepliesTest {
   }
 
   @Test
-  void aListThatBreaksOffSaysSo() {
+  void aListThatIsInterruptedSaysSo() {
     Source<TableItem<byte[], byte[]>, akka.NotUsed> one =
         Source.from(List.of(new TableItem<>(new byte[] {'k'}, 7, new byte[0])));
     RuntimeException gone = new ReadException(new Failure(Reason.UNAVAILABLE, "begin again"));

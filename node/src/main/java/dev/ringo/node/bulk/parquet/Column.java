@@ -32,16 +32,14 @@ public record Column(String name, Type type) {
   public static List<Column> parse(String columns) {
     List<Column> parsed = Stream.of(columns.split(",", -1)).map(Column::parseOne).toList();
     long names = parsed.stream().map(Column::name).distinct().count();
-    if (names < parsed.size() || parsed.stream().anyMatch(Column::isTaken)) {
+    if (names < parsed.size() || parsed.stream().anyMatch(Column::isReserved)) {
       throw CommandFailure.usage(
-          "--columns "
-              + columns
-              + ": names must be unique, and key, id and time are reserved");
+          "--columns " + columns + ": names must be unique, and key, id and time are reserved");
     }
     return parsed;
   }
 
-  private boolean isTaken() {
+  private boolean isReserved() {
     return List.of(ParquetFile.KEY, ParquetFile.ID, ParquetFile.TIME).contains(name);
   }
 
@@ -77,7 +75,7 @@ public record Column(String name, Type type) {
   }
 
   /** Whether a value fits the type of the column. All values can be written as text. */
-  boolean takes(Object value) {
+  boolean accepts(Object value) {
     return switch (type) {
       case TEXT -> true;
       case LONG -> value instanceof Integer || value instanceof Long;

@@ -50,20 +50,20 @@ public final class ParquetFile implements Closeable {
 
   private final List<Column> columns;
   private final boolean isBinary;
-  private final boolean isOfTable;
+  private final boolean isTable;
   private final ParquetWriter<Row> writer;
-  private long otherTypes;
+  private long typeMismatches;
 
   /**
    * Creates a file.
    *
    * @param columns the columns from values in JSON; if there are none, the whole value is a column
    * @param isBinary whether keys and values are bytes, and not text
-   * @param isOfTable whether the ids are versions, so that the time is null
+   * @param isTable whether the ids are versions, so that the time is null
    */
-  public ParquetFile(Path file, List<Column> columns, boolean isBinary, boolean isOfTable)
+  public ParquetFile(Path file, List<Column> columns, boolean isBinary, boolean isTable)
       throws IOException {
-    this.isOfTable = isOfTable;
+    this.isTable = isTable;
     this.columns = columns;
     this.isBinary = isBinary;
     this.writer =
@@ -100,7 +100,7 @@ public final class ParquetFile implements Closeable {
     addBytes(schema, KEY);
     schema.required(PrimitiveTypeName.BINARY).as(stringType()).named(ID);
     schema
-        .primitive(PrimitiveTypeName.INT64, isOfTable ? Repetition.OPTIONAL : Repetition.REQUIRED)
+        .primitive(PrimitiveTypeName.INT64, isTable ? Repetition.OPTIONAL : Repetition.REQUIRED)
         .as(timestampType(true, TimeUnit.MILLIS))
         .named(TIME);
     if (columns.isEmpty()) {
@@ -129,7 +129,9 @@ public final class ParquetFile implements Closeable {
   public void write(EntryId id, byte[] key, byte[] value) throws IOException {
     if (!isBinary && !(isText(key) && (isText(value) || !columns.isEmpty()))) {
       throw CommandFailure.failed(
-          "the key or value of the entry " + id + " is not valid UTF-8; use --binary to write bytes");
+          "the key or value of the entry "
+              + id
+              + " is not valid UTF-8; use --binary to write bytes");
     }
     writer.write(new Row(id, key, value, columns.isEmpty() ? null : parse(value)));
   }
@@ -152,15 +154,15 @@ public final class ParquetFile implements Closeable {
     } catch (IOException e) {
       // The value is counted below.
     }
-    otherTypes++;
+    typeMismatches++;
     return Map.of();
   }
 
   /**
    * Returns the number of values that were not JSON objects or did not fit the type of a column.
    */
-  public long otherTypes() {
-    return otherTypes;
+  public long typeMismatches() {
+    return typeMismatches;
   }
 
   @Override
@@ -189,29 +191,29 @@ public final class ParquetFile implements Closeable {
       out.startMessage();
       field(KEY, 0, () -> out.addBinary(Binary.fromConstantByteArray(row.key())));
       field(ID, 1, () -> out.addBinary(Binary.fromString(row.id().toString())));
-      if (!isOfTable) {
+      if (!isTable) {
         field(TIME, 2, () -> out.addLong(row.id().seconds() * MILLIS));
       }
-      int place = 3;
+      int index = 3;
       if (columns.isEmpty()) {
-        field(VALUE, place, () -> out.addBinary(Binary.fromConstantByteArray(row.value())));
+        field(VALUE, index, () -> out.addBinary(Binary.fromConstantByteArray(row.value())));
       }
       for (Column column : columns) {
         Object found = column.in(row.json());
-        if (found != null && column.takes(found)) {
-          field(column.name(), place, () -> add(column.type(), found));
+        if (found != null && column.accepts(found)) {
+          field(column.name(), index, () -> add(column.type(), found));
         } else if (found != null) {
-          otherTypes++;
+          typeMismatches++;
         }
-        place++;
+        index++;
       }
       out.endMessage();
     }
 
-    private void field(String name, int place, Runnable value) {
-      out.startField(name, place);
+    private void field(String name, int index, Runnable value) {
+      out.startField(name, index);
       value.run();
-      out.endField(name, place);
+      out.endField(name, index);
     }
 
     private void add(Column.Type type, Object value) {

@@ -1,17 +1,17 @@
 package dev.ringo.node.cli.files;
 
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.JournalLock;
-import dev.ringo.format.file.ChunkFile;
-import dev.ringo.storage.log.DerivedFiles;
-import dev.ringo.format.file.EntryReader;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
-import dev.ringo.node.server.Encryption;
+import dev.ringo.node.server.TlsBootstrap;
+import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.NodeId;
-import dev.ringo.replica.NodeDirectory;
+import dev.ringo.storage.log.DerivedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ public final class DirectoryCommands {
       name = "create-node",
       description =
           "Creates the directory of a new node below DATA_DIR, and prints its path, for"
-            + " 'ringo start --data'.",
+              + " 'ringo start --data'.",
       footer = {"  ringo create-node data", "  ringo start --data $(ringo create-node data)"})
   static void createNode(
       @Parameters(
@@ -61,7 +61,7 @@ public final class DirectoryCommands {
           Path directory)
       throws IOException {
     Path inNode = directory.resolve("tls");
-    System.out.println(Encryption.invitation(Files.isDirectory(inNode) ? inNode : directory));
+    System.out.println(TlsBootstrap.invitation(Files.isDirectory(inNode) ? inNode : directory));
   }
 
   @Command(
@@ -76,47 +76,47 @@ public final class DirectoryCommands {
       @Mixin JsonOption json)
       throws IOException {
     NodeDirectory node = NodeDirectory.read(directory);
-    List<Map<String, Object>> copies = copiesIn(node);
-    if (!json.isWanted()) {
+    List<Map<String, Object>> replicas = replicasIn(node);
+    if (!json.isEnabled()) {
       System.out.println("node   " + node.node());
       System.out.println("store  " + Long.toHexString(node.store()));
-      System.out.println("in use " + (JournalLock.isTaken(directory) ? "yes" : "no"));
+      System.out.println("in use " + (JournalLock.isHeld(directory) ? "yes" : "no"));
       System.out.println();
     }
     TextTable table = new TextTable("domain", "chunk", "id", "entries", "bytes", "epoch", "damage");
-    for (Map<String, Object> copy : copies) {
+    for (Map<String, Object> replica : replicas) {
       table.add(
-          copy.get("domain"),
-          copy.get("chunk"),
-          copy.get("id"),
-          copy.get("entries"),
-          copy.get("bytes"),
-          copy.get("epoch"),
-          copy.get("damaged").equals(0L) ? "no" : "yes");
+          replica.get("domain"),
+          replica.get("chunk"),
+          replica.get("id"),
+          replica.get("entries"),
+          replica.get("bytes"),
+          replica.get("epoch"),
+          replica.get("damaged").equals(0L) ? "no" : "yes");
     }
-    json.print(table, copies);
-    if (!json.isWanted()) {
+    json.print(table, replicas);
+    if (!json.isEnabled()) {
       try (Stream<Path> found = Files.list(directory)) {
         found
             .map(path -> path.getFileName().toString())
-            .filter(name -> name.startsWith(FileJournal.ASIDE))
+            .filter(name -> name.startsWith(FileJournal.QUARANTINE_PREFIX))
             .sorted()
             .forEach(name -> System.out.println("quarantined: " + name));
       }
     }
   }
 
-  private static List<Map<String, Object>> copiesIn(NodeDirectory node) throws IOException {
-    List<Map<String, Object>> copies = new ArrayList<>();
-    for (Path copy : ChunkFile.in(node.path())) {
-      ChunkFile chunk = ChunkFile.read(copy, bytes -> {});
+  private static List<Map<String, Object>> replicasIn(NodeDirectory node) throws IOException {
+    List<Map<String, Object>> replicas = new ArrayList<>();
+    for (Path replica : ChunkFile.in(node.path())) {
+      ChunkFile chunk = ChunkFile.read(replica, bytes -> {});
       long entries = 0;
       long damaged = DerivedFiles.damage(chunk).size();
       try (EntryReader reader = EntryReader.of(chunk, what -> {})) {
         while (reader.next()) {
           entries++;
         }
-        damaged += reader.damagedPlaces();
+        damaged += reader.damageCount();
       }
       if (chunk.info().isPresent()) {
         ChunkInfo info = chunk.info().get();
@@ -125,12 +125,12 @@ public final class DirectoryCommands {
         fields.put("chunk", info.number());
         fields.put("id", info.id().toString());
         fields.put("entries", entries);
-        fields.put("bytes", Files.size(copy.resolve("data")));
+        fields.put("bytes", Files.size(replica.resolve("data")));
         fields.put("epoch", chunk.log().promised().number());
         fields.put("damaged", damaged);
-        copies.add(fields);
+        replicas.add(fields);
       }
     }
-    return copies;
+    return replicas;
   }
 }

@@ -1,19 +1,19 @@
 package dev.ringo.node.cli.files;
 
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.JournalLock;
-import dev.ringo.format.file.ChunkFile;
-import dev.ringo.storage.log.DerivedFiles;
-import dev.ringo.format.file.EntryReader;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.format.file.StoredValue;
+import dev.ringo.storage.log.DerivedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +48,8 @@ public final class VerifyCommand implements Callable<Integer> {
     NodeDirectory.read(directory);
     List<Path> files = filesOfEvents();
     verify(files);
-    damage.forEach(what -> json.say(what, Json.object("damage", what)));
-    json.say(
+    damage.forEach(what -> json.report(what, Json.object("damage", what)));
+    json.report(
         String.format(
             Locale.ROOT, "%,d files, %,d entries, %,d bytes", files.size(), entries, bytes),
         Json.object("files", files.size(), "entries", entries, "bytes", bytes));
@@ -61,13 +61,13 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private List<Path> filesOfEvents() throws IOException {
     try (Stream<Path> found = Files.list(directory)) {
-      return found.filter(VerifyCommand::isInUse).filter(EventReader::isIn).sorted().toList();
+      return found.filter(VerifyCommand::isInUse).filter(EventReader::existsIn).sorted().toList();
     }
   }
 
-  /** Whether the node uses a directory. Those that it put aside are known to be damaged. */
+  /** Whether the node uses a directory. Quarantined ones are known to be damaged. */
   private static boolean isInUse(Path directory) {
-    return !directory.getFileName().toString().startsWith(FileJournal.ASIDE);
+    return !directory.getFileName().toString().startsWith(FileJournal.QUARANTINE_PREFIX);
   }
 
   private void verify(List<Path> directories) throws IOException {
@@ -81,14 +81,15 @@ public final class VerifyCommand implements Callable<Integer> {
     for (Path events : directories) {
       long unfinished =
           chunks.contains(events) ? verifyChunk(events, progress) : verifyOther(events);
-      if (unfinished > 0 && !JournalLock.isTaken(directory)) {
-        damage.add(events.getFileName() + ": the last " + unfinished + " bytes are not a complete event");
+      if (unfinished > 0 && !JournalLock.isHeld(directory)) {
+        damage.add(
+            events.getFileName() + ": the last " + unfinished + " bytes are not a complete event");
       }
       if (!FileSnapshots.check(events).damaged().isEmpty()) {
         damage.add(events.getFileName() + ": the newest snapshot is damaged");
       }
       bytes += sizeOf(events);
-      progress.at(bytes);
+      progress.update(bytes);
     }
     progress.clear();
   }
@@ -98,8 +99,8 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private long verifyChunk(Path events, Progress progress) throws IOException {
-    ChunkFile chunk = ChunkFile.read(events, part -> progress.at(bytes + part));
-    List<StoredValue> values = new ArrayList<>();
+    ChunkFile chunk = ChunkFile.read(events, part -> progress.update(bytes + part));
+    List<StoredBlob> values = new ArrayList<>();
     try (EntryReader reader = EntryReader.of(chunk, damage::add)) {
       damage.addAll(DerivedFiles.damage(chunk));
       while (reader.next()) {
@@ -107,7 +108,7 @@ public final class VerifyCommand implements Callable<Integer> {
         reader.entry().external().ifPresent(values::add);
       }
     }
-    for (StoredValue value : values) {
+    for (StoredBlob value : values) {
       value.damage().ifPresent(what -> damage.add(events.getFileName() + ": " + what));
       bytes += value.length();
     }

@@ -34,8 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check-proof",
     description =
-        "Verifies a proof offline: that a domain contained a value, or was only appended"
-            + " to.",
+        "Verifies a proof offline: that a domain contained a value, or was only appended" + " to.",
     footer = {
       "  ringo check-proof proof value.txt --ca ca.crt",
       "  ringo check-proof tuesday --since monday"
@@ -73,7 +72,7 @@ public final class CheckProofCommand implements Callable<Integer> {
     if (value != null && file.values().isEmpty()) {
       throw CommandFailure.usage(
           "this is the proof of a whole domain: 'ringo prove DOMAIN KEY' creates one for a"
-            + " value");
+              + " value");
     }
     if (earlier != null && file.growth().isEmpty()) {
       throw CommandFailure.usage("this is the proof of a key: --since is for that of a domain");
@@ -113,12 +112,12 @@ public final class CheckProofCommand implements Callable<Integer> {
     throw notProven("the proof does not match this value, or one of them was changed");
   }
 
-  private void report(Frame entry, ProvenEntry place, SignedState signed) throws IOException {
+  private void report(Frame entry, ProvenEntry proven, SignedState signed) throws IOException {
     DomainState state = signed.state();
     String signer = signer(signed);
     String key = new String(entry.key(), StandardCharsets.UTF_8);
     Instant put = Instant.ofEpochSecond(entry.id().seconds());
-    json.say(
+    json.report(
         "proven: '%s' in %s had this value at %s. It was put at %s.\n%s"
             .formatted(key, nameIn(state), state.time(), put, signer),
         Json.object(
@@ -127,7 +126,7 @@ public final class CheckProofCommand implements Callable<Integer> {
             "put", put.toString(),
             "time", state.time(),
             "chunk", state.log().chunk(),
-            "index", place.index(),
+            "index", proven.index(),
             "signer", signer));
   }
 
@@ -139,7 +138,7 @@ public final class CheckProofCommand implements Callable<Integer> {
   private void checkGrowth(GrowthProof growth) throws IOException {
     DomainState state = growth.signed().state();
     String signer = signer(growth.signed());
-    if (!growth.isRight()) {
+    if (!growth.isValid()) {
       throw notProven("the domain has lost or changed earlier entries, or the proof was changed");
     }
     ChunkRoot before = growth.earlier();
@@ -149,7 +148,7 @@ public final class CheckProofCommand implements Callable<Integer> {
     } else if (hasGrown) {
       throw CommandFailure.usage("--since must specify the earlier proof that this one extends");
     }
-    json.say(
+    json.report(
         "proven: %s at %s %s\n%s"
             .formatted(
                 nameIn(state),
@@ -191,7 +190,7 @@ public final class CheckProofCommand implements Callable<Integer> {
     try {
       List<X509Certificate> chain = Pem.certificates(signed.certificates());
       X509Certificate node = chain.get(0);
-      if (!Signatures.isBy(node, signed.text(), signed.signatureBytes())) {
+      if (!Signatures.verify(node, signed.text(), signed.signatureBytes())) {
         throw notProven("the signature belongs to another state");
       }
       String name = node.getSubjectX500Principal().getName();

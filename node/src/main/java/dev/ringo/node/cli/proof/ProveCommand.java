@@ -36,7 +36,8 @@ public final class ProveCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "PROOF",
-      description = "An earlier proof. Proves that the domain still contains everything it did then.")
+      description =
+          "An earlier proof. Proves that the domain still contains everything it did then.")
   private Path earlier;
 
   @Mixin private GatewayClient gateway;

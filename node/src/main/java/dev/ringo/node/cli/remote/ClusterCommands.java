@@ -26,15 +26,14 @@ public final class ClusterCommands {
   private static final String LEAVE = "/mon/ring/leave";
   private static final String COMMAND = "Ringo-Command";
   private static final Duration POLL = Duration.ofSeconds(1);
-  private static final Duration LEAVE_LIMIT = Duration.ofMinutes(4);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(4);
 
   private ClusterCommands() {}
 
   @Command(
       name = "status",
       description =
-          "Prints the state of the cluster. Exits with 1 unless all data is fully"
-            + " replicated.",
+          "Prints the state of the cluster. Exits with 1 unless all data is fully" + " replicated.",
       footer = {
         "  ringo status",
         "  ringo status --json | jq .state",
@@ -43,13 +42,13 @@ public final class ClusterCommands {
   static int status(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
     Map<?, ?> health = gateway.get(Paths.HEALTH).map();
     Object state = health.get("state");
-    if (json.isWanted()) {
+    if (json.isEnabled()) {
       System.out.println(Json.text(health));
     } else {
       System.out.println(state + ": " + health.get("summary"));
       printAdvice(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
-      printFigures(health);
+      printStats(health);
     }
     return "ok".equals(state) ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -67,7 +66,7 @@ public final class ClusterCommands {
 
   private static void printNodes(List<Map<?, ?>> nodes, List<String> missing) {
     long answering = nodes.stream().filter(node -> Reply.is(node, "ok")).count();
-    List<String> silent =
+    List<String> unresponsive =
         Stream.concat(
                 nodes.stream()
                     .filter(node -> !Reply.is(node, "ok"))
@@ -78,18 +77,18 @@ public final class ClusterCommands {
     System.out.printf(
         "nodes: %d of %d answer%s%n",
         answering,
-        answering + silent.size(),
-        silent.isEmpty() ? "" : ", not " + String.join(", ", silent));
+        answering + unresponsive.size(),
+        unresponsive.isEmpty() ? "" : ", not " + String.join(", ", unresponsive));
   }
 
-  /** Returns the nodes that ended or vanished without leaving, whether still members or not. */
+  /** Returns the nodes that stopped or vanished without leaving, whether still members or not. */
   private static List<String> missing(Map<?, ?> health) {
     return health.get("missing_nodes") instanceof List<?> nodes
         ? nodes.stream().map(node -> String.valueOf(Reply.map(node).get("node"))).toList()
         : List.of();
   }
 
-  private static void printFigures(Map<?, ?> health) {
+  private static void printStats(Map<?, ?> health) {
     health.forEach(
         (name, value) -> {
           if (value instanceof Number number) {
@@ -111,7 +110,7 @@ public final class ClusterCommands {
       name = "ring",
       description =
           "Prints the nodes with their replicas, disks and memory. 'shards' is a node's"
-            + " share of the ring, out of 1,024; 'error' says why a disk cannot be written.",
+              + " share of the ring, out of 1,024; 'error' says why a disk cannot be written.",
       footer = {
         "  ringo ring",
         "  ringo ring --url http://10.0.0.2:15000",
@@ -143,9 +142,13 @@ public final class ClusterCommands {
   @Command(
       name = "scrub",
       description = "Verifies the data on all nodes' disks and repairs any damage.",
-      footer = {"  ringo scrub             starts a scrub", "  ringo scrub --status    shows its progress"})
+      footer = {
+        "  ringo scrub             starts a scrub",
+        "  ringo scrub --status    shows its progress"
+      })
   static void scrub(
-      @Option(names = "--status", description = "Shows the progress without starting a scrub.") boolean status,
+      @Option(names = "--status", description = "Shows the progress without starting a scrub.")
+          boolean status,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     Request request = status ? gateway.get(SCRUB) : gateway.post(SCRUB).with(COMMAND, "scrub");
@@ -160,19 +163,23 @@ public final class ClusterCommands {
     }
     json.print(table, nodes);
     try {
-      printSilent(nodes, gateway);
+      printUnresponsive(nodes, gateway);
     } catch (CommandFailure e) {
       System.err.println("ringo scrub: not known whether all nodes answered: " + e.getMessage());
     }
   }
 
-  private static void printSilent(List<Map<?, ?>> nodes, GatewayClient gateway) {
-    Set<String> silent = new TreeSet<>(missing(gateway.get(Paths.HEALTH).map()));
-    gateway.get(Paths.NODES).rows().forEach(node -> silent.add(String.valueOf(node.get("node"))));
-    nodes.forEach(node -> silent.remove(String.valueOf(node.get("node"))));
-    if (!silent.isEmpty()) {
+  private static void printUnresponsive(List<Map<?, ?>> nodes, GatewayClient gateway) {
+    Set<String> unresponsive = new TreeSet<>(missing(gateway.get(Paths.HEALTH).map()));
+    gateway
+        .get(Paths.NODES)
+        .rows()
+        .forEach(node -> unresponsive.add(String.valueOf(node.get("node"))));
+    nodes.forEach(node -> unresponsive.remove(String.valueOf(node.get("node"))));
+    if (!unresponsive.isEmpty()) {
       System.err.println(
-          "ringo scrub: these nodes do not answer, or have no disk: " + String.join(", ", silent));
+          "ringo scrub: these nodes do not answer, or have no disk: "
+              + String.join(", ", unresponsive));
     }
   }
 
@@ -180,60 +187,60 @@ public final class ClusterCommands {
       name = "leave",
       description =
           "Gracefully removes the node at --url from the cluster. Waits until it has handed"
-            + " over its replicas and stopped. Exits with 1 if replicas remain.",
+              + " over its replicas and stopped. Exits with 1 if replicas remain.",
       footer = "  ringo leave --url http://10.0.0.2:15000")
   static void leave(@Mixin GatewayClient gateway, @Mixin JsonOption json)
       throws InterruptedException {
     gateway.requireOne();
-    long copies = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave").map(), json);
-    long deadline = System.nanoTime() + LEAVE_LIMIT.toNanos();
-    String trouble = "";
+    long replicas = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave").map(), json);
+    long deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
+    String lastError = "";
     while (System.nanoTime() - deadline < 0) {
       Thread.sleep(POLL.toMillis());
       Request status = gateway.get(LEAVE);
       try {
-        copies = reportLeaving(status.map(), json);
-        trouble = "";
+        replicas = reportLeaving(status.map(), json);
+        lastError = "";
       } catch (CommandFailure failure) {
         if (status.isRefused()) {
-          reportLeft(copies, json);
+          reportLeft(replicas, json);
           return;
         }
-        // The node may still have copies to hand over.
-        trouble = ": " + failure.getMessage();
+        // The node may still have replicas to hand over.
+        lastError = ": " + failure.getMessage();
       }
     }
     throw CommandFailure.failed(
-        "the node has not left within " + LEAVE_LIMIT.toMinutes() + " minutes" + trouble);
+        "the node has not left within " + LEAVE_TIMEOUT.toMinutes() + " minutes" + lastError);
   }
 
-  /** A node that has handed over all copies says so before it closes its gateway. */
-  private static void reportLeft(long copies, JsonOption json) {
-    if (copies > 0) {
+  /** A node that has handed over all replicas says so before it closes its gateway. */
+  private static void reportLeft(long replicas, JsonOption json) {
+    if (replicas > 0) {
       throw CommandFailure.failed(
           "the node has stopped, and may not have handed over "
-              + copies
+              + replicas
               + " replicas: keep its directory until the other nodes report ok in 'ringo status'");
     }
-    json.say("left: the gateway is closed", Json.object("left", true));
+    json.report("left: the gateway is closed", Json.object("left", true));
   }
 
-  /** Prints the progress, and returns the number of copies that the node still has. */
+  /** Prints the progress, and returns the number of replicas that the node still has. */
   private static long reportLeaving(Map<?, ?> status, JsonOption json) {
-    long copies = Reply.number(status, "replicas");
+    long replicas = Reply.number(status, "replicas");
     List<?> waitsFor = Reply.list(status.get("waiting_for"));
-    json.say(
-        "leaving: " + copies + " replicas to be handed over " + waitsFor,
-        Json.object("left", false, "replicas", copies, "waiting_for", waitsFor));
-    return copies;
+    json.report(
+        "leaving: " + replicas + " replicas to be handed over " + waitsFor,
+        Json.object("left", false, "replicas", replicas, "waiting_for", waitsFor));
+    return replicas;
   }
 
   @Command(
       name = "forget",
       description =
           "Forgets nodes that are permanently lost. This is only necessary if a majority is"
-            + " lost. Without --yes it only reports what would be lost. A node that comes back"
-            + " rejoins with its data.",
+              + " lost. Without --yes it only reports what would be lost. A node that comes back"
+              + " rejoins with its data.",
       footer = {
         "  ringo status",
         "  ringo forget ringo-30cd73cf81e27b3c65d35f53e4c79e26@10.0.0.2 --yes"
@@ -245,7 +252,7 @@ public final class ClusterCommands {
               arity = "1..*",
               description = "An unresponsive node, as listed by 'ringo status'.")
           List<String> nodes,
-      @Option(names = "--yes", description = "Confirms the operation.") boolean isSure) {
+      @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
     Map<?, ?> health = gateway.get(Paths.HEALTH).map();
     List<String> away = missing(health);
     for (String node : nodes) {
@@ -256,10 +263,10 @@ public final class ClusterCommands {
     }
     System.out.println("Without " + String.join(", ", nodes) + ":");
     losses(health).forEach(loss -> System.out.println("  " + loss));
-    if (!isSure) {
+    if (!confirmed) {
       System.out.println(
           "Make sure that they are shut down. If they keep running, a deletion on either"
-            + " side will later delete the other side's data of the same name.");
+              + " side will later delete the other side's data of the same name.");
       System.out.println("Nothing has been changed. Add --yes to continue without them.");
       return;
     }
@@ -278,7 +285,10 @@ public final class ClusterCommands {
                     health,
                     "unavailable",
                     "may be missing their latest values, as a majority of their replicas are lost"),
-                loss(health, "force_recovered", "may be missing values that only the missing nodes have"))
+                loss(
+                    health,
+                    "force_recovered",
+                    "may be missing values that only the missing nodes have"))
             .flatMap(Optional::stream)
             .toList();
     // A node that was not seen since all nodes started is known only by its address.
@@ -289,7 +299,10 @@ public final class ClusterCommands {
     return losses.isEmpty() ? List.of(withoutKnownLoss(health)) : losses;
   }
 
-  /** Health may count too few lost chunks while copies move, and none while a node is silent. */
+  /**
+   * Health may count too few lost chunks while replicas move, and none while a node is
+   * unresponsive.
+   */
   private static String withoutKnownLoss(Map<?, ?> health) {
     if (!missing(health).containsAll(Reply.list(health.get("away")))) {
       return "the losses are not known while other nodes are unresponsive: try again later";
@@ -299,8 +312,8 @@ public final class ClusterCommands {
         : "nothing is lost";
   }
 
-  private static Optional<String> loss(Map<?, ?> health, String figure, String what) {
-    long chunks = Reply.number(health, figure);
+  private static Optional<String> loss(Map<?, ?> health, String field, String what) {
+    long chunks = Reply.number(health, field);
     return chunks == 0 ? Optional.empty() : Optional.of("chunks that " + what + ": " + chunks);
   }
 }

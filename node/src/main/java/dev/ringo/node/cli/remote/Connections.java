@@ -20,16 +20,16 @@ public final class Connections<R> implements AutoCloseable {
   }
 
   /** The default number of connections. Writes that arrive together share a sync of the disk. */
-  private static final int MOST = 32;
+  private static final int MAX = 32;
 
-  private static final int MOST_UNDER_WAY = 50;
+  private static final int MAX_IN_FLIGHT = 50;
 
   private final ExecutorService threads;
-  private final Deque<Future<R>> underWay = new ArrayDeque<>();
+  private final Deque<Future<R>> inFlight = new ArrayDeque<>();
   private final Results<R> results;
 
   public Connections(Results<R> results) {
-    this(MOST, results);
+    this(MAX, results);
   }
 
   public Connections(int number, Results<R> results) {
@@ -37,24 +37,24 @@ public final class Connections<R> implements AutoCloseable {
     this.results = results;
   }
 
-  /** Sends a request. Waits first if too many requests are under way. */
+  /** Sends a request. Waits first if too many requests are in flight. */
   public void send(Callable<R> request) throws IOException {
-    underWay.add(threads.submit(request));
-    if (underWay.size() > MOST_UNDER_WAY) {
+    inFlight.add(threads.submit(request));
+    if (inFlight.size() > MAX_IN_FLIGHT) {
       awaitFirst();
     }
   }
 
   /** Waits until all requests are answered. */
   public void awaitAll() throws IOException {
-    while (!underWay.isEmpty()) {
+    while (!inFlight.isEmpty()) {
       awaitFirst();
     }
   }
 
   private void awaitFirst() throws IOException {
     try {
-      results.add(underWay.remove().get());
+      results.add(inFlight.remove().get());
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
         throw failure;

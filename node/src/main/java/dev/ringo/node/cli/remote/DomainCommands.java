@@ -42,15 +42,13 @@ public final class DomainCommands {
               paramLabel = "N",
               description = "Total number of replicas (default: ringo.domain.replicas).")
           Integer replicas,
-      @Option(
-              names = "--keycache",
-              description = "Lets clients cache which chunks contain a key.")
+      @Option(names = "--keycache", description = "Lets clients cache which chunks contain a key.")
           boolean keycache,
       @Option(
               names = "--noindex",
               description = "Omits the index of keys: 'get' finds nothing, 'cat' prints all.")
           boolean noindex,
-      @Mixin RuleCommands.Keep keep,
+      @Mixin RetentionCommands.RetentionOptions keep,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     Request request =
@@ -62,34 +60,35 @@ public final class DomainCommands {
                 + (noindex ? "&noindex" : ""));
     List<?> created = Reply.list(Reply.ok(request.text()).get(0));
     keep.apply(domain, gateway);
-    String copies = request.header("Ringo-Replicas");
-    json.say(
+    String replicaHeader = request.header("Ringo-Replicas");
+    json.report(
         "created: chunk %s, owner %s%s"
             .formatted(
                 created.get(1),
                 created.get(0),
-                copies == null ? "" : ", replicas " + copies + " (not enough nodes)"),
-        Json.object("chunk", created.get(1), "owner", created.get(0), "replicas", copies));
+                replicaHeader == null ? "" : ", replicas " + replicaHeader + " (not enough nodes)"),
+        Json.object("chunk", created.get(1), "owner", created.get(0), "replicas", replicaHeader));
   }
 
   @Command(
       name = "delete",
-      description = "Permanently deletes a domain. Without --yes it only reports what would be lost.",
+      description =
+          "Permanently deletes a domain. Without --yes it only reports what would be lost.",
       footer = {"  ringo delete archive", "  ringo delete archive --yes"})
   static void delete(
       @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
-      @Option(names = "--yes", description = "Confirms the deletion.") boolean isSure,
+      @Option(names = "--yes", description = "Confirms the deletion.") boolean confirmed,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    deletePath(Paths.domain(domain), isSure, gateway, json);
+    deletePath(Paths.domain(domain), confirmed, gateway, json);
   }
 
   /** Deletes a domain or table, given its path. Without a confirmation, only prints the loss. */
-  public static void deletePath(String path, boolean isSure, GatewayClient gateway, JsonOption json)
-      throws IOException {
-    if (isSure) {
-      json.say("deleted", gateway.request("DELETE", path).map());
+  public static void deletePath(
+      String path, boolean confirmed, GatewayClient gateway, JsonOption json) throws IOException {
+    if (confirmed) {
+      json.report("deleted", gateway.request("DELETE", path).map());
       return;
     }
     String name = path.substring(path.lastIndexOf('/') + 1);
@@ -108,9 +107,9 @@ public final class DomainCommands {
         throw CommandFailure.failed("the deletion would be " + refusal);
       }
     }
-    json.say(
+    json.report(
         ("%s entries of %s bytes would be lost. Nothing has been changed: --yes deletes"
-            + " them permanently.")
+                + " them permanently.")
             .formatted(found.get("entries"), found.get("size")),
         found);
   }
@@ -125,12 +124,12 @@ public final class DomainCommands {
   }
 
   /**
-   * Returns what tells a domain or table from an earlier one of its name; empty if the caller may
-   * not read it.
+   * Returns the id that distinguishes a domain or table from an earlier one of its name; empty if
+   * the caller may not read it.
    */
   public static String creationOf(String name, GatewayClient gateway) {
     return new Retries()
-        .repeat(() -> find(Paths.encode("name", name), "", gateway))
+        .retry(() -> find(Paths.encode("name", name), "", gateway))
         // The creation of a table is made of its options, and its id changes with each deletion.
         .map(found -> String.valueOf(found.get(found.containsKey("table") ? "id" : "creation")))
         .orElse("");
@@ -159,7 +158,7 @@ public final class DomainCommands {
               paramLabel = "TEXT",
               description =
                   "1 to 128 bytes that identify the put for ten minutes, so that retries are"
-            + " deduplicated.")
+                      + " deduplicated.")
           String named,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
@@ -172,7 +171,7 @@ public final class DomainCommands {
     try {
       source.send(value, request);
       List<?> stored = Reply.ok(request.text());
-      json.say(
+      json.report(
           "stored: chunk %s, entry %s, owner %s"
               .formatted(stored.get(1), stored.get(2), stored.get(0)),
           Json.object("chunk", stored.get(1), "id", stored.get(2), "owner", stored.get(0)));
@@ -184,7 +183,7 @@ public final class DomainCommands {
     }
   }
 
-  private static final class Form {
+  private static final class OutputFormat {
 
     @Option(names = "--single", description = "The first value only, its bytes and nothing else.")
     private boolean single;
@@ -209,19 +208,19 @@ public final class DomainCommands {
   static void get(
       @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
-      @ArgGroup Form form,
+      @ArgGroup OutputFormat format,
       @Mixin TimeOptions times,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    boolean single = form != null && form.single;
-    boolean raw = form != null && form.raw;
-    if (json.isWanted() && raw) {
+    boolean single = format != null && format.single;
+    boolean raw = format != null && format.raw;
+    if (json.isEnabled() && raw) {
       throw CommandFailure.usage("--json and --raw cannot be combined");
     }
     String query = (single ? "&single" : "") + times.query();
     Request request = gateway.get(Paths.item(domain, key) + query.replaceFirst("&", "?"));
-    if (json.isWanted()) {
+    if (json.isEnabled()) {
       request.with("Accept", "application/json");
     }
     try (BufferedInputStream body = new BufferedInputStream(request.body());
@@ -230,11 +229,11 @@ public final class DomainCommands {
       if (missing != null) {
         throw Reply.failure(missing, missing, false);
       }
-      if (json.isWanted() && !single) {
+      if (json.isEnabled() && !single) {
         Values.copyLines(body, out);
       } else if (single || raw) {
         body.transferTo(out);
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
           out.write('\n');
         }
       } else {
@@ -247,7 +246,7 @@ public final class DomainCommands {
       name = "head",
       description =
           "Prints the size, id and time of a key's first value. Exits with 5 if the key has"
-            + " no values.",
+              + " no values.",
       footer = {
         "  ringo head archive greeting",
         "  ringo head archive greeting > /dev/null || ringo put archive greeting hello"
@@ -260,17 +259,20 @@ public final class DomainCommands {
     Request request = gateway.request("HEAD", Paths.item(domain, key) + "?single");
     request.text();
     String tag = request.header("ETag");
-    Instant time = Optional.ofNullable(request.header("Last-Modified")).map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from)).orElse(Instant.EPOCH);
-    long size = Optional.ofNullable(request.header("Content-Length")).map(Long::parseLong).orElse(-1L);
-    Map<String, Object> fields =
-        Json.object("key", key, "size", size);
+    Instant time =
+        Optional.ofNullable(request.header("Last-Modified"))
+            .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from))
+            .orElse(Instant.EPOCH);
+    long size =
+        Optional.ofNullable(request.header("Content-Length")).map(Long::parseLong).orElse(-1L);
+    Map<String, Object> fields = Json.object("key", key, "size", size);
     if (tag != null) {
       fields.put("id", tag.replace("\"", ""));
     }
     if (time.getEpochSecond() > 0) {
-      fields.put("time", json.isWanted() ? (Object) time.getEpochSecond() : time);
+      fields.put("time", json.isEnabled() ? (Object) time.getEpochSecond() : time);
     }
-    json.say(
+    json.report(
         fields.entrySet().stream()
             .map(field -> "%-6s%s".formatted(field.getKey(), field.getValue()))
             .collect(Collectors.joining("\n")),
@@ -292,16 +294,16 @@ public final class DomainCommands {
     found.removeIf(domain -> domain.containsKey("table") != tables);
     try (OutputStream out = StandardOutput.open()) {
       for (Map<?, ?> domain : found) {
-        out.write(StandardOutput.line(shown(domain, "domain", json)));
+        out.write(StandardOutput.line(display(domain, "domain", json)));
       }
     }
   }
 
   /** Returns a line of a list: JSON for programs, or only the name for people. */
-  private static String shown(Map<?, ?> line, String name, JsonOption json) {
-    return json.isWanted()
+  private static String display(Map<?, ?> line, String name, JsonOption json) {
+    return json.isEnabled()
         ? Json.text(line)
-        : Paths.shown(String.valueOf(line.get(name)), String.valueOf(line.get("path")));
+        : Paths.display(String.valueOf(line.get(name)), String.valueOf(line.get("path")));
   }
 
   @Command(
@@ -328,7 +330,7 @@ public final class DomainCommands {
 
   public static void printKeys(Request request, JsonOption json) throws IOException {
     try (OutputStream out = StandardOutput.open()) {
-      request.list("keys", key -> out.write(StandardOutput.line(shown(key, "key", json))));
+      request.list("keys", key -> out.write(StandardOutput.line(display(key, "key", json))));
     }
   }
 }

@@ -20,56 +20,56 @@ public final class DomainsCommand {
 
   private DomainsCommand() {}
 
-  /** A chunk, with the fields that the nodes report for its copies. */
+  /** A chunk, with the fields that the nodes report for its replicas. */
   private record Chunk(
-      String domain, long number, String id, boolean isOpen, List<Map<?, ?>> copies) {
+      String domain, long number, String id, boolean isOpen, List<Map<?, ?>> replicas) {
 
-    /** Returns the chunk of a copy, or the first chunk of a domain in the list of domains. */
+    /** Returns the chunk of a replica, or the first chunk of a domain in the list of domains. */
     static Chunk of(Map<?, ?> fields) {
-      boolean isCopy = fields.containsKey("chunk");
+      boolean isReplica = fields.containsKey("chunk");
       return new Chunk(
           String.valueOf(fields.get("domain")),
-          isCopy ? Reply.number(fields, "chunk") : 0,
+          isReplica ? Reply.number(fields, "chunk") : 0,
           String.valueOf(fields.get("id")),
-          !isCopy || Reply.is(fields, "open"),
+          !isReplica || Reply.is(fields, "open"),
           new ArrayList<>());
     }
 
-    private long most(String field) {
-      return copies.stream().mapToLong(copy -> Reply.number(copy, field)).max().orElse(0);
+    private long max(String field) {
+      return replicas.stream().mapToLong(replica -> Reply.number(replica, field)).max().orElse(0);
     }
 
     boolean isOwned() {
-      return copies.stream().anyMatch(copy -> Reply.is(copy, "owner"));
+      return replicas.stream().anyMatch(replica -> Reply.is(replica, "owner"));
     }
 
-    boolean isInOrder() {
-      return !copies.isEmpty()
-          && copies.size() == most("target_replicas")
-          && copies.stream().allMatch(Chunk::isInOrder);
+    boolean isHealthy() {
+      return !replicas.isEmpty()
+          && replicas.size() == max("target_replicas")
+          && replicas.stream().allMatch(Chunk::isHealthy);
     }
 
-    private static boolean isInOrder(Map<?, ?> copy) {
-      return Reply.is(copy, "voter")
-          && Reply.number(copy, "replicas") == Reply.number(copy, "target_replicas")
-          && Reply.is(copy, "assigned")
-          && (!Reply.is(copy, "owner") || Reply.is(copy, "preferred_owner"))
-          && Reply.number(copy, "behind") == 0;
+    private static boolean isHealthy(Map<?, ?> replica) {
+      return Reply.is(replica, "voter")
+          && Reply.number(replica, "replicas") == Reply.number(replica, "target_replicas")
+          && Reply.is(replica, "assigned")
+          && (!Reply.is(replica, "owner") || Reply.is(replica, "preferred_owner"))
+          && Reply.number(replica, "behind") == 0;
     }
 
-    /** Returns the node of a copy, with the marks that {@code ringo domains --help} explains. */
-    private static String place(Map<?, ?> copy) {
-      long last = Reply.number(copy, "last");
-      long filled = 100 * last / Math.max(1, last + Reply.number(copy, "behind"));
-      return shortName(String.valueOf(copy.get("node")))
-          + (Reply.is(copy, "owner") ? "*" : "")
-          + (Reply.is(copy, "voter") ? "" : "(" + filled + "%)")
-          + (Reply.is(copy, "assigned") ? "" : "-");
+    /** Returns the node of a replica, with the marks that {@code ringo domains --help} explains. */
+    private static String location(Map<?, ?> replica) {
+      long last = Reply.number(replica, "last");
+      long percent = 100 * last / Math.max(1, last + Reply.number(replica, "behind"));
+      return shortName(String.valueOf(replica.get("node")))
+          + (Reply.is(replica, "owner") ? "*" : "")
+          + (Reply.is(replica, "voter") ? "" : "(" + percent + "%)")
+          + (Reply.is(replica, "assigned") ? "" : "-");
     }
 
     String state(Set<Object> tables) {
       String whole = tables.contains(domain) ? "table" : isOpen ? "open" : "sealed";
-      return copies.isEmpty() ? "unavailable" : whole;
+      return replicas.isEmpty() ? "unavailable" : whole;
     }
   }
 
@@ -77,25 +77,25 @@ public final class DomainsCommand {
       name = "domains",
       description =
           "Prints the chunks of all domains and tables, and the nodes with their replicas."
-            + " * marks the owner, a percentage a replica that is catching up, and - a replica"
-            + " that is about to move.",
+              + " * marks the owner, a percentage a replica that is catching up, and - a replica"
+              + " that is about to move.",
       footer = {"  ringo domains", "  ringo domains --json | jq -r 'select(.in_order | not).id'"})
   static void domains(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
     Map<String, Chunk> chunks = new LinkedHashMap<>();
     long owners = 0;
     for (Map<?, ?> node : gateway.get(Paths.NODES).rows()) {
       if (node.get("owners") == null) {
-        // The node does not answer, so that its copies cannot be listed.
+        // The node does not answer, so that its replicas cannot be listed.
         continue;
       }
       owners += Reply.number(node, "owners");
-      Request copies = gateway.get(Paths.domainsOn(String.valueOf(node.get("node"))) + "&detail");
+      Request replicas = gateway.get(Paths.domainsOn(String.valueOf(node.get("node"))) + "&detail");
       // The node may have left after the nodes were listed.
-      for (Map<?, ?> copy : copies.isFound() ? copies.rows() : List.<Map<?, ?>>of()) {
+      for (Map<?, ?> replica : replicas.isFound() ? replicas.rows() : List.<Map<?, ?>>of()) {
         chunks
-            .computeIfAbsent(String.valueOf(copy.get("id")), id -> Chunk.of(copy))
-            .copies()
-            .add(copy);
+            .computeIfAbsent(String.valueOf(replica.get("id")), id -> Chunk.of(replica))
+            .replicas()
+            .add(replica);
       }
     }
     Set<Object> tables = new HashSet<>();
@@ -109,26 +109,26 @@ public final class DomainsCommand {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Chunk chunk : sorted(chunks.values())) {
       String state = chunk.state(tables);
-      long entries = chunk.most("num_entries");
-      List<String> places = chunk.copies().stream().map(Chunk::place).toList();
+      long entries = chunk.max("num_entries");
+      List<String> locations = chunk.replicas().stream().map(Chunk::location).toList();
       table.add(
-          Paths.shown(chunk.domain(), PercentEncoding.encode(chunk.domain())),
+          Paths.display(chunk.domain(), PercentEncoding.encode(chunk.domain())),
           chunk.number(),
           chunk.id(),
           state,
           entries,
-          places.isEmpty() ? null : String.join(" ", places));
+          locations.isEmpty() ? null : String.join(" ", locations));
       Map<String, Object> row = Json.object("domain", chunk.domain(), "chunk", chunk.number());
       row.putAll(Json.object("id", chunk.id(), "state", state, "entries", entries));
-      row.putAll(Json.object("healthy", chunk.isInOrder(), "replicas", chunk.copies()));
+      row.putAll(Json.object("healthy", chunk.isHealthy(), "replicas", chunk.replicas()));
       rows.add(row);
     }
     json.print(table, rows);
-    if (json.isWanted()) {
+    if (json.isEnabled()) {
       return;
     }
-    long inOrder = chunks.values().stream().filter(Chunk::isInOrder).count();
-    System.out.println("in order: " + inOrder + " of " + chunks.size());
+    long healthy = chunks.values().stream().filter(Chunk::isHealthy).count();
+    System.out.println("in order: " + healthy + " of " + chunks.size());
     long away = owners - chunks.values().stream().filter(Chunk::isOwned).count();
     if (away > 0) {
       System.out.println(away + " owners are on nodes without a replica of their chunks");

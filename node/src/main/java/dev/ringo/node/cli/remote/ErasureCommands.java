@@ -25,8 +25,8 @@ public final class ErasureCommands {
       name = "erase",
       description =
           "Erases all values of a key from the files of all nodes. This cannot be undone."
-            + " Later puts of the key are not affected. Backups keep the values; the command"
-            + " lists those that may contain them.",
+              + " Later puts of the key are not affected. Backups keep the values; the command"
+              + " lists those that may contain them.",
       footer = "  ringo erase archive ada@example.com")
   static void erase(
       @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
@@ -40,7 +40,8 @@ public final class ErasureCommands {
     text.append(Reply.list(erased.get("done")).size()).append(" nodes");
     Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
     Reply.list(erased.get("away"))
-        .forEach(node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
+        .forEach(
+            node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
     Map<Object, Object> fields = new LinkedHashMap<>(erased);
     try {
       List<Map<String, Object>> backups = olderThan(erased, KnownBackups.all(gateway));
@@ -49,14 +50,14 @@ public final class ErasureCommands {
     } catch (CommandFailure e) {
       text.append("\nmay be in backups, which are unknown: ").append(e.getMessage());
     }
-    json.say(text.toString(), fields);
+    json.report(text.toString(), fields);
   }
 
   @Command(
       name = "erasures",
       description =
           "Prints all erasures, their progress on the nodes, and the backups that may still"
-            + " have the values.",
+              + " have the values.",
       footer = {
         "  ringo erasures",
         "  ringo erasures --forget /backup/old    after you removed that directory"
@@ -67,7 +68,7 @@ public final class ErasureCommands {
               paramLabel = "PLACE",
               description =
                   "Stops listing the backups in this directory or bucket, after you have removed"
-            + " it.")
+                      + " it.")
           String gone,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
@@ -87,7 +88,7 @@ public final class ErasureCommands {
       rows.add(row);
       table.add(
           erasure.get("time"),
-          Paths.shown(String.valueOf(erasure.get("domain")), String.valueOf(erasure.get("path"))),
+          Paths.display(String.valueOf(erasure.get("domain")), String.valueOf(erasure.get("path"))),
           erasure.get("id"),
           Reply.list(erasure.get("done")).size(),
           Reply.list(erasure.get("working")).size(),

@@ -31,13 +31,14 @@ public final class GatewayClient {
       defaultValue = "${env:RINGO_URL:-http://127.0.0.1:15000}",
       description =
           "The gateway, or several separated by commas (RINGO_URL, or else"
-            + " http://127.0.0.1:15000).")
+              + " http://127.0.0.1:15000).")
   private String url;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "A file that contains the token; by default the token is read from RINGO_TOKEN.")
+      description =
+          "A file that contains the token; by default the token is read from RINGO_TOKEN.")
   private Path tokenFile;
 
   @Option(
@@ -47,7 +48,7 @@ public final class GatewayClient {
       description =
           "The certificate authority of an https gateway, as in the nodes' ca.crt (RINGO_CA, or else"
               + " those of the JDK).")
-  private Optional<Path> authorities = Optional.empty();
+  private Optional<Path> caFile = Optional.empty();
 
   /** Null until the first request, as the options are set after construction. */
   private GatewaySelector selector;
@@ -86,8 +87,7 @@ public final class GatewayClient {
   /** Fails if the options name several gateways, for a command that is for one node. */
   void requireOne() {
     if (url.indexOf(',') >= 0) {
-      throw CommandFailure.usage(
-          "--url " + url + ": specify a single node for this command");
+      throw CommandFailure.usage("--url " + url + ": specify a single node for this command");
     }
   }
 
@@ -108,10 +108,10 @@ public final class GatewayClient {
 
   /** Reuses the transport, and thus its connections, until the CA file changes. */
   private synchronized GatewayTransport transportFor(URI base) {
-    if (authorities.isEmpty() || !base.getScheme().equals("https")) {
+    if (caFile.isEmpty() || !base.getScheme().equals("https")) {
       return transport;
     }
-    Path file = authorities.get();
+    Path file = caFile.get();
     try {
       String pem = textOf(file);
       if (!pem.equals(trustedPem)) {

@@ -2,7 +2,7 @@ package dev.ringo.node.cli.remote;
 
 import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Invitation;
 import dev.ringo.rpc.tls.Trust;
 import java.io.IOException;
@@ -21,15 +21,15 @@ public final class InvitedNode {
   private InvitedNode() {}
 
   /** Fetches the certificate authority from the node that issued the invitation. */
-  public static Authority fetch(Invitation invitation) {
+  public static CertificateAuthority fetch(Invitation invitation) {
     try {
       GatewayTransport transport =
           Request.transport(Optional.of(Trust.inFingerprint(invitation.fingerprint())));
       Map<?, ?> reply =
           new Request(transport, "GET", gateway(invitation), "/mon/ring/invitation")
-              .with(Invitation.HEADER, invitation.pass())
+              .with(Invitation.HEADER, invitation.joinToken())
               .map();
-      return new Authority(
+      return new CertificateAuthority(
           String.valueOf(reply.get("certificates")), String.valueOf(reply.get("key")));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the JDK has TLS", e);

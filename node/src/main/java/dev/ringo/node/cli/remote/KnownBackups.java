@@ -31,7 +31,7 @@ public record KnownBackups(String target, Instant begin, String first, String la
   }
 
   /** Replaces the cluster's record of the backups at a target. */
-  public static void set(String placeId, List<KnownBackups> backups, GatewayClient gateway) {
+  public static void set(String targetId, List<KnownBackups> backups, GatewayClient gateway) {
     List<Map<String, Object>> lines =
         backups.stream()
             .map(
@@ -45,36 +45,36 @@ public record KnownBackups(String target, Instant begin, String first, String la
             .toList();
     byte[] value = Json.text(lines).getBytes(StandardCharsets.UTF_8);
     new Retries()
-        .repeat(
+        .retry(
             () -> {
               try {
-                return set(placeId, value, gateway);
+                return set(targetId, value, gateway);
               } catch (CommandFailure e) {
                 if (e.exitCode() != ExitCode.NOT_FOUND) {
                   throw e;
                 }
                 String create = Paths.table(TABLE) + "?create&partitions=1&replicas=all";
                 gateway.post(create).text();
-                return set(placeId, value, gateway);
+                return set(targetId, value, gateway);
               }
             });
   }
 
-  private static boolean set(String placeId, byte[] value, GatewayClient gateway) {
-    Request request = gateway.request("PUT", Paths.tableItem(TABLE, placeId));
+  private static boolean set(String targetId, byte[] value, GatewayClient gateway) {
+    Request request = gateway.request("PUT", Paths.tableItem(TABLE, targetId));
     request.set(() -> request.send(value));
     return true;
   }
 
   /** Returns the backups at all targets. */
   static List<KnownBackups> all(GatewayClient gateway) throws IOException {
-    return places(gateway).values().stream().flatMap(List::stream).toList();
+    return byTarget(gateway).values().stream().flatMap(List::stream).toList();
   }
 
   /** Removes the backups at a target from the cluster's record, after the target was deleted. */
   static void forget(String target, GatewayClient gateway) throws IOException {
     List<String> gone = new ArrayList<>();
-    places(gateway)
+    byTarget(gateway)
         .forEach(
             (path, backups) -> {
               if (backups.stream().anyMatch(some -> some.target.equals(target))) {
@@ -89,23 +89,24 @@ public record KnownBackups(String target, Instant begin, String first, String la
   }
 
   /** Returns the backups at each target, by the target's percent-encoded id. */
-  private static Map<String, List<KnownBackups>> places(GatewayClient gateway) throws IOException {
-    Map<String, List<KnownBackups>> places = new LinkedHashMap<>();
+  private static Map<String, List<KnownBackups>> byTarget(GatewayClient gateway)
+      throws IOException {
+    Map<String, List<KnownBackups>> byTarget = new LinkedHashMap<>();
     try {
       gateway
           .get(Paths.table(TABLE))
           .list(
               "backups",
-              place ->
-                  places.put(
-                      String.valueOf(place.get("path")), in(String.valueOf(place.get("value")))));
+              entry ->
+                  byTarget.put(
+                      String.valueOf(entry.get("path")), in(String.valueOf(entry.get("value")))));
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;
       }
       // There is no table before the first backup.
     }
-    return places;
+    return byTarget;
   }
 
   private static List<KnownBackups> in(String value) {

@@ -50,7 +50,7 @@ public final class Paths {
     return table(table) + "/" + encode("key", key);
   }
 
-  public static String copiesOf(String domain) {
+  public static String replicasOf(String domain) {
     return "/mon/domains/domain?name=" + encode("domain name", domain) + "&detail";
   }
 
@@ -64,7 +64,7 @@ public final class Paths {
   }
 
   /** Returns a name or key for people: as text if it is printable, or else percent-encoded. */
-  public static String shown(String text, String path) {
+  public static String display(String text, String path) {
     boolean printable =
         text.codePoints().noneMatch(c -> c == NOT_A_CHARACTER || Character.isISOControl(c));
     return printable ? text : path;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A reader of the gateway's JSON. Fails if a reply has another form. */
+/** A reader of the gateway's JSON. Fails if a reply has an unexpected shape. */
 public final class Reply {
 
   /** The beginning of the error codes for "not found". */
@@ -49,27 +49,27 @@ public final class Reply {
   /**
    * Returns the failure for an error code.
    *
-   * @param mayPass whether a failure with an unlisted code is temporary
+   * @param isTransient whether a failure with an unlisted code is temporary
    */
-  public static CommandFailure failure(String code, String message, boolean mayPass) {
+  public static CommandFailure failure(String code, String message, boolean isTransient) {
     return switch (code) {
       case "no-such-domain" ->
           CommandFailure.notFound(
               "there is no such domain: list domains with 'ringo ls', or create one with 'ringo"
-            + " create'");
+                  + " create'");
       case "no-such-table" ->
           CommandFailure.notFound(
               "there is no such table: list tables with 'ringo table ls', or create one with"
-            + " 'ringo table create'");
+                  + " 'ringo table create'");
       case "no-such-key" -> CommandFailure.notFound("the key has no values");
       case "version-conflict" -> CommandFailure.conflict(message);
       case "bad-parameter" -> CommandFailure.usage(message);
-      // The gateway has looked for an intact copy until its timeout.
+      // The gateway has looked for an intact replica until its timeout.
       case "damaged" -> CommandFailure.failed(message);
       case "busy", "too-many-requests" -> CommandFailure.busy(message);
       case "unauthorized" ->
           CommandFailure.failed(message + " Set RINGO_TOKEN, or --token-file with a file.");
-      default -> mayPass ? CommandFailure.temporary(message) : CommandFailure.failed(message);
+      default -> isTransient ? CommandFailure.temporary(message) : CommandFailure.failed(message);
     };
   }
 
@@ -111,11 +111,12 @@ public final class Reply {
     throw unexpected(Json.text(fields));
   }
 
-  /** Returns the maximum of a field over the copies of each chunk, by the chunk's number. */
-  public static NavigableMap<Long, Long> mostOfChunks(List<Map<?, ?>> copies, String field) {
-    NavigableMap<Long, Long> most = new TreeMap<>();
-    copies.forEach(copy -> most.merge(number(copy, "chunk"), number(copy, field), Math::max));
-    return most;
+  /** Returns the maximum of a field over the replicas of each chunk, by the chunk's number. */
+  public static NavigableMap<Long, Long> maxPerChunk(List<Map<?, ?>> replicas, String field) {
+    NavigableMap<Long, Long> max = new TreeMap<>();
+    replicas.forEach(
+        replica -> max.merge(number(replica, "chunk"), number(replica, field), Math::max));
+    return max;
   }
 
   static List<Map<?, ?>> rows(String json) {

@@ -5,8 +5,8 @@ import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.httpclient.ReadException;
 import dev.ringo.httpclient.RequestBody;
-import dev.ringo.httpclient.TransportException.Kind;
 import dev.ringo.httpclient.TransportException;
+import dev.ringo.httpclient.TransportException.Kind;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.BufferedReader;
 import java.io.FilterInputStream;
@@ -313,7 +313,10 @@ public final class Request {
       // A gateway that uses TLS closes plaintext connections without a response.
       case NO_RESPONSE ->
           CommandFailure.temporary(
-              lost + (base.getScheme().equals("http") ? ". If the gateway uses TLS, use https://" : ""));
+              lost
+                  + (base.getScheme().equals("http")
+                      ? ". If the gateway uses TLS, use https://"
+                      : ""));
       case CONNECTION_LOST -> CommandFailure.temporary(lost);
       case INTERRUPTED -> CommandFailure.failed("interrupted");
     };

@@ -11,38 +11,38 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Retries {
 
   public static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration BACKOFF = Duration.ofMillis(500);
 
   /** Time after which the user learns why the command waits. */
-  private static final Duration SILENCE = Duration.ofSeconds(10);
+  private static final Duration NOTICE_DELAY = Duration.ofSeconds(10);
 
   private final Duration limit;
-  private final Duration forBusy;
-  private final Duration silence;
+  private final Duration busyLimit;
+  private final Duration noticeDelay;
   private final PrintStream notices;
   private Optional<Long> failingSince = Optional.empty();
-  private AtomicBoolean hasSaid = new AtomicBoolean();
+  private AtomicBoolean hasNotified = new AtomicBoolean();
 
   public Retries() {
     this(LIMIT, LIMIT);
   }
 
   /** Sets other time limits, the second for the failures of a busy cluster. */
-  public Retries(Duration limit, Duration forBusy) {
-    this(limit, forBusy, SILENCE, System.err);
+  public Retries(Duration limit, Duration busyLimit) {
+    this(limit, busyLimit, NOTICE_DELAY, System.err);
   }
 
-  Retries(Duration limit, Duration forBusy, Duration silence, PrintStream notices) {
-    this.silence = silence;
+  Retries(Duration limit, Duration busyLimit, Duration noticeDelay, PrintStream notices) {
+    this.noticeDelay = noticeDelay;
     this.notices = notices;
     this.limit = limit;
-    this.forBusy = forBusy;
+    this.busyLimit = busyLimit;
   }
 
   /** Returns retries for one of several parallel requests, of which only one says why it waits. */
   public Retries inParallel() {
-    Retries own = new Retries(limit, forBusy, silence, notices);
-    own.hasSaid = hasSaid;
+    Retries own = new Retries(limit, busyLimit, noticeDelay, notices);
+    own.hasNotified = hasNotified;
     return own;
   }
 
@@ -51,41 +51,40 @@ public final class Retries {
     T get() throws E;
   }
 
-  /** Repeats an operation until it succeeds, or fails for good. */
-  public <T, E extends Exception> T repeat(Attempt<T, E> attempt) throws E {
+  /** Retries an operation until it succeeds or fails permanently. */
+  public <T, E extends Exception> T retry(Attempt<T, E> attempt) throws E {
     while (true) {
       try {
         T result = attempt.get();
-        worked();
+        reset();
         return result;
       } catch (CommandFailure e) {
-        pauseAfter(e);
+        backOff(e);
       }
     }
   }
 
-  public void worked() {
+  public void reset() {
     if (failingSince.isPresent()) {
-      hasSaid.set(false);
+      hasNotified.set(false);
     }
     failingSince = Optional.empty();
   }
 
   /** Waits before the next attempt. Throws the failure if another attempt is of no use. */
-  public void pauseAfter(CommandFailure failure) {
+  public void backOff(CommandFailure failure) {
     long now = System.nanoTime();
     long since = failingSince.orElse(now);
     Duration waited = Duration.ofNanos(now - since);
-    Duration most = failure.isBusy() ? forBusy : limit;
-    if (!failure.isTemporary() || waited.compareTo(most) > 0) {
+    Duration max = failure.isBusy() ? busyLimit : limit;
+    if (!failure.isTemporary() || waited.compareTo(max) > 0) {
       throw failure;
     }
-    if (waited.compareTo(silence) >= 0 && !hasSaid.getAndSet(true)) {
-      notices.printf(
-          "ringo: retrying for up to %d s: %s%n", most.toSeconds(), failure.getMessage());
+    if (waited.compareTo(noticeDelay) >= 0 && !hasNotified.getAndSet(true)) {
+      notices.printf("ringo: retrying for up to %d s: %s%n", max.toSeconds(), failure.getMessage());
     }
     failingSince = Optional.of(since);
-    pause(PAUSE.toNanos());
+    pause(BACKOFF.toNanos());
   }
 
   /** Sleeps. Fails if the command is interrupted. */

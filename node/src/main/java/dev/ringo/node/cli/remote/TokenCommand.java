@@ -28,15 +28,21 @@ import picocli.CommandLine.Parameters;
 public final class TokenCommand {
 
   private static final String PATH = "/mon/tokens";
-  private static final List<String> RIGHTS = List.of("read", "append", "write", "admin");
+  private static final List<String> PERMISSIONS = List.of("read", "append", "write", "admin");
 
-  /** The options for the rights of a new token. */
-  private static final class Rights {
+  /** The options for the permissions of a new token. */
+  private static final class Permissions {
 
-    @Option(names = "--read", paramLabel = "NAME", description = "Allows reading these domains and tables.")
+    @Option(
+        names = "--read",
+        paramLabel = "NAME",
+        description = "Allows reading these domains and tables.")
     private List<String> read = List.of();
 
-    @Option(names = "--append", paramLabel = "NAME", description = "Allows appending to these domains.")
+    @Option(
+        names = "--append",
+        paramLabel = "NAME",
+        description = "Allows appending to these domains.")
     private List<String> append = List.of();
 
     @Option(
@@ -50,18 +56,20 @@ public final class TokenCommand {
         paramLabel = "NAME",
         description =
             "Allows everything on these domains and tables, including creating them. --admin"
-            + " '*' also allows cluster administration.")
+                + " '*' also allows cluster administration.")
     private List<String> admin = List.of();
 
     String query() {
       List<List<String>> names = List.of(read, append, write, admin);
-      return Stream.iterate(0, i -> i < RIGHTS.size(), i -> i + 1)
+      return Stream.iterate(0, i -> i < PERMISSIONS.size(), i -> i + 1)
           .filter(i -> !names.get(i).isEmpty())
           .map(
               i ->
-                  RIGHTS.get(i)
+                  PERMISSIONS.get(i)
                       + "="
-                      + names.get(i).stream().map(Rights::pattern).collect(Collectors.joining(",")))
+                      + names.get(i).stream()
+                          .map(Permissions::pattern)
+                          .collect(Collectors.joining(",")))
           .collect(Collectors.joining("&"));
     }
 
@@ -77,7 +85,7 @@ public final class TokenCommand {
       name = "create",
       description =
           "Creates a token and prints its secret, which is shown only once. NAME* matches"
-            + " all names with that prefix. Permission options can be repeated.",
+              + " all names with that prefix. Permission options can be repeated.",
       footer = {
         "  ringo token create shipper --append logs --read 'logs*' --expires 90d",
         "  ringo token create operator --admin '*' > operator.token"
@@ -85,7 +93,7 @@ public final class TokenCommand {
   static void create(
       @Parameters(paramLabel = "TOKEN_NAME", description = "Names the token in lists and logs.")
           String name,
-      @Mixin Rights rights,
+      @Mixin Permissions permissions,
       @Option(
               names = "--expires",
               paramLabel = "AGE",
@@ -104,12 +112,12 @@ public final class TokenCommand {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     String query =
-        rights.query()
+        permissions.query()
             + more("expires", expires)
             + more("requests", requests)
             + more("bytes", bytes);
-    Map<?, ?> made = gateway.post(path(name) + "?" + query).map();
-    json.say(String.valueOf(made.get("token")), made);
+    Map<?, ?> created = gateway.post(path(name) + "?" + query).map();
+    json.report(String.valueOf(created.get("token")), created);
   }
 
   private static String more(String name, Object value) {
@@ -128,14 +136,14 @@ public final class TokenCommand {
     List<Map<?, ?>> tokens = gateway.get(PATH).list("tokens");
     TextTable table = new TextTable("name", "permissions", "expires", "requests/s", "bytes/s");
     for (Map<?, ?> token : tokens) {
-      String rights =
-          RIGHTS.stream()
-              .map(right -> names(right, token.get(right)))
+      String permissions =
+          PERMISSIONS.stream()
+              .map(permission -> names(permission, token.get(permission)))
               .filter(Objects::nonNull)
               .collect(Collectors.joining(" "));
       table.add(
           token.get("name"),
-          rights,
+          permissions,
           token.get("expires"),
           token.get("requests"),
           token.get("bytes"));
@@ -143,11 +151,11 @@ public final class TokenCommand {
     json.print(table, tokens);
   }
 
-  /** Returns a right with its names, or null if the token lacks the right. */
-  private static String names(String right, Object names) {
+  /** Returns a permission with its names, or null if the token does not have it. */
+  private static String names(String permission, Object names) {
     return names == null
         ? null
-        : right
+        : permission
             + ":"
             + Reply.list(names).stream().map(String::valueOf).collect(Collectors.joining(","));
   }
@@ -162,6 +170,6 @@ public final class TokenCommand {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     gateway.request("DELETE", path(name)).text();
-    json.say("revoked: " + name, Json.object("revoked", name));
+    json.report("revoked: " + name, Json.object("revoked", name));
   }
 }

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Copies of a key's values from the gateway to a stream. Long values are never whole in memory. */
+/** Copies a key's values from the gateway to a stream, without holding a whole blob in memory. */
 final class Values {
 
   private static final byte[] END = "{\"end\":".getBytes(StandardCharsets.US_ASCII);

@@ -32,8 +32,7 @@ import picocli.CommandLine.Parameters;
       "  ringo table put sessions a1 Ada",
       "  ringo table get sessions a1",
       "",
-      "Exit codes: those of 'ringo --help', and 6 if a key does not have the expected"
-            + " version."
+      "Exit codes: those of 'ringo --help', and 6 if a key does not have the expected" + " version."
     })
 public final class TableCommand {
 
@@ -42,7 +41,7 @@ public final class TableCommand {
   private static final String IF_VERSION =
       "Only if the key has this version, as printed by get --json or the last put.";
 
-  private static final class Copies {
+  private static final class ReplicaOptions {
 
     @Option(
         names = "--replicas",
@@ -61,8 +60,7 @@ public final class TableCommand {
       description = "Creates a table.",
       footer = {
         "  ringo table create sessions",
-        "  ringo table create settings --partitions 1 --all-nodes    a replica on every"
-            + " node"
+        "  ringo table create settings --partitions 1 --all-nodes    a replica on every" + " node"
       })
   static void create(
       @Parameters(paramLabel = "TABLE", description = "Its name.") String table,
@@ -71,33 +69,36 @@ public final class TableCommand {
               paramLabel = "N",
               description =
                   "The number of partitions, which cannot be changed later; by default one for each"
-            + " node, and at least ringo.table.partitions.")
+                      + " node, and at least ringo.table.partitions.")
           Integer partitions,
-      @ArgGroup Copies copies,
+      @ArgGroup ReplicaOptions replication,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     String of =
-        copies == null ? "" : copies.allNodes ? "&replicas=all" : "&replicas=" + copies.replicas;
+        replication == null
+            ? ""
+            : replication.allNodes ? "&replicas=all" : "&replicas=" + replication.replicas;
     String over = partitions == null ? "" : "&partitions=" + partitions;
-    Map<?, ?> made = gateway.post(Paths.table(table) + "?create" + over + of).map();
+    Map<?, ?> created = gateway.post(Paths.table(table) + "?create" + over + of).map();
     String each =
-        "all".equals(made.get("replicas"))
+        "all".equals(created.get("replicas"))
             ? "a replica on every node"
-            : "replicas " + Reply.number(made, "replicas");
-    json.say("created: partitions " + made.get("partitions") + ", " + each, made);
+            : "replicas " + Reply.number(created, "replicas");
+    json.report("created: partitions " + created.get("partitions") + ", " + each, created);
   }
 
   @Command(
       name = "drop",
-      description = "Permanently deletes a table. Without --yes it only reports what would be lost.",
+      description =
+          "Permanently deletes a table. Without --yes it only reports what would be lost.",
       footer = {"  ringo table drop sessions --yes"})
   static void drop(
       @Parameters(paramLabel = "TABLE", description = A_TABLE) String table,
-      @Option(names = "--yes", description = "Confirms the deletion.") boolean isSure,
+      @Option(names = "--yes", description = "Confirms the deletion.") boolean confirmed,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    DomainCommands.deletePath(Paths.table(table), isSure, gateway, json);
+    DomainCommands.deletePath(Paths.table(table), confirmed, gateway, json);
   }
 
   @Command(
@@ -112,8 +113,7 @@ public final class TableCommand {
   @Command(
       name = "get",
       description =
-          "Prints the value of a key. Exits with 5 if there is none. --json adds the"
-            + " version.",
+          "Prints the value of a key. Exits with 5 if there is none. --json adds the" + " version.",
       footer = {
         "  ringo table get sessions a1",
         "  ringo table get sessions photo --raw > photo.jpg",
@@ -128,13 +128,13 @@ public final class TableCommand {
       @Mixin JsonOption json)
       throws IOException {
     Request request = gateway.get(Paths.tableItem(table, key));
-    if (json.isWanted()) {
+    if (json.isEnabled()) {
       request.with("Accept", "application/json");
     }
     try (InputStream body = request.body();
         OutputStream out = StandardOutput.open()) {
       body.transferTo(out);
-      if (!raw || json.isWanted()) {
+      if (!raw || json.isEnabled()) {
         out.write('\n');
       }
     }
@@ -153,7 +153,7 @@ public final class TableCommand {
       name = "put",
       description =
           "Sets a key to an argument, a file, or standard input. Exits with 6 if a"
-            + " condition does not hold.",
+              + " condition does not hold.",
       footer = {
         "  ringo table put sessions a1 Ada",
         "  ringo table put locks backup \"$HOSTNAME\" --if-absent && backup",
@@ -204,7 +204,7 @@ public final class TableCommand {
     try {
       send.run();
       Map<?, ?> written = request.map();
-      json.say(done + ": version " + written.get("version"), written);
+      json.report(done + ": version " + written.get("version"), written);
     } catch (CommandFailure failure) {
       throw request.isUnknown()
           ? failure.withHint("; it may have been applied: read the key before retrying")

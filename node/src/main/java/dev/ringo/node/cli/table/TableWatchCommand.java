@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
     })
 final class TableWatchCommand implements Callable<Integer> {
 
-  /** Longest silence of a stream, above the 4 s between a gateway's signs of life. */
-  private static final Duration SILENCE = Duration.ofSeconds(20);
+  /** Idle timeout of a stream; longer than the gateway's heartbeat interval of 4 s. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
   @Parameters(index = "0", paramLabel = "TABLE", description = TableCommand.A_TABLE)
   private String table;
@@ -69,7 +69,7 @@ final class TableWatchCommand implements Callable<Integer> {
         try {
           watch(from == null ? path : path + "&from=" + from, out);
         } catch (CommandFailure e) {
-          retries.pauseAfter(e);
+          retries.backOff(e);
         }
       }
     }
@@ -78,7 +78,7 @@ final class TableWatchCommand implements Callable<Integer> {
   /** Prints server-sent events. Each has its data in one line of JSON. */
   private void watch(String path, OutputStream out) throws IOException {
     Map<String, String> event = new HashMap<>();
-    try (BufferedReader lines = gateway.get(path).within(SILENCE).lines()) {
+    try (BufferedReader lines = gateway.get(path).within(IDLE_TIMEOUT).lines()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         String[] field = line.split(": ", 2);
         if (field.length == 2) {
@@ -86,11 +86,11 @@ final class TableWatchCommand implements Callable<Integer> {
         } else if (line.isEmpty() && event.containsKey("data")) {
           print(event, out);
           out.flush();
-          retries.worked();
+          retries.reset();
           event.clear();
         } else if (line.equals(":")) {
-          // The watch of a quiet key gets nothing but these signs of life.
-          retries.worked();
+          // The watch of a quiet key gets nothing but these heartbeats.
+          retries.reset();
         }
       }
     }

@@ -19,27 +19,27 @@ public record ChildNode(String address, Process process) {
   /** The beginning of the line that a node prints when it is ready. */
   private static final String READY = "ready ";
 
-  private static final Duration END_LIMIT = Duration.ofMinutes(1);
+  private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(1);
 
-  /** The main class. Its name is a text, as the class depends on this package. */
+  /** The main class. Its name is a string, as the class depends on this package. */
   private static final String PROGRAM = "dev.ringo.node.Main";
 
   /** Returns the command line that runs this program in another JVM with the same class path. */
   public static List<String> java(List<String> arguments, String... options) {
-    List<String> words = new ArrayList<>();
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // The option contains a path, which may have blanks.
+    List<String> args = new ArrayList<>();
+    args.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // The option contains a path, which may contain spaces.
     Stream.ofNullable(System.getProperty("ringo.node.archive"))
         .filter(option -> !option.isEmpty())
-        .forEach(words::add);
+        .forEach(args::add);
     Stream.of(System.getProperty("ringo.node.jvm"), System.getenv("RINGO_JAVA_OPTS"))
         .flatMap(given -> Stream.of(Objects.toString(given, "").split("\\s+")))
         .filter(word -> !word.isEmpty())
-        .forEach(words::add);
-    words.addAll(List.of(options));
-    words.addAll(List.of("-cp", System.getProperty("java.class.path"), PROGRAM));
-    words.addAll(arguments);
-    return words;
+        .forEach(args::add);
+    args.addAll(List.of(options));
+    args.addAll(List.of("-cp", System.getProperty("java.class.path"), PROGRAM));
+    args.addAll(arguments);
+    return args;
   }
 
   public static ChildNode start(String address, List<String> command) throws IOException {
@@ -48,7 +48,7 @@ public record ChildNode(String address, Process process) {
   }
 
   /**
-   * Waits for the line that a ready node prints. Returns an empty text if the node ended before.
+   * Waits for the line that a ready node prints. Returns an empty string if the node exits first.
    * Skips other lines, which an agent in the JVM may print.
    */
   public String awaitReady() {
@@ -58,7 +58,7 @@ public record ChildNode(String address, Process process) {
     }
     if (line.isEmpty()) {
       // The output of a process ends shortly before the process.
-      process.onExit().orTimeout(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      process.onExit().orTimeout(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     }
     return line.orElse("");
   }
@@ -86,7 +86,7 @@ public record ChildNode(String address, Process process) {
     relay.start();
   }
 
-  public void tellToStop() {
+  public void requestStop() {
     try {
       process.getOutputStream().close();
     } catch (IOException e) {
@@ -95,7 +95,7 @@ public record ChildNode(String address, Process process) {
   }
 
   /** Returns the exit code of the process. Kills the process if it exceeds the limit. */
-  int awaitEnd(Duration limit) throws InterruptedException {
+  int awaitExit(Duration limit) throws InterruptedException {
     if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
       process.destroyForcibly();
     }

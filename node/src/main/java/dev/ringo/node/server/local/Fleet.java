@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class Fleet {
 
   /** Longest time for all nodes to stop, above the time that a node allows itself. */
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(130);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(130);
 
   private final int count;
   private final List<Path> directories;
@@ -40,7 +40,7 @@ final class Fleet {
     this.certificates = certificates;
   }
 
-  /** Runs the nodes until all have ended. A signal stops them. */
+  /** Runs the nodes until all have exited. A signal stops them. */
   int run(PrintStream out, PrintStream err) throws IOException {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(err), "ringo-stop"));
     try {
@@ -74,13 +74,13 @@ final class Fleet {
     if (!directories.isEmpty()) {
       words.addAll(List.of("--data", directories.get(number).toString()));
     }
-    // Nodes on disk may have been a cluster before, which any of them may begin again.
+    // Nodes on disk may have been a cluster before, which any of them may form again.
     int named = directories.isEmpty() ? Math.min(number, 1) : count;
     if (named > 0) {
       words.add("--join");
       words.add(IntStream.range(0, named).mapToObj(this::address).collect(Collectors.joining(",")));
     }
-    words.addAll(certificates.settingWords());
+    words.addAll(certificates.settingArgs());
     return ChildNode.java(
         words,
         "-Dringo.log.tag=" + own.port() + " ",
@@ -92,7 +92,7 @@ final class Fleet {
   private void awaitReady(PrintStream out) {
     CompletableFuture<List<String>> ready =
         CompletableFuture.supplyAsync(() -> nodes.stream().map(ChildNode::awaitReady).toList());
-    CompletableFuture.anyOf(ready, CompletableFuture.anyOf(ends(node -> {}))).join();
+    CompletableFuture.anyOf(ready, CompletableFuture.anyOf(exits(node -> {}))).join();
     if (stopping) {
       return;
     }
@@ -116,7 +116,7 @@ final class Fleet {
     certificates.invite(out);
   }
 
-  private CompletableFuture<?>[] ends(Consumer<ChildNode> listener) {
+  private CompletableFuture<?>[] exits(Consumer<ChildNode> listener) {
     return nodes.stream()
         .map(node -> node.process().onExit().thenAccept(ended -> listener.accept(node)))
         .toArray(CompletableFuture<?>[]::new);
@@ -124,7 +124,7 @@ final class Fleet {
 
   private void watch(PrintStream err) {
     AtomicInteger left = new AtomicInteger(count);
-    CompletableFuture.allOf(ends(node -> report(node, left, err))).join();
+    CompletableFuture.allOf(exits(node -> report(node, left, err))).join();
   }
 
   private void report(ChildNode node, AtomicInteger left, PrintStream err) {
@@ -151,9 +151,9 @@ final class Fleet {
 
   private synchronized void stopNodes(PrintStream err) throws InterruptedException {
     List<ChildNode> running = nodes.stream().filter(node -> node.process().isAlive()).toList();
-    running.forEach(ChildNode::tellToStop);
+    running.forEach(ChildNode::requestStop);
     for (ChildNode node : running) {
-      int code = node.awaitEnd(STOP_LIMIT);
+      int code = node.awaitExit(STOP_TIMEOUT);
       if (code != ExitCode.OK) {
         err.println("ringo start-nodes: node " + node.address() + " exited with " + code);
         exitCode = ExitCode.FAILED;

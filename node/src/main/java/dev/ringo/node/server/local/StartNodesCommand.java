@@ -7,8 +7,8 @@ import dev.ringo.node.server.LastAddress;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeConfig;
 import dev.ringo.node.server.Ports;
-import dev.ringo.ring.NodeId;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -30,13 +30,12 @@ import picocli.CommandLine.Parameters;
             + " runs until it is stopped. RINGO_JAVA_OPTS holds options for the nodes' JVMs.",
     footer = {
       "  ringo start-nodes --in-memory 3",
-      "  ringo start-nodes data --nodes 3    creates three nodes in data, the first"
-            + " time",
+      "  ringo start-nodes data --nodes 3    creates three nodes in data, the first" + " time",
       "  ringo start-nodes data              the nodes whose directories are in data"
     })
 public final class StartNodesCommand implements Callable<Integer> {
 
-  private static final int MOST_NODES = 100;
+  private static final int MAX_NODES = 100;
 
   @ArgGroup(multiplicity = "1")
   private Nodes nodes;
@@ -58,7 +57,8 @@ public final class StartNodesCommand implements Callable<Integer> {
 
     @Parameters(
         paramLabel = "DATA_DIR",
-        description = "Starts the nodes that have a directory here, created by 'ringo create-node'.")
+        description =
+            "Starts the nodes that have a directory here, created by 'ringo create-node'.")
     private Path dataDirectory;
 
     @Option(
@@ -74,12 +74,12 @@ public final class StartNodesCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     List<Path> directories = nodes.onDisk == null ? List.of() : directories(nodes.onDisk);
     int count = nodes.onDisk == null ? nodes.inMemory : directories.size();
-    if (count < 1 || count > MOST_NODES) {
+    if (count < 1 || count > MAX_NODES) {
       throw CommandFailure.usage(
           nodes.onDisk == null
-              ? "--in-memory %d: must be 1 to %d nodes".formatted(count, MOST_NODES)
+              ? "--in-memory %d: must be 1 to %d nodes".formatted(count, MAX_NODES)
               : "%s has the directories of %d nodes, but needs 1 to %d: '--nodes 3' creates three"
-                  .formatted(nodes.onDisk.dataDirectory, count, MOST_NODES));
+                  .formatted(nodes.onDisk.dataDirectory, count, MAX_NODES));
     }
     NodeAddress first = addresses.address(() -> LastAddress.firstOf(directories));
     first.ports().forEach((option, port) -> requirePorts(option, port, count));
@@ -96,9 +96,9 @@ public final class StartNodesCommand implements Callable<Integer> {
     Path parent = onDisk.dataDirectory;
     if (onDisk.wanted.isPresent()) {
       int wanted = onDisk.wanted.get();
-      if (wanted < 1 || wanted > MOST_NODES) {
+      if (wanted < 1 || wanted > MAX_NODES) {
         throw CommandFailure.usage(
-            "--nodes %d: must be 1 to %d nodes".formatted(wanted, MOST_NODES));
+            "--nodes %d: must be 1 to %d nodes".formatted(wanted, MAX_NODES));
       }
       Files.createDirectories(parent);
       for (int count = directoriesIn(parent).size(); count < wanted; count++) {
@@ -123,10 +123,10 @@ public final class StartNodesCommand implements Callable<Integer> {
   }
 
   private static void requirePorts(String option, int first, int count) {
-    if (first < 1 || first + count - 1 > Endpoint.LAST_PORT) {
+    if (first < 1 || first + count - 1 > Endpoint.MAX_PORT) {
       throw CommandFailure.usage(
           "%s %d: %d ports from there on are not within 1 to %d"
-              .formatted(option, first, count, Endpoint.LAST_PORT));
+              .formatted(option, first, count, Endpoint.MAX_PORT));
     }
   }
 }

@@ -95,16 +95,16 @@ public record KnownSettings(Config defaults) {
       return;
     }
     String key = ConfigUtil.joinPath(names);
-    ConfigValue byDefault = find(names);
-    if (value.equals(byDefault)) {
+    ConfigValue defaultValue = find(names);
+    if (value.equals(defaultValue)) {
       return;
     }
     if (names.get(0).equals(RINGO) || BY_OPTION.containsKey(key)) {
-      require(place(key, value), key, value);
-    } else if (byDefault == null && OPEN_GROUPS.stream().noneMatch(key::startsWith)) {
-      Optional<String> meant = meantBy(names, value);
-      if (meant.isPresent()) {
-        throw unknown(place(key, value), meant);
+      require(origin(key, value), key, value);
+    } else if (defaultValue == null && OPEN_GROUPS.stream().noneMatch(key::startsWith)) {
+      Optional<String> suggestion = suggestionFor(names, value);
+      if (suggestion.isPresent()) {
+        throw unknown(origin(key, value), suggestion);
       }
     }
   }
@@ -116,13 +116,13 @@ public record KnownSettings(Config defaults) {
   }
 
   /** Returns the known key that a key misspells, or gives without the group {@code ringo}. */
-  private Optional<String> meantBy(List<String> names, ConfigValue value) {
+  private Optional<String> suggestionFor(List<String> names, ConfigValue value) {
     Optional<String> whole =
         isGroup(names.get(0)) ? SimilarKeys.corrected(names, defaults) : Optional.empty();
     Config ringo = defaults.getConfig(RINGO);
     // Other groups may hold the variables of the file.
-    boolean lacksRingo = !isSystemProperty(value) && ringo.root().containsKey(names.get(0));
-    return whole.isEmpty() && lacksRingo
+    boolean isMissingPrefix = !isSystemProperty(value) && ringo.root().containsKey(names.get(0));
+    return whole.isEmpty() && isMissingPrefix
         ? SimilarKeys.corrected(names, ringo).map(key -> RINGO + "." + key)
         : whole;
   }
@@ -131,30 +131,30 @@ public record KnownSettings(Config defaults) {
     return value.origin().description().equals(SYSTEM_PROPERTIES);
   }
 
-  private static String place(String key, ConfigValue value) {
+  private static String origin(String key, ConfigValue value) {
     return isSystemProperty(value) ? "-D" + key : value.origin().description() + ": " + key;
   }
 
-  /** Returns the type of a setting. Fails with the setting's place if it is unknown or wrong. */
-  SettingKind require(String place, String key, ConfigValue value) {
+  /** Returns the type of a setting. Fails with the setting's origin if it is unknown or invalid. */
+  SettingKind require(String origin, String key, ConfigValue value) {
     if (BY_OPTION.containsKey(key)) {
-      throw CommandFailure.usage(place + ": this setting is determined by " + BY_OPTION.get(key));
+      throw CommandFailure.usage(origin + ": this setting is determined by " + BY_OPTION.get(key));
     }
-    ConfigValue byDefault = find(namesIn(place, key));
-    if (byDefault == null) {
-      throw unknown(place, SimilarKeys.closest(key, defaults));
+    ConfigValue defaultValue = find(namesIn(origin, key));
+    if (defaultValue == null) {
+      throw unknown(origin, SimilarKeys.closest(key, defaults));
     }
-    if (byDefault.valueType() == ConfigValueType.OBJECT) {
+    if (defaultValue.valueType() == ConfigValueType.OBJECT) {
       throw CommandFailure.usage(
-          place
+          origin
               + ": this is a group of settings: "
-              + String.join(", ", new TreeMap<>((ConfigObject) byDefault).keySet()));
+              + String.join(", ", new TreeMap<>((ConfigObject) defaultValue).keySet()));
     }
-    SettingKind kind = SettingKind.of(byDefault);
+    SettingKind kind = SettingKind.of(defaultValue);
     if (!kind.allows(value, !key.startsWith(RINGO + "."))) {
       throw CommandFailure.usage(
           "%s=%s: must be %s (default: %s)"
-              .formatted(place, value.unwrapped(), kind.allowed(), byDefault.unwrapped()));
+              .formatted(origin, value.unwrapped(), kind.allowed(), defaultValue.unwrapped()));
     }
     return kind;
   }
@@ -168,19 +168,19 @@ public record KnownSettings(Config defaults) {
     return value;
   }
 
-  private static CommandFailure unknown(String place, Optional<String> meant) {
+  private static CommandFailure unknown(String origin, Optional<String> suggestion) {
     String hint =
-        meant
+        suggestion
             .map(similar -> "did you mean " + similar + "?")
             .orElse("docs/configuration.md lists all settings");
-    return CommandFailure.usage(place + ": there is no such setting; " + hint);
+    return CommandFailure.usage(origin + ": there is no such setting; " + hint);
   }
 
-  private static List<String> namesIn(String place, String key) {
+  private static List<String> namesIn(String origin, String key) {
     try {
       return ConfigUtil.splitPath(key);
     } catch (ConfigException e) {
-      throw CommandFailure.usage(place + ": this is not the name of a setting");
+      throw CommandFailure.usage(origin + ": this is not the name of a setting");
     }
   }
 }

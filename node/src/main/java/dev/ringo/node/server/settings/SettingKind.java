@@ -19,7 +19,7 @@ enum SettingKind {
   TEXT("a string");
 
   /** Words that Akka accepts in place of some numbers. */
-  private static final Set<String> WORDS =
+  private static final Set<String> KEYWORDS =
       Set.of("off", "none", "infinite", "inf", "unlimited", "auto", "default", "undefined", "");
 
   private final String allowed;
@@ -32,29 +32,29 @@ enum SettingKind {
     return allowed;
   }
 
-  static SettingKind of(ConfigValue byDefault) {
-    return switch (byDefault.valueType()) {
+  static SettingKind of(ConfigValue defaultValue) {
+    return switch (defaultValue.valueType()) {
       case BOOLEAN -> SWITCH;
       case NUMBER -> NUMBER;
       case LIST -> LIST;
       case NULL, OBJECT -> TEXT;
-      case STRING -> of(String.valueOf(byDefault.unwrapped()));
+      case STRING -> of(String.valueOf(defaultValue.unwrapped()));
     };
   }
 
-  private static SettingKind of(String byDefault) {
-    if (byDefault.equals("on") || byDefault.equals("true")) {
+  private static SettingKind of(String defaultValue) {
+    if (defaultValue.equals("on") || defaultValue.equals("true")) {
       return SWITCH;
     }
-    boolean hasUnit = byDefault.matches("-?[\\d.]+ *[a-zA-Z]+");
-    boolean isSize = hasUnit && SIZE.reads(byDefault);
-    if (hasUnit && DURATION.reads(byDefault)) {
+    boolean hasUnit = defaultValue.matches("-?[\\d.]+ *[a-zA-Z]+");
+    boolean isSize = hasUnit && SIZE.parses(defaultValue);
+    if (hasUnit && DURATION.parses(defaultValue)) {
       return isSize ? DURATION_OR_SIZE : DURATION;
     }
     return isSize ? SIZE : TEXT;
   }
 
-  /** Whether a setting of this type may have a value. Words of Akka's are allowed on demand. */
+  /** Whether a setting of this type may have a value. Optionally allows Akka's keywords. */
   boolean allows(ConfigValue value, boolean words) {
     ConfigValueType type = value.valueType();
     if (type == ConfigValueType.OBJECT || type == ConfigValueType.NULL) {
@@ -63,10 +63,10 @@ enum SettingKind {
     String text = String.valueOf(value.unwrapped());
     return type == ConfigValueType.LIST
         ? this == LIST
-        : (words && WORDS.contains(text)) || reads(text);
+        : (words && KEYWORDS.contains(text)) || parses(text);
   }
 
-  private boolean reads(String value) {
+  private boolean parses(String value) {
     Config config = ConfigFactory.empty().withValue("v", ConfigValueFactory.fromAnyRef(value));
     try {
       Object read =
@@ -75,7 +75,7 @@ enum SettingKind {
             case NUMBER -> config.getDouble("v");
             case DURATION -> config.getDuration("v");
             case SIZE -> config.getBytes("v");
-            case DURATION_OR_SIZE -> DURATION.reads(value) ? value : config.getBytes("v");
+            case DURATION_OR_SIZE -> DURATION.parses(value) ? value : config.getBytes("v");
             case LIST, TEXT -> value;
           };
       return read != null;

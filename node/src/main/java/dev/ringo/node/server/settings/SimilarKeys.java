@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Suggestions for unknown keys of settings. */
 final class SimilarKeys {
 
-  private static final int MOST_WRONG_LETTERS = 2;
+  private static final int MAX_EDIT_DISTANCE = 2;
 
   private SimilarKeys() {}
 
@@ -45,7 +45,7 @@ final class SimilarKeys {
   }
 
   static boolean isSpellingOf(String name, String known) {
-    return distance(name, known) <= Math.min(MOST_WRONG_LETTERS, known.length() / 2);
+    return distance(name, known) <= Math.min(MAX_EDIT_DISTANCE, known.length() / 2);
   }
 
   private static Comparator<String> nearestTo(String text) {

@@ -1,7 +1,7 @@
 package dev.ringo.node.server.tls;
 
 import dev.ringo.format.file.Disk;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -45,14 +45,14 @@ import org.slf4j.LoggerFactory;
 public final class OwnCertificates {
 
   private static final Logger LOG = LoggerFactory.getLogger(OwnCertificates.class);
-  private static final Duration AUTHORITY_VALID = Duration.ofDays(3653);
-  private static final Duration VALID = Duration.ofDays(365);
+  private static final Duration CA_VALIDITY = Duration.ofDays(3653);
+  private static final Duration VALIDITY = Duration.ofDays(365);
 
   /** Remaining validity at which a certificate is renewed. */
-  private static final Duration RENEWED_BEFORE = VALID.dividedBy(3);
+  private static final Duration RENEWED_BEFORE = VALIDITY.dividedBy(3);
 
-  /** Time by which certificates are valid earlier, as the clocks of other machines may be slow. */
-  private static final Duration SLOW_CLOCKS = Duration.ofHours(1);
+  /** Time by which certificates are backdated, to allow for clock skew. */
+  private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int SERIAL_BITS = 127;
@@ -63,18 +63,18 @@ public final class OwnCertificates {
   private OwnCertificates() {}
 
   /** Creates a certificate authority. */
-  public static Authority newAuthority() throws IOException {
+  public static CertificateAuthority newAuthority() throws IOException {
     byte[] number = new byte[4];
     RANDOM.nextBytes(number);
     X500Name name = new X500Name("CN=Ringo CA " + new BigInteger(1, number).toString(16));
     try {
       KeyPair keys = newKeys();
-      X509v3CertificateBuilder builder = builder(name, name, keys.getPublic(), AUTHORITY_VALID);
+      X509v3CertificateBuilder builder = builder(name, name, keys.getPublic(), CA_VALIDITY);
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-      return new Authority(
-          Pem.text("CERTIFICATE", signed(builder, keys.getPrivate())),
+      return new CertificateAuthority(
+          Pem.text("CERTIFICATE", sign(builder, keys.getPrivate())),
           Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException(e);
@@ -82,12 +82,13 @@ public final class OwnCertificates {
   }
 
   /**
-   * Creates a certificate for a node, unless its directory has one from the authority that names
-   * the host and stays valid for long enough. Never replaces an operator's certificate.
+   * Creates a certificate for a node, unless its directory has one from the CA that names the host
+   * and stays valid for long enough. Never replaces an operator's certificate.
    *
    * @param host the name or address at which clients and other nodes reach the node
    */
-  public static void renew(Path directory, Authority authority, String host) throws IOException {
+  public static void renew(Path directory, CertificateAuthority authority, String host)
+      throws IOException {
     Path file = directory.resolve("tls.crt");
     Set<String> names = namesOf(host);
     X509Certificate issuer = authority.certificate();
@@ -101,9 +102,10 @@ public final class OwnCertificates {
         }
         key = last.getPublicKey();
       } else {
-        putKeyAside(directory.resolve("tls.key"));
+        moveOrphanedKey(directory.resolve("tls.key"));
         KeyPair keys = newKeys();
-        Authority.writeNodeKey(directory, Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        CertificateAuthority.writeNodeKey(
+            directory, Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
         key = keys.getPublic();
       }
       String chain =
@@ -116,7 +118,7 @@ public final class OwnCertificates {
   }
 
   /** Renames a key that has no certificate, as it may be an operator's. */
-  private static void putKeyAside(Path key) throws IOException {
+  private static void moveOrphanedKey(Path key) throws IOException {
     if (Files.exists(key)) {
       Path aside = Files.move(key, key.resolveSibling("tls.key.old-" + System.currentTimeMillis()));
       LOG.warn("{} had no tls.crt: it is now {}, and the node generates a new key", key, aside);
@@ -149,14 +151,14 @@ public final class OwnCertificates {
   }
 
   private static byte[] issue(
-      Authority authority, X509Certificate issuer, PublicKey key, Set<String> names)
+      CertificateAuthority authority, X509Certificate issuer, PublicKey key, Set<String> names)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     X509v3CertificateBuilder builder =
         builder(
             X500Name.getInstance(issuer.getSubjectX500Principal().getEncoded()),
             new X500Name(SUBJECT),
             key,
-            VALID);
+            VALIDITY);
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
     builder.addExtension(
         Extension.authorityKeyIdentifier,
@@ -173,7 +175,7 @@ public final class OwnCertificates {
         false,
         new GeneralNames(
             names.stream().map(OwnCertificates::generalName).toArray(GeneralName[]::new)));
-    return signed(builder, authority.privateKey());
+    return sign(builder, authority.privateKey());
   }
 
   private static GeneralName generalName(String name) {
@@ -192,7 +194,7 @@ public final class OwnCertificates {
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE),
-            Date.from(now.minus(SLOW_CLOCKS)),
+            Date.from(now.minus(CLOCK_SKEW)),
             Date.from(now.plus(valid)),
             subject,
             key);
@@ -202,7 +204,7 @@ public final class OwnCertificates {
         new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
   }
 
-  private static byte[] signed(X509v3CertificateBuilder builder, PrivateKey key)
+  private static byte[] sign(X509v3CertificateBuilder builder, PrivateKey key)
       throws IOException, OperatorCreationException {
     return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)).getEncoded();
   }

@@ -3,10 +3,10 @@ package dev.ringo.node.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
-import dev.ringo.format.ExternalValue;
 import dev.ringo.format.Frame;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.node.CommandRun;
@@ -19,7 +19,7 @@ import dev.ringo.proof.MerkleTree;
 import dev.ringo.proof.ProvenEntry;
 import dev.ringo.proof.SignedState;
 import dev.ringo.proof.ValuesProof;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class CheckProofCommandTest {
 
   @BeforeEach
   void fillAChunk() throws IOException {
-    Authority own = OwnCertificates.newAuthority();
+    CertificateAuthority own = OwnCertificates.newAuthority();
     own.write(directory);
     OwnCertificates.renew(directory, own, "127.0.0.1");
     authority = directory.resolve("ca.crt");
@@ -60,9 +60,9 @@ final class CheckProofCommandTest {
     entries.add(Frame.encode(new EntryId(10), 0, KEY, SHORT));
     ValueDigest digest = new ValueDigest();
     digest.add(ByteBuffer.wrap(LONG));
-    ExternalValue value = digest.describe(new EntryId(11));
+    BlobRef value = digest.describe(new EntryId(11));
     ByteArrayOutputStream inAFile = new ByteArrayOutputStream();
-    inAFile.writeBytes(value.note());
+    inAFile.writeBytes(value.metadataFrame());
     inAFile.writeBytes(value.frame(new EntryId(11), KEY));
     entries.add(inAFile.toByteArray());
   }
@@ -152,7 +152,7 @@ final class CheckProofCommandTest {
   }
 
   @Test
-  void theDescriptionOfALongValueIsNotTheValue() throws IOException {
+  void theDescriptionOfABlobIsNotTheValue() throws IOException {
     byte[] entry = entries.get(10);
     EntryScan scan = new EntryScan(entry, 0);
     scan.next();
@@ -169,7 +169,7 @@ final class CheckProofCommandTest {
     EntryId firstOfHash = new EntryId(hash.getLong());
     byte[] rest = new byte[hash.remaining()];
     hash.get(rest);
-    byte[] note = Frame.encode(firstOfHash, Frame.NOTE | Frame.ERASED, new byte[0], rest);
+    byte[] note = Frame.encode(firstOfHash, Frame.METADATA | Frame.ERASED, new byte[0], rest);
     byte[] never = "never stored".getBytes(StandardCharsets.UTF_8);
     byte[] head = Frame.beforeValue(new EntryId(11), 0, KEY, never.length, Frame.crcOf(never));
     ByteArrayOutputStream both = new ByteArrayOutputStream();
@@ -179,7 +179,7 @@ final class CheckProofCommandTest {
   }
 
   @Test
-  void anotherAuthorityIsNotTrusted() throws IOException {
+  void anotherCaIsNotTrusted() throws IOException {
     byte[] proof = proofOf(10);
     OwnCertificates.newAuthority().write(Files.createDirectory(directory.resolve("other")));
     authority = directory.resolve("other").resolve("ca.crt");

@@ -54,7 +54,7 @@ final class ErasureCommandsTest {
   }
 
   @Test
-  void backupsInARemovedPlaceAreNamedNoMore() {
+  void backupsInARemovedTargetAreNamedNoMore() {
     gateway.on(
         "DELETE /mon/table/ringo.backups/p",
         exchange -> {

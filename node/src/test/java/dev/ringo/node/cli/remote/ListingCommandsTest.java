@@ -32,10 +32,10 @@ final class ListingCommandsTest {
     assertThat(gateway.asked()).isEmpty();
   }
 
-  /** Runs {@code leave} on a node that has one copy at first, and fails to answer once. */
-  private CommandRun leave(int copiesAtLast) {
+  /** Runs {@code leave} on a node that has one replica at first, and fails to answer once. */
+  private CommandRun leave(int replicasAtLast) {
     String form = "{\"leaving\":true,\"replicas\":%d,\"waiting_for\":[]}";
-    String status = form.formatted(copiesAtLast);
+    String status = form.formatted(replicasAtLast);
     gateway.on("POST /mon/ring/leave", 202, form.formatted(1));
     gateway.on(
         "GET /mon/ring/leave",
@@ -63,7 +63,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void aNodeThatEndsWithCopiesHasNotLeftInGoodOrder() {
+  void aNodeThatEndsWithReplicasHasNotLeftGracefully() {
     CommandRun leave = leave(1);
     assertThat(leave.code()).isEqualTo(ExitCode.FAILED);
     assertThat(leave.out()).doesNotContain("left:");
@@ -94,7 +94,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void aListThatWasCutOffIsAFailure() {
+  void aListThatWasTruncatedIsAFailure() {
     gateway.on("GET /mon/data", 200, DOMAINS);
     CommandRun ls = run("ls");
     assertThat(ls.code()).isEqualTo(ExitCode.FAILED);
@@ -103,7 +103,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void aDomainThatIsMadeWithoutItsRulesIsAFailureThatSaysSo() {
+  void aDomainThatIsMadeWithoutItsRetentionIsAFailureThatSaysSo() {
     gateway.on("POST /mon/data/d?create", 200, "[\"ok\",[\"node\",\"AA\"]]");
     gateway.on(
         "POST /mon/rules/d?keep=90", 400, "{\"code\":\"bad-parameter\",\"message\":\"Like 90d.\"}");
@@ -131,7 +131,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void keysThatBreakOffAreAFailure() {
+  void keysThatAreInterruptedAreAFailure() {
     gateway.on(
         "GET /mon/data/d?keys",
         200,
@@ -152,7 +152,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void whatIsNotThereHasItsOwnExitCode() {
+  void aMissingResourceHasItsOwnExitCode() {
     gateway
         .on(
             "GET /mon/data/none?keys",
@@ -189,12 +189,13 @@ final class ListingCommandsTest {
         "GET /mon/data/d/k",
         200,
         "{\"end\":false,\"code\":\"timeout\",\"message\":\"No owner\"}\n");
-    assertThat(run("get d k --json").err()).contains("the values ended prematurely: No owner: try again");
+    assertThat(run("get d k --json").err())
+        .contains("the values ended prematurely: No owner: try again");
   }
 
   /** The JDK takes the end of a connection for that of the answer. */
   @Test
-  void aValueThatBreaksOffIsAFailure() {
+  void aValueThatIsInterruptedIsAFailure() {
     gateway.on(
         "GET /mon/data/d/k?single",
         exchange -> {

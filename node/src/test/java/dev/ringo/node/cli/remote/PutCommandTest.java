@@ -76,7 +76,7 @@ final class PutCommandTest {
   }
 
   @Test
-  void aPutOfUnknownFateTellsHowToRepeatIt() {
+  void aPutOfUnknownOutcomeTellsHowToRepeatIt() {
     gateway.on(
         PUT,
         exchange -> {
@@ -101,7 +101,7 @@ final class PutCommandTest {
   }
 
   @Test
-  void aFileThatIsNoTextIsCalledSo(@TempDir Path directory) throws Exception {
+  void aFileThatIsNotTextIsCalledSo(@TempDir Path directory) throws Exception {
     String file = Files.write(directory.resolve("token"), new byte[] {-1}).toString();
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--token-file", file);
     assertThat(put.err()).isEqualTo("ringo put: --token-file the file is not valid UTF-8\n");

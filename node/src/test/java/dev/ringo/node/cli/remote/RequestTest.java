@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.tls.OwnCertificates;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,7 +26,8 @@ final class RequestTest {
   private static CommandFailure failure(String code) {
     try (FakeGateway gateway = new FakeGateway()) {
       gateway.on("GET /a", 503, "{\"code\":\"" + code + "\",\"message\":\"Not now.\"}");
-      Request request = new Request(Request.transport(Optional.empty()), "GET", URI.create(gateway.url()), "/a");
+      Request request =
+          new Request(Request.transport(Optional.empty()), "GET", URI.create(gateway.url()), "/a");
       return catchThrowableOfType(CommandFailure.class, request::text);
     }
   }
@@ -47,14 +48,14 @@ final class RequestTest {
 
   @Test
   void anEncryptedGatewayThatTakesNoMoreOfABodyIsLeft(@TempDir Path directory) throws Exception {
-    Authority authority = OwnCertificates.newAuthority();
+    CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     leaves(Optional.of(Certificates.in(directory).context()));
   }
 
   @Test
-  void aHandshakeThatBreaksOffMayPass() throws Exception {
+  void aHandshakeThatIsInterruptedIsTransient() throws Exception {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       node.setSoTimeout(60_000);
       URI base = URI.create("https://127.0.0.1:" + node.getLocalPort());
@@ -71,13 +72,15 @@ final class RequestTest {
   }
 
   @Test
-  void aCertificateOfAnotherHostIsRefusedForGood(@TempDir Path directory) throws Exception {
-    Authority authority = OwnCertificates.newAuthority();
+  void aCertificateOfAnotherHostIsRefusedPermanently(@TempDir Path directory) throws Exception {
+    CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "192.0.2.1");
     SSLContext certificates = Certificates.in(directory).context();
     try (FakeGateway gateway = new FakeGateway(Optional.of(certificates))) {
-      Request request = new Request(Request.transport(Optional.of(certificates)), "GET", URI.create(gateway.url()), "/a");
+      Request request =
+          new Request(
+              Request.transport(Optional.of(certificates)), "GET", URI.create(gateway.url()), "/a");
       assertThat(catchThrowableOfType(CommandFailure.class, request::text).isTemporary()).isFalse();
     }
   }
@@ -85,7 +88,8 @@ final class RequestTest {
   private static void leaves(Optional<SSLContext> certificates) {
     try (FakeGateway gateway = new FakeGateway(certificates)) {
       gateway.on("POST /a", exchange -> awaitInterrupt());
-      Request request = new Request(Request.transport(certificates), "POST", URI.create(gateway.url()), "/a");
+      Request request =
+          new Request(Request.transport(certificates), "POST", URI.create(gateway.url()), "/a");
       request.within(Duration.ofSeconds(2));
       CommandFailure failure =
           catchThrowableOfType(CommandFailure.class, () -> request.send(new byte[64 << 20]));

@@ -19,17 +19,17 @@ final class RetriesTest {
 
   @Test
   void aCommandSaysOnceWhyItWaits() {
-    retries.pauseAfter(CommandFailure.temporary("no gateway answers"));
-    retries.pauseAfter(CommandFailure.temporary("no gateway answers"));
-    retries.inParallel().pauseAfter(CommandFailure.temporary("no gateway answers"));
+    retries.backOff(CommandFailure.temporary("no gateway answers"));
+    retries.backOff(CommandFailure.temporary("no gateway answers"));
+    retries.inParallel().backOff(CommandFailure.temporary("no gateway answers"));
     assertThat(notices.toString(UTF_8).lines())
         .containsExactly("ringo: retrying for up to 60 s: no gateway answers");
   }
 
   @Test
-  void aLastingFailureEndsTheCommandAtOnce() {
+  void aLastingFailureEndsTheCommandImmediately() {
     CommandFailure failure = CommandFailure.notFound("no such domain");
-    assertThatThrownBy(() -> retries.pauseAfter(failure)).isSameAs(failure);
+    assertThatThrownBy(() -> retries.backOff(failure)).isSameAs(failure);
     assertThat(notices.size()).isZero();
   }
 }

@@ -9,7 +9,7 @@ import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.server.tls.OwnCertificates;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,7 @@ final class TokenCommandTest {
   }
 
   @Test
-  void aListHasNamesRightsAndLimits() {
+  void aListHasNamesPermissionsAndLimits() {
     on(
         "GET /mon/tokens",
         """
@@ -127,9 +127,9 @@ final class TokenCommandTest {
     }
   }
 
-  /** Starts a gateway that encrypts, and writes its authority to ca.crt. */
+  /** Starts a gateway that encrypts, and writes its CA certificate to ca.crt. */
   private FakeGateway encrypted() throws IOException {
-    Authority authority = OwnCertificates.newAuthority();
+    CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     SSLContext certificates = Certificates.in(directory).context();
@@ -137,7 +137,7 @@ final class TokenCommandTest {
   }
 
   @Test
-  void aMissingTokenIsNotTakenForAWrongCertificate() throws IOException {
+  void aMissingTokenIsNotTakenForAnInvalidCertificate() throws IOException {
     try (FakeGateway encrypted = encrypted()) {
       on(encrypted, "POST /mon/data/d?create", "");
       on(encrypted, "GET /mon/ring/leave", "");
@@ -148,7 +148,7 @@ final class TokenCommandTest {
   }
 
   @Test
-  void requestsShareAnEncryptedConnectionUntilTheAuthoritiesChange() throws IOException {
+  void requestsShareAnEncryptedConnectionUntilTheCasChange() throws IOException {
     try (FakeGateway encrypted = encrypted()) {
       encrypted.on(
           "GET /port",

@@ -27,13 +27,13 @@ final class ValuesTest {
   }
 
   @Test
-  void aValueThatIsCutOffIsAnError() {
+  void aValueThatIsTruncatedIsAnError() {
     assertThatThrownBy(() -> read("9 ok test")).isInstanceOf(EOFException.class);
     assertThatThrownBy(() -> read("9 o")).isInstanceOf(EOFException.class);
   }
 
   @Test
-  void aGatewayThatCannotGoOnSaysSo() {
+  void aGatewayThatCannotContinueSaysSo() {
     assertThatThrownBy(() -> read("1 ok x0 timeout "))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("timeout");

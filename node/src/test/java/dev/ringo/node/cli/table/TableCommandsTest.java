@@ -64,7 +64,8 @@ final class TableCommandsTest {
         .isEqualTo("created: partitions 16, a replica on every node\n");
     assertThat(run("create", "t", "--all-nodes", "--json").out())
         .isEqualTo("{\"table\":\"t\",\"partitions\":16,\"replicas\":\"all\"}\n");
-    assertThat(run("create", "t", "--all-nodes", "--replicas", "2").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("create", "t", "--all-nodes", "--replicas", "2").code())
+        .isEqualTo(ExitCode.USAGE);
   }
 
   @Test
@@ -112,7 +113,7 @@ final class TableCommandsTest {
   }
 
   @Test
-  void whatIsNotThereHasItsOwnExitCode() {
+  void aMissingResourceHasItsOwnExitCode() {
     gateway.on("GET " + ITEM, 404, "{\"code\":\"no-such-key\",\"message\":\"No value.\"}");
     gateway.on("GET /mon/table/u/k", 404, "{\"code\":\"no-such-table\",\"message\":\"None.\"}");
     assertThat(run("get", "t", "k/1").code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -150,7 +151,7 @@ final class TableCommandsTest {
 
   /** The first reply ends early. The request for the rest fails, as the table is deleted. */
   @Test
-  void changesArePrintedAndGoneOnWithWhereTheyWere() {
+  void changesArePrintedAndResumed() {
     gateway.on(
         "GET /mon/table/t?watch&from=start",
         200,
@@ -185,7 +186,7 @@ final class TableCommandsTest {
   }
 
   @Test
-  void aWatchRetriesAfterASignOfLifeButNotAfterAnInvalidPlace() {
+  void aWatchRetriesAfterAHeartbeatButNotAfterAnInvalidCursor() {
     String failed = ":\n\nevent: failed\ndata: {\"code\":\"%s\",\"message\":\"%<s\"}\n\n";
     Iterator<String> codes = List.of("unavailable", "timeout", "invalid").iterator();
     gateway.on(
@@ -199,7 +200,7 @@ final class TableCommandsTest {
   }
 
   @Test
-  void aListThatBreaksOffIsAFailure() {
+  void aListThatIsInterruptedIsAFailure() {
     String line = "{\"key\":\"a\",\"path\":\"a\"}\n";
     gateway.on("GET /mon/table/t?keys", 200, line);
     assertThat(run("keys", "t").err()).contains("the list of keys ended prematurely: try again");

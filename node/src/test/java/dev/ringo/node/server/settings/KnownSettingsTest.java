@@ -74,7 +74,7 @@ final class KnownSettingsTest {
   }
 
   @Test
-  void aKeyThatIsNotThereIsRefused() {
+  void aKeyThatDoesNotExistIsRefused() {
     assertThatThrownBy(() -> parse("ringo.manny=3"))
         .hasMessageContaining("did you mean ringo.many?");
     assertThatThrownBy(() -> parse("many=3")).hasMessageContaining("did you mean ringo.many?");

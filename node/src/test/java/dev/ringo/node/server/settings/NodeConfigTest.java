@@ -64,7 +64,7 @@ final class NodeConfigTest {
   }
 
   @Test
-  void whoStartsAClusterLooksLongerForOneThatIsThere() {
+  void aNodeThatStartsAClusterLooksLongerForOneThatIsThere() {
     Endpoint self = new Endpoint("localhost", 25520);
     Endpoint other = new Endpoint("127.0.0.1", 25521);
     Duration first = config(List.of(self, other)).getDuration("akka.cluster.seed-node-timeout");

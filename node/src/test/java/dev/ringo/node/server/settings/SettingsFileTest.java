@@ -68,7 +68,7 @@ final class SettingsFileTest {
         "ringo { | ringo.conf: 1: expecting",
         "ringo.domain.replicas = ${x} | Could not resolve substitution",
       })
-  void aWrongSettingIsNamedWithItsLine(String line, String explanation) throws IOException {
+  void anInvalidSettingIsNamedWithItsLine(String line, String explanation) throws IOException {
     Files.writeString(file, line);
     assertThatThrownBy(this::check)
         .isInstanceOfSatisfying(

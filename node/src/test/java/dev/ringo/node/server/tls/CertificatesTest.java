@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.ringo.rpc.tls.Authority;
+import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Invitation;
 import dev.ringo.rpc.tls.Pem;
@@ -39,8 +39,8 @@ class CertificatesTest {
 
   @TempDir private Path directory;
 
-  private static Authority fill(Path directory) throws IOException {
-    Authority authority = OwnCertificates.newAuthority();
+  private static CertificateAuthority fill(Path directory) throws IOException {
+    CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     return authority;
@@ -101,8 +101,8 @@ class CertificatesTest {
   }
 
   @Test
-  void aCertificateIsRenewedWhenTheHostOrTheAuthorityChanges() throws Exception {
-    Authority authority = fill(directory);
+  void aCertificateIsRenewedWhenTheHostOrTheCaChanges() throws Exception {
+    CertificateAuthority authority = fill(directory);
     String first = Files.readString(directory.resolve("tls.crt"));
     OwnCertificates.renew(directory, authority, "127.0.0.1");
     assertThat(directory.resolve("tls.crt")).hasContent(first);
@@ -116,7 +116,7 @@ class CertificatesTest {
 
   @Test
   void aCertificateOfAClockThatWasFastIsRenewed() throws Exception {
-    Authority authority = fill(directory);
+    CertificateAuthority authority = fill(directory);
     Path file = directory.resolve("tls.crt");
     X509Certificate right = Pem.certificates(Files.readString(file)).get(0);
     Instant later = Instant.now().plus(Duration.ofHours(7));
@@ -167,9 +167,9 @@ class CertificatesTest {
   }
 
   @Test
-  void aPassIsValidForItsAuthorityUntilItExpires() throws Exception {
-    Authority authority = fill(directory);
-    String pass = Invitation.by(authority, "h", 1, 2).pass();
+  void aPassIsValidForItsCaUntilItExpires() throws Exception {
+    CertificateAuthority authority = fill(directory);
+    String pass = Invitation.issue(authority, "h", 1, 2).joinToken();
     assertThat(authority.admits(pass)).isTrue();
     assertThat(OwnCertificates.newAuthority().admits(pass)).isFalse();
     assertThat(authority.admits("9" + pass)).isFalse();

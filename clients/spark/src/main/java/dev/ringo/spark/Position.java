@@ -1,0 +1,60 @@
+package dev.ringo.spark;
+
+import java.io.Serializable;
+import java.util.Comparator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.spark.sql.connector.read.streaming.Offset;
+
+/**
+ * A position in a domain, which Spark keeps in its checkpoints.
+ *
+ * @param chunk from 0
+ * @param index of the next entry in the chunk, from 1
+ */
+record Position(long chunk, long index) implements Comparable<Position>, Serializable {
+
+  private static final Pattern TEXT = Pattern.compile("\"?(\\d{1,9}):([1-9]\\d{0,8})\"?");
+  private static final Comparator<Position> ORDER =
+      Comparator.comparingLong(Position::chunk).thenComparingLong(Position::index);
+
+  /** Reads {@code 3:17}, also as a string of JSON. */
+  static Position parse(String text) {
+    Matcher position = TEXT.matcher(text);
+    if (!position.matches()) {
+      throw new IllegalArgumentException(
+          text
+              + " is not a position in a domain: expected a chunk number and an index, such as"
+              + " 3:17");
+    }
+    return new Position(Long.parseLong(position.group(1)), Long.parseLong(position.group(2)));
+  }
+
+  @Override
+  public int compareTo(Position other) {
+    return ORDER.compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return chunk + ":" + index;
+  }
+
+  Offset offset() {
+    return new PositionOffset(this);
+  }
+
+  private static final class PositionOffset extends Offset {
+
+    private final Position position;
+
+    PositionOffset(Position position) {
+      this.position = position;
+    }
+
+    @Override
+    public String json() {
+      return "\"" + position + "\"";
+    }
+  }
+}

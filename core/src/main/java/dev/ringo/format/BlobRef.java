@@ -1,0 +1,161 @@
+package dev.ringo.format;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/**
+ * A reference to a blob, a large value stored in a separate file: the file's name, the CRC-32 of
+ * each block, so that a block can be verified independently, and the SHA-256 of the whole value. In
+ * an entry, a metadata frame has the CRCs and the SHA-256, which older entries lack. The user's
+ * frame has the MD5 (RFC 1321) of the whole value, followed by the name, as in the Erlang system
+ * Ringo.
+ */
+public final class BlobRef {
+
+  /** Bytes of every block but the last one. */
+  public static final int BLOCK_BYTES = 256 * 1024;
+
+  private static final int MD5_BYTES = 16;
+  private static final int SHA256_BYTES = 32;
+  private static final int MAX_BLOCK_BYTES = 1024 * 1024;
+  private static final int MAX_BLOCKS = Integer.MAX_VALUE / (2 * Integer.BYTES);
+  private static final int BLOCKS_AT = Long.BYTES + Integer.BYTES;
+  private static final Pattern NAME = Pattern.compile("value-[0-9A-F]{1,16}-[0-9A-F]{1,8}");
+
+  private final byte[] link;
+  private final byte[] blocks;
+  private final String name;
+  private final long length;
+  private final int blockBytes;
+
+  private BlobRef(byte[] link, byte[] blocks) {
+    this.link = link;
+    this.blocks = blocks;
+    name = new String(link, MD5_BYTES, link.length - MD5_BYTES, StandardCharsets.US_ASCII);
+    length = blocks().getLong(0);
+    blockBytes = blocks().getInt(Long.BYTES);
+  }
+
+  /**
+   * Decodes an entry's blob reference: {@code link} is the value of its frame, and {@code blocks}
+   * that of its metadata frame.
+   */
+  public static BlobRef of(byte[] link, byte[] blocks) {
+    if (link.length <= MD5_BYTES || blocks.length < BLOCKS_AT) {
+      throw new DamagedEntryException(0, "invalid reference to a large value");
+    }
+    BlobRef value = new BlobRef(link, blocks);
+    boolean valid =
+        isName(value.name)
+            && value.length >= 0
+            && value.blockBytes > 0
+            && value.blockBytes <= MAX_BLOCK_BYTES
+            && value.length <= (long) MAX_BLOCKS * value.blockBytes
+            && (blocks.length == value.sha256At()
+                || blocks.length == value.sha256At() + SHA256_BYTES);
+    if (!valid) {
+      throw new DamagedEntryException(0, "invalid reference to a large value");
+    }
+    return value;
+  }
+
+  static BlobRef of(EntryId id, byte[] md5, byte[] sha256, int crc, long length, int[] blockCrcs) {
+    byte[] name = String.format("value-%s-%08X", id, crc).getBytes(StandardCharsets.US_ASCII);
+    byte[] link = Arrays.copyOf(md5, MD5_BYTES + name.length);
+    System.arraycopy(name, 0, link, MD5_BYTES, name.length);
+    ByteBuffer blocks =
+        ByteBuffer.allocate(BLOCKS_AT + Integer.BYTES * blockCrcs.length + SHA256_BYTES)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putLong(length)
+            .putInt(BLOCK_BYTES);
+    for (int blockCrc : blockCrcs) {
+      blocks.putInt(blockCrc);
+    }
+    blocks.put(sha256);
+    return new BlobRef(link, blocks.array());
+  }
+
+  /** Whether this is a valid blob file name. */
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  private ByteBuffer blocks() {
+    return ByteBuffer.wrap(blocks).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Returns the CRC of the whole value, which is in the name. */
+  public int crc() {
+    return Integer.parseUnsignedInt(name.substring(name.lastIndexOf('-') + 1), 16);
+  }
+
+  public long length() {
+    return length;
+  }
+
+  public int blockCount() {
+    return (int) ((length + blockBytes - 1) / blockBytes);
+  }
+
+  private int sha256At() {
+    return BLOCKS_AT + Integer.BYTES * blockCount();
+  }
+
+  /** Whether this describes the same bytes as another description, which must have a SHA-256. */
+  public boolean hasSameContentAs(BlobRef other) {
+    return length == other.length
+        && blockBytes == other.blockBytes
+        && Arrays.equals(link, 0, MD5_BYTES, other.link, 0, MD5_BYTES)
+        && Arrays.equals(blocks, 0, blocks.length, other.blocks, 0, blocks.length);
+  }
+
+  /** Returns the position at which a block begins; blocks are counted from 0. */
+  public long startOf(int block) {
+    return (long) block * blockBytes;
+  }
+
+  public int lengthOf(int block) {
+    return (int) Math.min(blockBytes, length - startOf(block));
+  }
+
+  /** Returns the block that contains a byte of the value. */
+  public int blockAt(long offset) {
+    return (int) (offset / blockBytes);
+  }
+
+  public boolean matchesBlock(int block, byte[] bytes) {
+    return bytes.length == lengthOf(block)
+        && Frame.crcOf(bytes) == blocks().getInt(BLOCKS_AT + Integer.BYTES * block);
+  }
+
+  /** Returns the value of the user's frame: the MD5 and the name. */
+  public byte[] link() {
+    return link.clone();
+  }
+
+  /** Returns the payload of the metadata frame: length, block size, block CRCs and SHA-256. */
+  public byte[] description() {
+    return blocks.clone();
+  }
+
+  /** Returns the metadata frame that comes before the user's frame. */
+  public byte[] metadataFrame() {
+    return Frame.control(Frame.METADATA | Frame.BLOCKS, blocks);
+  }
+
+  public byte[] frame(EntryId id, byte[] key) {
+    return Frame.encode(id, Frame.EXTERNAL, key, link);
+  }
+
+  @Override
+  public String toString() {
+    return name + " (" + length + " bytes)";
+  }
+}

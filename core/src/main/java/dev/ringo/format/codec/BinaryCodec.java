@@ -1,0 +1,282 @@
+package dev.ringo.format.codec;
+
+import static java.lang.invoke.MethodType.methodType;
+
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.CodecTag;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.ring.DomainName;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Array;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The binary format of a type's values, in messages and on disk. A record is written as its
+ * components, in their order; an enum constant as its {@link CodecTag}; a value of a sealed
+ * interface as the tag of its type, followed by the value. Java names are not part of the format. A
+ * missing, duplicate or unknown tag causes an {@link IllegalArgumentException}.
+ *
+ * <p>The method handles of a record call those of its components without loops or boxed numbers,
+ * which is as fast as code written by hand.
+ */
+public final class BinaryCodec<T> {
+
+  private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
+  private static final MethodHandle ACCEPT =
+      method(BiConsumer.class, "accept", void.class, Object.class, Object.class);
+  private static final MethodHandle APPLY =
+      method(Function.class, "apply", Object.class, Object.class);
+
+  /** The name of the type of references. Not the class, so that files can be read without Akka. */
+  private static final String REFERENCE = "akka.actor.typed.ActorRef";
+
+  private static final Map<Type, BinaryCodec<?>> KNOWN = new ConcurrentHashMap<>();
+
+  static {
+    basic(long.class, "int64");
+    basic(int.class, "int32");
+    basic(boolean.class, "flag");
+    basic(byte[].class, "bytes");
+    basic(long[].class, "int64s");
+    basic(String.class, "text");
+    basic(OptionalInt.class, "optionalInt32");
+    as(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
+    as(
+        EpochRuns.class,
+        Runs.class,
+        log -> new Runs(log.last(), log.runs()),
+        codec -> new EpochRuns(codec.runs(), codec.last()));
+    as(
+        Batch.class,
+        Entries.class,
+        batch ->
+            new Entries(batch.epoch(), batch.first(), batch.count(), batch.kind(), batch.bytes()),
+        codec ->
+            new Batch(codec.epoch(), codec.first(), codec.count(), codec.kind(), codec.bytes()));
+    as(
+        BlobRef.class,
+        Description.class,
+        value -> new Description(value.link(), value.description()),
+        codec -> BlobRef.of(codec.link(), codec.blocks()));
+    add(ChunkInfo.class, WireWriter::chunkInfo, WireReader::chunkInfo);
+  }
+
+  private record Runs(long last, List<EpochRuns.Run> runs) {}
+
+  private record Entries(Epoch epoch, long first, int count, Batch.Kind kind, byte[] bytes) {}
+
+  private record Description(byte[] link, byte[] blocks) {}
+
+  /** Takes a {@link WireWriter} and a value. */
+  private final MethodHandle writer;
+
+  /** Takes a {@link WireReader}, and returns a value. */
+  private final MethodHandle reader;
+
+  /** The same handles, for callers that do not know the type. */
+  private final MethodHandle anyWriter;
+
+  private final MethodHandle anyReader;
+
+  private BinaryCodec(MethodHandle writer, MethodHandle reader) {
+    this.writer = writer;
+    this.reader = reader;
+    anyWriter = writer.asType(methodType(void.class, WireWriter.class, Object.class));
+    anyReader = reader.asType(methodType(Object.class, WireReader.class));
+  }
+
+  private static MethodHandle method(
+      Class<?> type, String name, Class<?> result, Class<?>... parameters) {
+    try {
+      return LOOKUP.findVirtual(type, name, methodType(result, parameters));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void basic(Class<?> type, String name) {
+    MethodHandle writer = method(WireWriter.class, name, void.class, type);
+    KNOWN.put(type, new BinaryCodec<>(writer, method(WireReader.class, name, type)));
+  }
+
+  /** Adds a type whose values are converted to another type to be written. */
+  private static <A, B> void as(
+      Class<A> type, Class<B> other, Function<A, B> to, Function<B, A> from) {
+    BinaryCodec<B> codec = of(other);
+    add(type, (out, value) -> codec.write(out, to.apply(value)), in -> from.apply(codec.read(in)));
+  }
+
+  private static <A> void add(
+      Class<A> type, BiConsumer<WireWriter, A> writer, Function<WireReader, A> reader) {
+    KNOWN.put(type, by(type, writer, reader));
+  }
+
+  private static <A> BinaryCodec<A> by(
+      Class<?> type, BiConsumer<WireWriter, A> writer, Function<WireReader, A> reader) {
+    return new BinaryCodec<>(
+        ACCEPT.bindTo(writer).asType(methodType(void.class, WireWriter.class, type)),
+        APPLY.bindTo(reader).asType(methodType(type, WireReader.class)));
+  }
+
+  /** Returns the codec for a type. */
+  @SuppressWarnings("unchecked")
+  public static <T> BinaryCodec<T> of(Class<T> type) {
+    return (BinaryCodec<T>) ofAny(type);
+  }
+
+  @SuppressWarnings("unchecked")
+  private static BinaryCodec<Object> ofAny(Type type) {
+    BinaryCodec<?> codec = KNOWN.get(type);
+    if (codec == null) {
+      codec = type instanceof Class<?> plain ? create(plain) : create((ParameterizedType) type);
+      KNOWN.put(type, codec);
+    }
+    return (BinaryCodec<Object>) codec;
+  }
+
+  private static BinaryCodec<?> create(ParameterizedType type) {
+    if (type.getRawType().getTypeName().equals(REFERENCE)) {
+      return ofAny(type.getRawType());
+    }
+    BinaryCodec<Object> item = ofAny(type.getActualTypeArguments()[0]);
+    return type.getRawType() == List.class
+        ? BinaryCodec.<List<Object>>by(List.class, item::writeAll, item::readAll)
+        : BinaryCodec.<Optional<Object>>by(Optional.class, item::writeOptional, item::readOptional);
+  }
+
+  private static BinaryCodec<?> create(Class<?> type) {
+    if (type.isRecord()) {
+      return ofRecord(type);
+    } else if (type.isEnum()) {
+      TagTable<Object> tags = TagTable.ofEnum(type);
+      return by(type, tags::write, tags::read);
+    } else if (type.isArray()) {
+      BinaryCodec<Object> item = ofAny(type.getComponentType());
+      Object[] none = (Object[]) Array.newInstance(type.getComponentType(), 0);
+      return BinaryCodec.<Object[]>by(
+          type,
+          (out, items) -> item.writeAll(out, List.of(items)),
+          in -> item.readAll(in).toArray(none));
+    } else if (type.isSealed()) {
+      return ofSealed(type);
+    } else if (type.getName().equals(REFERENCE)) {
+      return by(type, WireWriter::reference, WireReader::reference);
+    }
+    throw new IllegalArgumentException("no codec for " + type);
+  }
+
+  private static BinaryCodec<?> ofRecord(Class<?> type) {
+    RecordComponent[] parts = type.getRecordComponents();
+    try {
+      MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(type, LOOKUP);
+      MethodHandle writer = MethodHandles.empty(methodType(void.class, WireWriter.class, type));
+      MethodHandle reader =
+          lookup.findConstructor(
+              type,
+              methodType(
+                  void.class,
+                  Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new)));
+      for (int i = parts.length - 1; i >= 0; i--) {
+        BinaryCodec<Object> part = ofAny(parts[i].getGenericType());
+        MethodHandle component = lookup.unreflect(parts[i].getAccessor());
+        writer =
+            MethodHandles.foldArguments(
+                writer, MethodHandles.filterArguments(part.writer, 1, component));
+        reader = MethodHandles.collectArguments(reader, i, part.reader);
+      }
+      return new BinaryCodec<>(
+          writer,
+          MethodHandles.permuteArguments(
+              reader, methodType(type, WireReader.class), new int[parts.length]));
+    } catch (IllegalAccessException | NoSuchMethodException e) {
+      throw new IllegalArgumentException("no codec for " + type, e);
+    }
+  }
+
+  private static BinaryCodec<?> ofSealed(Class<?> type) {
+    TagTable<Class<?>> tags = TagTable.ofSealed(type);
+    Map<Class<?>, BinaryCodec<Object>> codecs = new HashMap<>();
+    for (Class<?> subtype : type.getPermittedSubclasses()) {
+      codecs.put(subtype, ofAny(subtype));
+    }
+    return by(
+        type,
+        (out, value) -> {
+          tags.write(out, value.getClass());
+          codecs.get(value.getClass()).write(out, value);
+        },
+        in -> codecs.get(tags.read(in)).read(in));
+  }
+
+  public void write(WireWriter out, T value) {
+    try {
+      anyWriter.invokeExact(out, (Object) value);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  public T read(WireReader in) {
+    try {
+      return (T) (Object) anyReader.invokeExact(in);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the bytes of a value that has no references to actors. */
+  public byte[] encode(T value) {
+    return WireWriter.encoded(out -> write(out, value), 0);
+  }
+
+  /** Reads a value from the bytes of {@link #encode}. */
+  public T read(byte[] bytes) {
+    return read(WireReader.of(bytes));
+  }
+
+  /** Writes the number of values, and then the values. */
+  public void writeAll(WireWriter out, List<T> values) {
+    out.int32(values.size());
+    values.forEach(value -> write(out, value));
+  }
+
+  /** Reads values that {@link #writeAll} wrote. */
+  public List<T> readAll(WireReader in) {
+    int count = in.length();
+    List<T> values = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      values.add(read(in));
+    }
+    return values;
+  }
+
+  private void writeOptional(WireWriter out, Optional<T> value) {
+    out.flag(value.isPresent());
+    value.ifPresent(present -> write(out, present));
+  }
+
+  private Optional<T> readOptional(WireReader in) {
+    return in.flag() ? Optional.of(read(in)) : Optional.empty();
+  }
+}

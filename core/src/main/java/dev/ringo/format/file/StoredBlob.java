@@ -1,0 +1,102 @@
+package dev.ringo.format.file;
+
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.DamagedEntryException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/**
+ * The file of a blob in a replica's directory, read without the replica's node, which may be
+ * running.
+ */
+public final class StoredBlob {
+
+  private final FileAccess access;
+  private final Path file;
+  private final BlobRef value;
+
+  /** Finds the file that an entry of the replica in a directory names. It may not exist. */
+  public StoredBlob(Path directory, BlobRef value) {
+    this(new FileAccess(), directory, value);
+  }
+
+  public StoredBlob(FileAccess access, Path directory, BlobRef value) {
+    this.access = access;
+    this.file = directory.resolve(value.name());
+    this.value = value;
+  }
+
+  /** Returns the same blob in the directory of another replica. */
+  public StoredBlob in(Path directory) {
+    return new StoredBlob(access, directory, value);
+  }
+
+  /**
+   * Reads the whole blob, and returns a message about its damage; empty if it is intact. A part
+   * that the disk cannot read is damage too.
+   */
+  public Optional<String> damage() throws IOException {
+    try (FileChannel channel = access.open(file, StandardOpenOption.READ)) {
+      for (int block = 0; block < value.blockCount(); block++) {
+        Optional<String> wrong = damage(channel, block);
+        if (wrong.isPresent()) {
+          return wrong;
+        }
+      }
+      return channel.size() == value.length()
+          ? Optional.empty()
+          : Optional.of(value.name() + " is longer than " + value.length() + " bytes");
+    } catch (NoSuchFileException e) {
+      return Optional.of(value.name() + " is missing");
+    }
+  }
+
+  private Optional<String> damage(FileChannel channel, int block) throws ClosedChannelException {
+    long from = value.startOf(block);
+    int length = value.lengthOf(block);
+    String what =
+        "%s is damaged between bytes %d and %d".formatted(value.name(), from, from + length);
+    try {
+      return value.matchesBlock(block, Disk.read(channel, from, length))
+          ? Optional.empty()
+          : Optional.of(what);
+    } catch (ClosedChannelException e) {
+      throw e;
+    } catch (IOException e) {
+      return Optional.of(what + ": " + e);
+    }
+  }
+
+  public InputStream open() throws IOException {
+    return Files.newInputStream(file);
+  }
+
+  /** Returns all bytes of the blob. Fails if they are damaged or missing. */
+  public byte[] bytes() {
+    try {
+      Optional<String> wrong = damage();
+      if (wrong.isPresent()) {
+        throw new DamagedEntryException(0, wrong.get());
+      }
+      return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public String name() {
+    return value.name();
+  }
+
+  public long length() {
+    return value.length();
+  }
+}

@@ -1,0 +1,224 @@
+package dev.ringo.replication;
+
+import dev.ringo.replication.ReplicaPlan.AddLearner;
+import dev.ringo.replication.ReplicaPlan.Change;
+import dev.ringo.replication.ReplicaPlan.DropLearner;
+import dev.ringo.replication.ReplicaPlan.Step;
+import dev.ringo.ring.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Reconciles a chunk's replicas with the placement that the ring assigns, and tells the ownership
+ * which replicas are lost and which it need not wait for.
+ *
+ * <p>Pure; not thread-safe.
+ */
+public final class ReplicaReconciler {
+
+  /** The owner's view of the nodes, and its limits on moves. */
+  public interface Nodes {
+
+    /** Returns the elapsed time, in the caller's unit. */
+    long now();
+
+    /** Whether a replica is lost permanently. */
+    boolean isLost(ReplicaId replica);
+
+    /**
+     * Whether a replica has been absent so long that the others may continue without it, even as a
+     * minority.
+     */
+    boolean isForgotten(ReplicaId replica);
+
+    boolean isUnreachable(ReplicaId replica);
+
+    /**
+     * Whether the owner may continue without a replica: the cluster has removed its node, or a
+     * majority of the cluster is reachable. An owner that is itself partitioned away must not
+     * continue.
+     */
+    boolean mayBeExcluded(ReplicaId replica);
+
+    /** Returns the nodes that the ring assigns to the replicas, the best first. */
+    List<NodeId> placement();
+
+    /** Returns the store ids of the member nodes. */
+    Map<NodeId, Long> stores();
+
+    /**
+     * Whether the node of a lost replica may only be restarting, so that the replica is not
+     * replaced yet.
+     */
+    boolean mayComeBack(ReplicaId replica);
+
+    /**
+     * Whether a replica may move to a node now although no replica is missing. The permission lasts
+     * until {@link #onMovesFinished}.
+     */
+    boolean mayMoveTo(NodeId node);
+
+    /** Reports that all replicas are in place, which ends the permission to move replicas. */
+    void onMovesFinished();
+
+    /** Returns a unique number for a new replica. */
+    long newNumber();
+  }
+
+  /** An entry that a replica has yet to store, and since when. */
+  private record Pending(long index, long since) {}
+
+  private final Ownership ownership;
+  private final int nrepl;
+  private final long maxLagTime;
+  private final Nodes nodes;
+  private final Map<ReplicaId, Pending> pending = new HashMap<>();
+
+  /** The entry that each learner has to reach in its current round. */
+  private final Map<ReplicaId, Pending> rounds = new HashMap<>();
+
+  /**
+   * Creates the keeper of an ownership.
+   *
+   * @param nrepl the replication factor minus one
+   * @param maxLagTime the time after which a copy that still lacks an entry counts as slow
+   */
+  public ReplicaReconciler(Ownership ownership, int nrepl, long maxLagTime, Nodes nodes) {
+    this.ownership = ownership;
+    this.nrepl = nrepl;
+    this.maxLagTime = maxLagTime;
+    this.nodes = nodes;
+  }
+
+  /** Takes the next step. Must be called at a fixed period until {@link #isSettled}. */
+  public void tick() {
+    markLostReplicas();
+    rounds.keySet().retainAll(ownership.quorum.learners);
+    ownership.learners().forEach(this::awaitIfClose);
+    excuse();
+    if (ownership.phase() == Ownership.Phase.SERVING && ownership.isReplicaSetCommitted()) {
+      Optional<Step> next = plan().next();
+      if (next.isEmpty() && ownership.learners().isEmpty()) {
+        nodes.onMovesFinished();
+      }
+      next.filter(this::isDue).ifPresent(this::act);
+    }
+  }
+
+  /** Whether all replicas are in place and up to date. */
+  public boolean isSettled() {
+    return ownership.isSettled() && plan().isDone();
+  }
+
+  /** Marks lost replicas as gone, and long-absent ones only if the rest are not a majority. */
+  private void markLostReplicas() {
+    ownership.tracked().stream().filter(nodes::isLost).forEach(ownership::gone);
+    Set<ReplicaId> present = ownership.tracked();
+    present.removeIf(ownership::isGone);
+    List<ReplicaId> absent = present.stream().filter(nodes::isForgotten).toList();
+    absent.forEach(present::remove);
+    if (!ownership.replicas().hasMajority(present)) {
+      absent.forEach(ownership::gone);
+    }
+  }
+
+  /**
+   * Lets commits wait for a learner while its rounds are short. A round ends when the learner has
+   * what was committed at its start. Otherwise a learner that is slower than the replicas would
+   * never have all committed entries.
+   */
+  private void awaitIfClose(ReplicaId learner, long match) {
+    Pending round = rounds.get(learner);
+    boolean isOut = ownership.isExcused(learner) || nodes.isUnreachable(learner);
+    if (round == null || isOut || nodes.now() - round.since() > maxLagTime) {
+      ownership.quorum.awaited.remove(learner);
+    } else if (match >= round.index()) {
+      ownership.quorum.awaited.add(learner);
+    }
+    if (round == null || match >= round.index()) {
+      // An awaited learner has all committed entries, even if it has become unresponsive.
+      boolean isAwaited = ownership.quorum.awaited.contains(learner);
+      long index = isAwaited ? ownership.log().last() : ownership.committed();
+      rounds.put(learner, new Pending(index, nodes.now()));
+    }
+  }
+
+  private void excuse() {
+    List<ReplicaId> required = ownership.required();
+    pending.keySet().retainAll(required);
+    Set<ReplicaId> out = new TreeSet<>();
+    Set<ReplicaId> slow = new TreeSet<>();
+    for (ReplicaId replica : required) {
+      boolean isLagging = isLagging(replica);
+      if (nodes.isUnreachable(replica)) {
+        out.add(replica);
+      } else if (isLagging || isCatchingUp(replica)) {
+        slow.add(replica);
+      }
+    }
+    ownership.excuse(out, slow, nodes::mayBeExcluded);
+  }
+
+  private boolean isCatchingUp(ReplicaId replica) {
+    return ownership.isExcused(replica) && ownership.matchOf(replica) < ownership.committed();
+  }
+
+  /** Whether a replica has lacked the same entry for too long. */
+  private boolean isLagging(ReplicaId replica) {
+    long match = ownership.matchOf(replica);
+    Pending before = pending.get(replica);
+    if (match >= ownership.log().last()) {
+      pending.remove(replica);
+    } else if (before == null || match >= before.index()) {
+      pending.put(replica, new Pending(ownership.log().last(), nodes.now()));
+    } else {
+      return nodes.now() - before.since() > maxLagTime;
+    }
+    return false;
+  }
+
+  private ReplicaPlan plan() {
+    return new ReplicaPlan(
+        ownership.replicas(),
+        ownership.learners(),
+        ownership.committed(),
+        nodes.placement(),
+        nodes.stores(),
+        ownership.tracked().stream()
+            .filter(ownership::isGone)
+            .collect(Collectors.toUnmodifiableSet()),
+        ownership.replicas().members().stream()
+            .filter(nodes::mayComeBack)
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  /** Whether to take a step now. Moving a replica can wait, replacing a missing one cannot. */
+  private boolean isDue(Step step) {
+    return !(step instanceof AddLearner add) || isUnderReplicated() || nodes.mayMoveTo(add.node());
+  }
+
+  private boolean isUnderReplicated() {
+    Map<NodeId, Long> stores = nodes.stores();
+    long present =
+        ownership.replicas().members().stream()
+            .filter(replica -> Long.valueOf(replica.store()).equals(stores.get(replica.node())))
+            .filter(replica -> !ownership.isGone(replica))
+            .count();
+    return present <= nrepl;
+  }
+
+  private void act(Step step) {
+    if (step instanceof AddLearner add) {
+      ownership.addLearner(new ReplicaId(add.node(), add.store(), nodes.newNumber()));
+    } else if (step instanceof DropLearner drop) {
+      ownership.dropLearner(drop.learner());
+    } else if (step instanceof Change change) {
+      ownership.changeReplicaSet(change.next());
+    }
+  }
+}

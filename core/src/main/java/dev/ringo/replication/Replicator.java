@@ -1,0 +1,385 @@
+package dev.ringo.replication;
+
+import dev.ringo.replication.Protocol.Accepted;
+import dev.ringo.replication.Protocol.Append;
+import dev.ringo.replication.Protocol.AppendRefused;
+import dev.ringo.replication.Protocol.AppendReply;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.Protocol.ClaimRefused;
+import dev.ringo.replication.Protocol.ClaimReply;
+import dev.ringo.replication.Protocol.Confirm;
+import dev.ringo.replication.Protocol.Confirmed;
+import dev.ringo.replication.Protocol.Granted;
+import dev.ringo.replication.Protocol.Mismatch;
+import dev.ringo.replication.Protocol.ReplicaGone;
+import dev.ringo.replication.Protocol.StoreFull;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Replicates the owner's log to one replica: claims the replica, finds where its log diverges from
+ * the owner's, and appends from there. One batch is in flight while the next one is collected.
+ * Entries that are no longer queued are fetched from another replica.
+ *
+ * <pre>
+ *   CLAIMING ──granted, begun──> REPLICATING ──replica forgot the epoch──> CLAIMING
+ * </pre>
+ *
+ * <p>Pure, without a clock: {@link #tick} is called at a fixed period, and resends unanswered
+ * requests. Not thread-safe.
+ */
+public final class Replicator {
+
+  /** The effects of a replicator. An effect must not call back into the replicator. */
+  public interface Effects {
+    void claim(Claim claim);
+
+    void append(Append append);
+
+    void confirm(Confirm confirm);
+
+    /**
+     * Requests the entries from an index on from another replica; {@link #fetched} receives the
+     * reply.
+     */
+    void fetch(long from);
+
+    void granted(Granted granted);
+
+    /** Reports that the replica is lost permanently. */
+    void gone();
+
+    /** Reports that the replica follows a higher epoch: this ownership is over. */
+    void refused(Epoch promised);
+
+    /**
+     * Reports how far the replica is known to have persisted the log, and whether its store is
+     * full. It is not known after a restart until the replica grants again.
+     */
+    void matched(long index, boolean full);
+
+    /** Reports that the replica still followed this epoch after a round began. */
+    void confirmed(long round);
+  }
+
+  /**
+   * Size limits of a replicator.
+   *
+   * @param batchBytes approximate size of an append, which always has at least one entry
+   * @param queueBytes size of the queue for a busy replica; committed entries beyond it are fetched
+   *     from another replica later
+   */
+  public record Limits(int batchBytes, int queueBytes) {}
+
+  /** Each multiple of this append size adds one tick to the maximum retry backoff. */
+  private static final int BYTES_PER_TICK = 64 * 1024;
+
+  private static final int MAX_BACKOFF_TICKS = 8;
+
+  private Claim claim;
+  private final Limits limits;
+  private final Effects effects;
+
+  private Granted granted;
+
+  /** The owner's log, once it is known. */
+  private EpochRuns log;
+
+  private final ReplicationQueue queue = new ReplicationQueue();
+
+  /**
+   * The replica's log equals the owner's up to this index. Falls only if the replica lost entries.
+   */
+  private long match;
+
+  /** The first index that is not sent yet; always above {@code match}. */
+  private long next;
+
+  private Append inFlight;
+  private boolean fetching;
+
+  /** The ticks until the append or fetch is resent, and between its last two resends. */
+  private long ticksLeft;
+
+  private long backoff;
+
+  /** The size of the last append, also used as the estimated size of a fetch reply. */
+  private long sentBytes;
+
+  /** Whether the replica last reported a full store. It is polled until it has capacity. */
+  private boolean full;
+
+  private long committed;
+
+  private long heldByAll;
+
+  /** The commit index that the replica last reported. */
+  private long reportedCommitted;
+
+  private long round;
+  private long confirmedRound;
+
+  public Replicator(Claim claim, Limits limits, Effects effects) {
+    this.claim = claim;
+    this.limits = limits;
+    this.effects = effects;
+  }
+
+  public void start() {
+    effects.claim(claim);
+  }
+
+  /** Starts replicating the owner's log, which is now known. */
+  public void begin(EpochRuns ownersLog) {
+    log = ownersLog;
+    findMatch();
+  }
+
+  /**
+   * Adds entries at the end of the owner's log. Entries that come before {@link #begin}, whose log
+   * includes them, stay queued: no other replica may have them yet.
+   */
+  public void offer(Batch batch) {
+    queue.add(batch);
+    trimQueue();
+    if (log != null) {
+      log = log.plus(batch.epoch(), batch.count());
+      pump();
+    }
+  }
+
+  /** Drops only committed entries: another replica is sure to have them. */
+  private void trimQueue() {
+    queue.trim(limits.queueBytes(), committed);
+  }
+
+  public void committed(long index) {
+    committed = Math.max(committed, index);
+    trimQueue();
+  }
+
+  public void heldByAll(long index) {
+    heldByAll = Math.max(heldByAll, index);
+  }
+
+  /** Asks the replica whether it still follows this epoch. */
+  public void confirm(long newRound) {
+    round = newRound;
+    if (granted != null) {
+      effects.confirm(new Confirm(claim.epoch(), round));
+    }
+  }
+
+  public void received(ClaimReply reply) {
+    if (reply instanceof ClaimRefused refused) {
+      if (refused.promised().compareTo(claim.epoch()) > 0) {
+        effects.refused(refused.promised());
+      }
+    } else if (reply instanceof ReplicaGone gone && gone.claimed().equals(claim.epoch())) {
+      effects.gone();
+    } else if (reply instanceof Granted grant
+        && granted == null
+        && grant.epoch().equals(claim.epoch())
+        && grant.round() == claim.round()) {
+      long had = log == null ? match : Math.min(match, log.commonWith(grant.log()));
+      if (had < match && claim.info().isTable()) {
+        // The replica may have values whose deletions were compacted away in the other logs.
+        effects.gone();
+        return;
+      }
+      match = had;
+      granted = grant;
+      reportedCommitted = grant.committed();
+      effects.granted(grant);
+      if (confirmedRound < round) {
+        effects.confirm(new Confirm(claim.epoch(), round));
+      }
+      findMatch();
+    }
+  }
+
+  private void findMatch() {
+    if (granted == null || log == null) {
+      return;
+    }
+    long common = log.commonWith(granted.log());
+    match = Math.max(match, common);
+    next = match + 1;
+    effects.matched(match, false);
+    pump();
+  }
+
+  public void received(AppendReply reply) {
+    if (reply instanceof Accepted accepted) {
+      accepted(accepted);
+    } else if (reply instanceof Mismatch mismatch) {
+      mismatched(mismatch);
+    } else if (reply instanceof AppendRefused refused) {
+      refused(refused);
+    } else if (reply instanceof StoreFull storeFull
+        && granted != null
+        && storeFull.epoch().equals(claim.epoch())) {
+      full = true;
+      effects.matched(match, true);
+    }
+  }
+
+  private void accepted(Accepted accepted) {
+    if (granted == null || !accepted.epoch().equals(claim.epoch())) {
+      return;
+    }
+    match = Math.max(match, accepted.index());
+    if (match >= next) {
+      next = match + 1;
+      // A late reply to an earlier append: the replica has the entries that are being fetched.
+      fetching = false;
+    }
+    if (inFlight != null && inFlight.end().index() <= match) {
+      inFlight = null;
+      resetRetryTimer();
+    }
+    full = accepted.full();
+    reportedCommitted = accepted.committed();
+    effects.matched(match, full);
+    pump();
+  }
+
+  private void mismatched(Mismatch mismatch) {
+    long common = log == null ? -1 : log.commonWith(mismatch.log());
+    boolean old = common < match;
+    if (old || !mismatch.epoch().equals(claim.epoch())) {
+      return;
+    }
+    match = common;
+    requeueInFlight();
+  }
+
+  private void refused(AppendRefused refused) {
+    if (!refused.asked().equals(claim.epoch())) {
+      return;
+    }
+    if (refused.promised().compareTo(claim.epoch()) > 0) {
+      effects.refused(refused.promised());
+    } else {
+      restarted();
+    }
+  }
+
+  /** Claims the replica again after its restart, which may have lost requests in flight. */
+  public void restarted() {
+    if (granted != null) {
+      granted = null;
+      fetching = false;
+      // The replica may take long to read its file, or fail to. Reads must not wait for it.
+      effects.matched(0, full);
+      requeueInFlight();
+      claim = claim.nextRound();
+      effects.claim(claim);
+    }
+  }
+
+  /** Returns entries in flight to the queue: no other replica may have them yet. */
+  private void requeueInFlight() {
+    if (inFlight != null) {
+      queue.requeue(inFlight.batches());
+      inFlight = null;
+    }
+    next = match + 1;
+    pump();
+  }
+
+  public void received(Confirmed confirmed) {
+    int order = confirmed.promised().compareTo(claim.epoch());
+    if (order > 0) {
+      effects.refused(confirmed.promised());
+    } else if (order == 0 && confirmed.round() > confirmedRound) {
+      confirmedRound = confirmed.round();
+      effects.confirmed(confirmedRound);
+    }
+  }
+
+  /** Handles the reply to {@link Effects#fetch}; empty if no replica had the entries. */
+  public void fetched(List<Batch> batches) {
+    boolean wanted = fetching && inFlight == null && granted != null && !batches.isEmpty();
+    if (!wanted || batches.get(0).first() > next || batches.get(batches.size() - 1).last() < next) {
+      return;
+    }
+    fetching = false;
+    List<Batch> fresh = new ArrayList<>();
+    for (Batch batch : batches) {
+      if (batch.last() >= next) {
+        fresh.add(batch.from(Math.max(batch.first(), next)));
+      }
+    }
+    send(fresh);
+  }
+
+  private void pump() {
+    if (inFlight != null || granted == null || log == null || next > log.last()) {
+      return;
+    }
+    List<Batch> batches = queue.take(next, limits.batchBytes());
+    if (!batches.isEmpty()) {
+      send(batches);
+    } else if (!fetching) {
+      fetching = true;
+      resetRetryTimer();
+      effects.fetch(next);
+    }
+  }
+
+  private void send(List<Batch> batches) {
+    inFlight = new Append(claim.epoch(), log.positionAt(next - 1), batches, committed, heldByAll);
+    next = inFlight.end().index() + 1;
+    resetRetryTimer();
+    sentBytes = 0;
+    for (Batch batch : batches) {
+      sentBytes += batch.bytes().length;
+    }
+    effects.append(inFlight);
+  }
+
+  private void resetRetryTimer() {
+    ticksLeft = 2;
+    backoff = 1;
+  }
+
+  /** Whether {@link #tick} must be called. */
+  public boolean isWaiting() {
+    return granted == null
+        || inFlight != null
+        || fetching
+        || full
+        || confirmedRound < round
+        || reportedCommitted < Math.min(committed, match);
+  }
+
+  /**
+   * Resends unanswered requests. Must be called at a fixed period, at least while {@link
+   * #isWaiting}.
+   */
+  public void tick() {
+    if (granted == null) {
+      effects.claim(claim);
+      return;
+    }
+    if (confirmedRound < round) {
+      effects.confirm(new Confirm(claim.epoch(), round));
+    }
+    if (inFlight == null && !fetching) {
+      if (log != null && (full || reportedCommitted < Math.min(committed, match))) {
+        next = match + 1;
+        send(List.of());
+      }
+    } else if (--ticksLeft <= 0) {
+      // Resending large appends on every tick would keep a slow network congested.
+      backoff = Math.min(2 * backoff, Math.min(1 + sentBytes / BYTES_PER_TICK, MAX_BACKOFF_TICKS));
+      ticksLeft = backoff;
+      if (inFlight != null) {
+        effects.append(inFlight);
+      } else {
+        effects.fetch(next);
+      }
+    }
+  }
+}

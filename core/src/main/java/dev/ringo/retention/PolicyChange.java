@@ -1,0 +1,77 @@
+package dev.ringo.retention;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** A change to one rule of a domain's {@link RetentionPolicy}. */
+public record PolicyChange(String rule, long value) {
+
+  static final String KEEP = "keep";
+  static final String KEEP_SIZE = "keep-size";
+  static final String LOCK = "lock";
+  static final String COMPLIANCE = "compliance";
+  static final String HOLD = "hold ";
+  static final String FIRST = "first";
+  static final String CHUNK = "chunk ";
+
+  /**
+   * The epoch second of the newest entry that has expired in the chunks before {@link
+   * #SEEN_BEFORE}.
+   */
+  static final String SEEN_SECOND = "seen second";
+
+  static final String SEEN_BEFORE = "seen before";
+
+  /**
+   * Prefix of a per-chunk register: the epoch second of the newest entry in the replicas that
+   * reinstated the chunk.
+   */
+  static final String NEWEST = "newest ";
+
+  /**
+   * Sets the minimum retention time, truncated to seconds; zero means unlimited. Values expire soon
+   * afterwards.
+   */
+  public static PolicyChange retentionTime(Duration time) {
+    return new PolicyChange(KEEP, time.toSeconds());
+  }
+
+  /** Keeps at most this number of bytes of keys and values; 0 for no limit. */
+  public static PolicyChange retentionBytes(long bytes) {
+    return new PolicyChange(KEEP_SIZE, bytes);
+  }
+
+  /** Locks a domain until a time. A later change to a time that has passed lifts the lock. */
+  public static PolicyChange lock(Instant until) {
+    return new PolicyChange(LOCK, until.getEpochSecond());
+  }
+
+  /** Locks a domain until a time. The lock cannot be lifted or shortened. */
+  public static PolicyChange complianceLock(Instant until) {
+    return new PolicyChange(COMPLIANCE, until.getEpochSecond());
+  }
+
+  /** Puts a key under a legal hold, or releases it. */
+  public static PolicyChange hold(byte[] key, boolean isHeld) {
+    return new PolicyChange(HOLD + new String(key, StandardCharsets.ISO_8859_1), isHeld ? 1 : 0);
+  }
+
+  /** Expires all chunks before the given one. */
+  public static PolicyChange first(long chunk) {
+    return new PolicyChange(FIRST, chunk);
+  }
+
+  /** Toggles whether an expired chunk is retained; see {@link RetentionPolicy#decisions}. */
+  static PolicyChange chunk(long chunk, long decisions) {
+    return new PolicyChange(CHUNK + chunk, decisions);
+  }
+
+  /** Whether no change can lower the value of the rule. */
+  boolean onlyGrows() {
+    return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE).contains(rule)
+        || rule.startsWith(CHUNK)
+        || rule.startsWith(NEWEST);
+  }
+}

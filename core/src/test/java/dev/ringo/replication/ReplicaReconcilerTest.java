@@ -1,0 +1,195 @@
+package dev.ringo.replication;
+
+import static dev.ringo.replication.Scripts.A;
+import static dev.ringo.replication.Scripts.B;
+import static dev.ringo.replication.Scripts.C;
+import static dev.ringo.replication.Scripts.first;
+import static dev.ringo.replication.Scripts.frames;
+import static dev.ringo.replication.Scripts.granted;
+import static dev.ringo.replication.Scripts.log;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.replication.Ownership.Phase;
+import dev.ringo.ring.NodeId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReconciler.Nodes {
+
+  private final ReplicaReconciler keeper = new ReplicaReconciler(ownership, 2, 1, this);
+  private final Set<ReplicaId> away = new HashSet<>();
+  private long now;
+
+  @Test
+  void aReplicaThatWasAwayForLongContinuesAsItWas() {
+    serve();
+    away.add(C);
+    keeper.tick();
+
+    away.remove(C);
+    ownership.granted(C, granted(5, log(), first(A, B, C)));
+    ownership.matched(C, 1, false);
+    keeper.tick();
+    assertThat(happened()).containsExactly("begin C at 1", "committed 1, by all 1");
+    assertThat(keeper.isSettled()).isTrue();
+  }
+
+  @Test
+  void theOthersContinueWithoutReplicasThatAreAwayForLongIfTheseAreMost() {
+    serve();
+    away.addAll(Set.of(B, C));
+    keeper.tick();
+    assertThat(ownership.phase()).isEqualTo(Phase.LOST);
+  }
+
+  @Test
+  void aReadDoesNotWaitForAReplicaThatCannotBeReadAfterItsRestart() {
+    serve();
+    ownership.matched(C, 1, false);
+    keeper.tick();
+    happened();
+    // The effect of Replicator.restarted.
+    ownership.matched(C, 0, false);
+    ownership.read();
+    ownership.confirmed(A, 1);
+    ownership.confirmed(B, 1);
+    keeper.tick();
+    assertThat(happened()).containsExactly("confirm 1");
+    now += 2;
+    keeper.tick();
+    assertThat(happened()).containsExactly("confirmed 1");
+    assertThat(keeper.isSettled()).isFalse();
+  }
+
+  @Test
+  void aLearnerThatIsAlwaysOneWriteBehindIsAdmittedWithAllThatIsCommitted() {
+    serve();
+    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
+    write();
+    ReplicaId learner = ownership.learners().keySet().iterator().next();
+    write();
+    now += 2;
+    ownership.matched(learner, 4, false);
+    write();
+    assertThat(write()).as("a slow learner is not waited for").isEqualTo(6);
+
+    ownership.matched(learner, 5, false);
+    keeper.tick();
+    assertThat(write()).as("one that keeps pace is").isEqualTo(6);
+    now += 2;
+    assertThat(write()).as("but not for long").isEqualTo(8);
+
+    for (int i = 0; i < 5 && !ownership.replicas().contains(learner); i++) {
+      ownership.matched(learner, ownership.log().last(), false);
+      write();
+    }
+    assertThat(ownership.replicas().members()).contains(learner);
+    assertThat(ownership.matchOf(learner)).isEqualTo(ownership.committed());
+  }
+
+  /**
+   * The learner cannot be promoted before the replica set is committed, and that waits for the
+   * learner.
+   */
+  @Test
+  void anUnresponsiveCaughtUpLearnerIsNotAwaitedForever() {
+    serve();
+    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
+    long committed = write();
+    ReplicaId learner = ownership.learners().keySet().iterator().next();
+    ownership.changeReplicaSet(new ReplicaSet(List.of(A)));
+    ownership.matched(learner, committed, false);
+    keeper.tick();
+    keeper.tick();
+    assertThat(write()).isEqualTo(committed);
+
+    for (int i = 0; i < 5; i++) {
+      now++;
+      keeper.tick();
+    }
+    assertThat(ownership.committed()).isGreaterThan(committed);
+  }
+
+  @Test
+  void aFullLearnerIsNotWaitedFor() {
+    serve();
+    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
+    long committed = write();
+    ReplicaId learner = ownership.learners().keySet().iterator().next();
+    write();
+    ownership.matched(learner, committed, true);
+    keeper.tick();
+
+    assertThat(write()).isEqualTo(ownership.log().last());
+    assertThat(ownership.replicas().members()).doesNotContain(learner);
+  }
+
+  /** Lets A and B store one more entry before the next tick. Returns the commit index. */
+  private long write() {
+    long index = ownership.append(frames(1, 1), 1);
+    ownership.matched(A, index, false);
+    ownership.matched(B, index, false);
+    keeper.tick();
+    return ownership.committed();
+  }
+
+  @Override
+  public long now() {
+    return now;
+  }
+
+  @Override
+  public boolean isLost(ReplicaId replica) {
+    return false;
+  }
+
+  @Override
+  public boolean isForgotten(ReplicaId replica) {
+    return away.contains(replica);
+  }
+
+  @Override
+  public boolean isUnreachable(ReplicaId replica) {
+    return away.contains(replica);
+  }
+
+  @Override
+  public boolean mayBeExcluded(ReplicaId replica) {
+    return true;
+  }
+
+  @Override
+  public List<NodeId> placement() {
+    return List.of(A.node(), B.node(), C.node());
+  }
+
+  @Override
+  public Map<NodeId, Long> stores() {
+    return Stream.of(A, B, C)
+        .filter(replica -> !away.contains(replica))
+        .collect(Collectors.toMap(ReplicaId::node, ReplicaId::store));
+  }
+
+  @Override
+  public boolean mayComeBack(ReplicaId replica) {
+    return away.contains(replica);
+  }
+
+  @Override
+  public boolean mayMoveTo(NodeId node) {
+    return true;
+  }
+
+  @Override
+  public void onMovesFinished() {}
+
+  @Override
+  public long newNumber() {
+    return 2;
+  }
+}

@@ -1,0 +1,145 @@
+package dev.ringo.http.gateway.data;
+
+import akka.http.javadsl.model.HttpResponse;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PolicyResult;
+import dev.ringo.client.PolicyResult.NotFound;
+import dev.ringo.client.RingoClient;
+import dev.ringo.http.exchange.Age;
+import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Parameters;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Handles requests that read and change the retention policy of a domain. */
+public record RetentionRequests(RingoClient client) {
+
+  /** The value of a parameter that removes the rule. */
+  private static final String OFF = "off";
+
+  private static final String DATE = "a date like 2030-12-31, in UTC";
+
+  public Operation of(Call call) {
+    Optional<DomainName> domain =
+        call.name("domain", call.path().substring(Call.RULES.length() + 1));
+    if (domain.isEmpty()) {
+      return Operation.reply(Replies.INVALID_REQUEST);
+    }
+    List<PolicyChange> changes = call.isGet() ? List.of() : changes(call.parameters());
+    Duration timeout = call.timeout(Timeouts::create);
+    return () ->
+        client.changePolicy(domain.get(), changes, timeout).thenApply(RetentionRequests::reply);
+  }
+
+  private static List<PolicyChange> changes(Parameters parameters) {
+    List<PolicyChange> changes = new ArrayList<>();
+    read(parameters, "keep", Age::parse, Duration.ZERO, Age.FORMAT + ", or 'off'")
+        .map(PolicyChange::retentionTime)
+        .ifPresent(changes::add);
+    read(parameters, "keep-size", RetentionRequests::bytes, 0L, "a size like 500GB, or 'off'")
+        .map(PolicyChange::retentionBytes)
+        .ifPresent(changes::add);
+    read(parameters, "lock", RetentionRequests::time, Instant.EPOCH, DATE + ", or 'off'")
+        .map(PolicyChange::lock)
+        .ifPresent(changes::add);
+    parameters
+        .read("compliance", parameters.latin1("compliance"), RetentionRequests::time, DATE)
+        .map(PolicyChange::complianceLock)
+        .ifPresent(changes::add);
+    hold(parameters, "hold").ifPresent(changes::add);
+    hold(parameters, "release").ifPresent(changes::add);
+    return changes;
+  }
+
+  private static <T> Optional<T> read(
+      Parameters parameters,
+      String name,
+      Function<String, Optional<T>> parse,
+      T off,
+      String allowed) {
+    return parameters.read(
+        name,
+        parameters.latin1(name),
+        text -> text.equals(OFF) ? Optional.of(off) : parse.apply(text),
+        allowed);
+  }
+
+  private static Optional<PolicyChange> hold(Parameters parameters, String name) {
+    return parameters
+        .read(
+            name,
+            parameters.latin1(name),
+            key -> Optional.of(key).filter(bytes -> !bytes.isEmpty()),
+            "a percent-encoded key")
+        .map(key -> key.getBytes(StandardCharsets.ISO_8859_1))
+        .map(key -> PolicyChange.hold(key, name.equals("hold")));
+  }
+
+  private static Optional<Long> bytes(String text) {
+    try {
+      long bytes = ConfigFactory.parseMap(Map.of("bytes", text)).getBytes("bytes");
+      return Optional.of(bytes).filter(some -> some > 0);
+    } catch (ConfigException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Parses a date, or a time in the format of the replies. */
+  private static Optional<Instant> time(String date) {
+    try {
+      return Optional.of(
+          date.endsWith("Z")
+              ? Instant.parse(date)
+              : LocalDate.parse(date).atStartOfDay().toInstant(ZoneOffset.UTC));
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static HttpResponse reply(PolicyResult result) {
+    if (result instanceof NotFound not) {
+      HttpResponse reply = Failures.coded(not.failure());
+      return not.failure().reason() == Reason.TIMEOUT ? Replies.unknown(reply) : reply;
+    }
+    PolicyResult.Found found = (PolicyResult.Found) result;
+    RetentionPolicy rules = found.policy();
+    Map<String, Object> fields =
+        Replies.object(
+            "keep", rules.retentionTime().map(Age::text).orElse(null),
+            "keep-size",
+                rules.retentionBytes().isPresent() ? rules.retentionBytes().getAsLong() : null,
+            "lock", ifInFuture(rules.lockEnd(), found),
+            "compliance", ifInFuture(rules.complianceEnd(), found));
+    fields.values().removeIf(Objects::isNull);
+    fields.put("holds", rules.holds().stream().map(PercentEncoding::encode).toList());
+    fields.put("expired", rules.first());
+    rules
+        .reasonOf(rules.checkRemoval(Optional.empty(), found.now()), Optional.empty())
+        .ifPresent(why -> fields.put("deletion", "refused: " + why));
+    return Replies.ok(fields);
+  }
+
+  private static String ifInFuture(Instant end, PolicyResult.Found found) {
+    return found.now().orElse(Instant.EPOCH).isBefore(end) ? end.toString() : null;
+  }
+}

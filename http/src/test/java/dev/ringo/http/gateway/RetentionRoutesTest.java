@@ -1,0 +1,76 @@
+package dev.ringo.http.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.http.exchange.ByteBudget;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The paths for the retention policy and the proofs of a domain. */
+final class RetentionRoutesTest {
+
+  private static final String RULES = "/mon/rules/ruled";
+
+  @AutoClose private static RealNode node;
+
+  @BeforeAll
+  static void start() {
+    node = RealNode.start();
+    assertThat(post("/mon/data/ruled?create").status()).isEqualTo(200);
+  }
+
+  private static Reply post(String target) {
+    return node.send("POST", target, "");
+  }
+
+  @Test
+  void whatWasChangedCanBeReadAndEnded() {
+    assertThat(node.send("GET", RULES, "").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
+    String rules =
+        "{\"keep\":\"90d\",\"keep-size\":500000000000,\"lock\":\"2999-12-31T00:00:00Z\","
+            + "\"holds\":[\"a%2Fb\"],\"expired\":0,\"deletion\":\"refused: the domain is locked until"
+            + " 2999-12-31T00:00:00Z: 'ringo rules DOMAIN --lock off' lifts the lock\"}";
+    assertThat(post(RULES + "?keep=90d&keep-size=500GB&lock=2999-12-31&hold=a%2Fb").text())
+        .isEqualTo(rules);
+    assertThat(node.send("GET", RULES, "").text()).isEqualTo(rules);
+
+    Reply refused = node.send("DELETE", "/mon/data/ruled", "");
+    assertThat(refused.status()).isEqualTo(409);
+    assertThat(refused.text()).startsWith("{\"code\":\"locked\"").contains("--lock off");
+    assertThat(post(RULES + "?keep=off&keep-size=off&lock=off").text())
+        .startsWith("{\"holds\":[\"a%2Fb\"],\"expired\":0,\"deletion\":\"refused: the key 'a/b'");
+    Reply held = node.send("DELETE", "/mon/data/ruled", "");
+    assertThat(held.status()).isEqualTo(409);
+    assertThat(held.text()).contains("the key 'a/b' is under a legal hold", "--release a/b");
+    assertThat(post(RULES + "?release=a%2Fb").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
+  }
+
+  @Test
+  void aLongProofTakesCapacityFromReplies() {
+    post("/mon/data/proven?create");
+    String items = "{\"key\":\"k\",\"text\":\"v\"}\n".repeat(100);
+    node.send("POST", "/mon/data/proven?batch", items, "Content-Type: application/json");
+    Reply proof = node.send("GET", "/mon/proofs/proven/k", "");
+    assertThat(proof.header("content-type")).contains("application/x-ndjson");
+    assertThat(proof.text()).hasSizeGreaterThan(16 * 1024).hasLineCount(1);
+    ByteBudget replies = node.budgets.replies();
+    node.eventually(() -> assertThat(replies.used()).isZero());
+    replies.forceAcquire(replies.limit());
+    Reply refused = node.send("GET", "/mon/proofs/proven/k", "");
+    replies.release(replies.limit());
+    assertThat(refused.status()).isEqualTo(503);
+    assertThat(refused.text()).startsWith("{\"code\":\"busy\"");
+  }
+
+  @Test
+  void whatIsWrongIsRefused() {
+    for (String wrong :
+        new String[] {"keep=90", "keep-size=-1", "keep-size=much", "lock=soon", "hold="}) {
+      Reply reply = post(RULES + "?" + wrong);
+      assertThat(reply.status()).as(wrong).isEqualTo(400);
+      assertThat(reply.text()).startsWith("{\"code\":\"bad-parameter\"");
+    }
+    assertThat(post("/mon/rules/nowhere?keep=1d").status()).isEqualTo(404);
+  }
+}

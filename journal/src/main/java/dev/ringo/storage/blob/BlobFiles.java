@@ -1,0 +1,361 @@
+package dev.ringo.storage.blob;
+
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FileAccess;
+import dev.ringo.format.file.StoredBlob;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.ring.ChunkId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The files of a node's large values. A file gets its final name only when it is complete, verified
+ * and synced. Thread-safe.
+ *
+ * <pre>
+ *   NODE/incoming/value-...                 received by this node's gateway, for replicas to pull
+ *   NODE/rdomain-CHUNKID/value-...          belongs to the node's replica of the chunk
+ *   NODE/rdomain-CHUNKID/value-....part     incomplete
+ * </pre>
+ */
+public final class BlobFiles {
+
+  static final String INCOMING = "incoming";
+  static final String PART = ".part";
+
+  /** Disk space that blobs leave free for the replicas' logs, in bytes. */
+  public static final long RESERVE = 64 * 1024 * 1024;
+
+  private static final int MAX_ERASED = 10_000;
+
+  /** Gives a file its final name. If this fails or returns false, the name does not exist. */
+  public interface Naming {
+    boolean run() throws IOException;
+  }
+
+  private final Path root;
+  private final FileAccess access;
+
+  /** Files whose directory entries may not be synced yet. */
+  private final Set<Path> unsynced = ConcurrentHashMap.newKeySet();
+
+  /** The files of the latest erased blobs. A check that began before must not repair them. */
+  private final Set<Path> erased = new LinkedHashSet<>();
+
+  /** Directories in which an entry was erased whose blob is not known. */
+  private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
+
+  public BlobFiles(Path root) {
+    this(root, new FileAccess());
+  }
+
+  public BlobFiles(Path root, FileAccess access) {
+    this.root = root;
+    this.access = access;
+  }
+
+  /** Syncs the directories, which the previous process may have left unsynced. */
+  public void syncDirectories() throws IOException {
+    for (Path directory : chunkDirectories()) {
+      access.forceDirectory(directory);
+    }
+    access.forceDirectory(root);
+  }
+
+  /** Deletes the blobs that the previous process was receiving, as their clients are gone. */
+  public void clearIncoming() throws IOException {
+    Files.createDirectories(incoming());
+    for (Path file : blobsIn(incoming())) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  public Path incoming() {
+    return root.resolve(INCOMING);
+  }
+
+  public Path directoryOf(ChunkId chunk) {
+    return root.resolve(chunk.directoryName());
+  }
+
+  public Path fileOf(ChunkId chunk, String name) {
+    return directoryOf(chunk).resolve(checked(name));
+  }
+
+  /** Returns the path that a blob's file has as long as it is incomplete. */
+  public static Path partOf(Path file) {
+    return file.resolveSibling(file.getFileName() + PART);
+  }
+
+  public Path incoming(String name) {
+    return incoming().resolve(checked(name));
+  }
+
+  /** Checks a name, as names come from other nodes and from files. */
+  private static String checked(String name) {
+    if (!BlobRef.isName(name)) {
+      throw new IllegalArgumentException("invalid file name of a large value: " + name);
+    }
+    return name;
+  }
+
+  /** Opens the incomplete file of a chunk's blob, or creates it. */
+  public PartFile openPart(ChunkId chunk, BlobRef value) throws IOException {
+    Path file = fileOf(chunk, value.name());
+    touch(partOf(file));
+    return PartFile.open(access, file, value);
+  }
+
+  /** Touches a partial file so that it is not deleted as an orphan. */
+  private synchronized void touch(Path part) throws IOException {
+    if (Files.exists(part)) {
+      Files.setLastModifiedTime(part, FileTime.from(Instant.now()));
+    }
+  }
+
+  /** Fails if this many blob bytes would use the space reserved for appends. */
+  public void checkSpaceFor(long bytes) throws IOException {
+    if (bytes > 0 && access.usableBytes(root) - bytes < RESERVE) {
+      throw new IOException("not enough disk space for " + bytes + " bytes of values");
+    }
+  }
+
+  /** Creates the file of a blob that this node is about to receive. */
+  public IncomingBlob receive(EntryId id) throws IOException {
+    return IncomingBlob.create(this, id);
+  }
+
+  /**
+   * Gives a file its final name and returns whether that succeeded. The file counts as missing
+   * until its directory is synced.
+   */
+  public boolean name(Path file, Naming naming) throws IOException {
+    boolean isNew = unsynced.add(file);
+    boolean isNamed = false;
+    try {
+      isNamed = naming.run();
+    } finally {
+      if (!isNamed && isNew) {
+        unsynced.remove(file);
+      }
+    }
+    if (!isNamed) {
+      return false;
+    }
+    try {
+      access.forceDirectory(file.getParent());
+    } catch (IOException e) {
+      // If the file cannot be deleted either, it still counts as missing.
+      Files.deleteIfExists(file);
+      unsynced.remove(file);
+      throw e;
+    }
+    unsynced.remove(file);
+    return true;
+  }
+
+  /** Hard-links a synced file; returns false if that is not possible. */
+  public boolean link(Path file, Path received) throws IOException {
+    return name(file, () -> access.link(file, received));
+  }
+
+  /** Whether the node has a chunk's blob, complete. If so, it stays for half an hour at least. */
+  public synchronized boolean holds(ChunkId chunk, BlobRef value) {
+    Path file = fileOf(chunk, value.name());
+    if (unsynced.contains(file)) {
+      return false;
+    }
+    try {
+      BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+      if (found.size() != value.length() || unsynced.contains(file)) {
+        return false;
+      }
+      if (found
+          .lastModifiedTime()
+          .toInstant()
+          .isBefore(Instant.now().minus(OrphanBlobCleaner.GRACE_PERIOD.dividedBy(2)))) {
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+      }
+      return true;
+    } catch (NoSuchFileException | NotDirectoryException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Whether the node has a chunk's blob, without damage. */
+  public boolean isIntact(ChunkId chunk, BlobRef value) throws IOException {
+    return new StoredBlob(access, directoryOf(chunk), value).damage().isEmpty();
+  }
+
+  /**
+   * Renames the file of a damaged blob as incomplete, so that a pull replaces its wrong blocks. No
+   * pull of the blob may be in flight.
+   */
+  public void markPartial(ChunkId chunk, BlobRef value) throws IOException {
+    Path file = fileOf(chunk, value.name());
+    if (Files.exists(file)) {
+      Files.move(
+          file, partOf(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  /** Deletes a file whose time is before {@code cutoff}; returns whether it did. */
+  synchronized boolean deleteIfOlder(Path file, Instant cutoff) throws IOException {
+    return Files.exists(file)
+        && Files.getLastModifiedTime(file).toInstant().isBefore(cutoff)
+        && Files.deleteIfExists(file);
+  }
+
+  /**
+   * Returns some bytes of a blob. If the node has no complete file, they are from an incomplete
+   * one, and may be wrong. No other node may have the right ones.
+   */
+  public Block readBlock(ChunkId chunk, List<ChunkId> alsoIn, String name, long from, int maxBytes)
+      throws IOException {
+    int length = Math.max(0, Math.min(maxBytes, BlobRef.BLOCK_BYTES));
+    List<Path> candidates = new ArrayList<>();
+    candidates.add(fileOf(chunk, name));
+    alsoIn.forEach(other -> candidates.add(fileOf(other, name)));
+    List<Path> parts = candidates.stream().map(BlobFiles::partOf).toList();
+    candidates.add(incoming(name));
+    byte[] bytes = read(candidates, from, length);
+    return bytes.length > 0 ? new Block(bytes, false) : new Block(read(parts, from, length), true);
+  }
+
+  /** Bytes of a blob; {@code partial} if they are from an incomplete file and may be wrong. */
+  public record Block(byte[] bytes, boolean partial) {}
+
+  /** Returns some bytes of the first file that has them. */
+  private byte[] read(List<Path> files, long from, int length) throws IOException {
+    byte[] bytes = {};
+    for (Iterator<Path> next = files.iterator(); bytes.length == 0 && next.hasNext(); ) {
+      bytes = read(next.next(), from, length);
+    }
+    return bytes;
+  }
+
+  private byte[] read(Path file, long from, int length) throws IOException {
+    try (FileChannel channel = access.open(file, StandardOpenOption.READ)) {
+      byte[] bytes = Disk.read(channel, from, length);
+      return bytes.length == length ? bytes : new byte[0];
+    } catch (NoSuchFileException e) {
+      return new byte[0];
+    }
+  }
+
+  public static List<Path> blobsIn(Path directory) throws IOException {
+    List<Path> files = new ArrayList<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "value-*")) {
+        found.forEach(files::add);
+      }
+    }
+    return files;
+  }
+
+  /** Deletes a blob of a chunk, whose entry is erased. */
+  public void delete(ChunkId chunk, String name) {
+    synchronized (erased) {
+      if (erased.add(fileOf(chunk, name)) && erased.size() > MAX_ERASED) {
+        erased.remove(erased.iterator().next());
+      }
+    }
+    try {
+      Files.deleteIfExists(fileOf(chunk, name));
+      Files.deleteIfExists(partOf(fileOf(chunk, name)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Whether a blob is among the latest that {@link #delete} has deleted. */
+  public boolean isErased(ChunkId chunk, String name) {
+    synchronized (erased) {
+      return erased.contains(fileOf(chunk, name));
+    }
+  }
+
+  /** Makes the next cleaning compare all old blobs of a chunk with its entries. */
+  public void requestCleanup(ChunkId chunk) {
+    toClean.add(directoryOf(chunk));
+  }
+
+  /**
+   * Whether {@link #requestCleanup} was called for a directory since the last call of this method.
+   */
+  boolean takeCleanupRequest(Path directory) {
+    return toClean.remove(directory);
+  }
+
+  /** Deletes the blobs of a closed chunk that none of its entries needs. */
+  public void deleteUnreferenced(ChunkId chunk, OrphanBlobCleaner.Names names) throws IOException {
+    List<Path> values = blobsIn(directoryOf(chunk));
+    Set<String> needed = values.isEmpty() ? Set.of() : names.in(directoryOf(chunk));
+    for (Path file : values) {
+      if (!needed.contains(OrphanBlobCleaner.nameIn(file))) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  /**
+   * Whether an unreadable replica of a chunk was quarantined. Its blobs stay in the directory of
+   * the next replica, which needs them and may not have all entries yet: no other node may have
+   * them.
+   */
+  public static boolean hasQuarantinedReplica(Path directory) throws IOException {
+    String chunk = directory.getFileName().toString().substring(ChunkId.DIRECTORY_PREFIX.length());
+    try (DirectoryStream<Path> quarantined =
+        Files.newDirectoryStream(
+            directory.getParent(), FileJournal.QUARANTINE_PREFIX + chunk + ".*")) {
+      return quarantined.iterator().hasNext();
+    }
+  }
+
+  /**
+   * Deletes all blobs of a chunk whose replica here was dropped, if no other replica is
+   * quarantined.
+   */
+  public void erase(ChunkId chunk) {
+    try {
+      if (hasQuarantinedReplica(directoryOf(chunk))) {
+        return;
+      }
+      for (Path file : blobsIn(directoryOf(chunk))) {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  List<Path> chunkDirectories() throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> directories =
+        Files.newDirectoryStream(root, ChunkId.DIRECTORY_PREFIX + "*")) {
+      directories.forEach(found::add);
+    }
+    return found;
+  }
+}

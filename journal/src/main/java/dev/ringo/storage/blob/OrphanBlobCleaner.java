@@ -1,0 +1,142 @@
+package dev.ringo.storage.blob;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes orphaned files: blobs that no entry of the chunk references, partial blobs, and received
+ * blobs that no replica pulled. A file is deleted only an hour after it was last touched, since its
+ * entry may still be in flight. Not thread-safe.
+ */
+public final class OrphanBlobCleaner {
+
+  public static final Duration GRACE_PERIOD = Duration.ofHours(1);
+
+  /** Maximum number of replicas that one cleaning reads: each is a whole chunk of data. */
+  public static final int MAX_REPLICAS_PER_RUN = 16;
+
+  private static final Duration INTERVAL = Duration.ofMinutes(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(OrphanBlobCleaner.class);
+
+  /** Finds the names of the blobs that the entries in a chunk's directory need. */
+  public interface Names {
+    Set<String> in(Path directory) throws IOException;
+  }
+
+  private final Names names;
+  private final Duration interval;
+
+  /** When each chunk's files were last compared with its entries. Files that were old then stay. */
+  private final Map<Path, Instant> compared = new HashMap<>();
+
+  /** The last directory whose entries were read; the next cleaning begins after it. */
+  private Path last = Path.of("");
+
+  public OrphanBlobCleaner(Names names) {
+    this(names, INTERVAL);
+  }
+
+  public OrphanBlobCleaner(Names names, Duration interval) {
+    this.names = names;
+    this.interval = interval;
+  }
+
+  public Duration interval() {
+    return interval;
+  }
+
+  public int remembered() {
+    return compared.size();
+  }
+
+  public synchronized void clean(BlobFiles files, Instant now) {
+    try {
+      deleteOld(files, BlobFiles.blobsIn(files.incoming()), now);
+      int read = 0;
+      List<Path> directories = files.chunkDirectories();
+      compared.keySet().retainAll(Set.copyOf(directories));
+      for (Path directory : fromLast(directories)) {
+        if (files.takeCleanupRequest(directory)) {
+          compared.remove(directory);
+        }
+        if (read < MAX_REPLICAS_PER_RUN && isDue(directory, now)) {
+          read++;
+          last = directory;
+          cleanOrLog(files, directory, now);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("could not delete unreferenced large values: {}", e.toString());
+    }
+  }
+
+  private List<Path> fromLast(List<Path> directories) {
+    Comparator<Path> order = Comparator.comparing(directory -> directory.compareTo(last) <= 0);
+    return directories.stream().sorted(order.thenComparing(Comparator.naturalOrder())).toList();
+  }
+
+  /** Whether a file has become old since the last comparison. */
+  private boolean isDue(Path directory, Instant now) throws IOException {
+    Instant before = compared.getOrDefault(directory, Instant.MIN);
+    for (Path file : BlobFiles.blobsIn(directory)) {
+      Instant due = lastUse(file).plus(GRACE_PERIOD);
+      if (!due.isAfter(now) && due.isAfter(before)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void cleanOrLog(BlobFiles files, Path directory, Instant now) {
+    try {
+      clean(files, directory, now);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("could not delete unreferenced large values in {}: {}", directory, e.toString());
+    }
+  }
+
+  private void clean(BlobFiles files, Path directory, Instant now) throws IOException {
+    // The files come first: an entry that arrives later has refreshed the time of its file.
+    List<Path> values = BlobFiles.blobsIn(directory);
+    Set<String> needed = names.in(directory);
+    deleteOld(files, values.stream().filter(file -> !needed.contains(nameIn(file))).toList(), now);
+    compared.put(directory, now);
+  }
+
+  /** Returns the name of a file's blob, also for an incomplete file, which may be under repair. */
+  static String nameIn(Path file) {
+    String name = file.getFileName().toString();
+    return name.endsWith(BlobFiles.PART)
+        ? name.substring(0, name.length() - BlobFiles.PART.length())
+        : name;
+  }
+
+  private static Instant lastUse(Path file) throws IOException {
+    try {
+      return Files.getLastModifiedTime(file).toInstant();
+    } catch (NoSuchFileException e) {
+      return Instant.MAX.minus(GRACE_PERIOD);
+    }
+  }
+
+  private static void deleteOld(BlobFiles files, List<Path> values, Instant now)
+      throws IOException {
+    for (Path file : values) {
+      if (files.deleteIfOlder(file, now.minus(GRACE_PERIOD))) {
+        LOG.info("deleted {}: no entry references it", file);
+      }
+    }
+  }
+}

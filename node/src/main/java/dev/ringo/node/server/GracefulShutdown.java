@@ -1,0 +1,99 @@
+package dev.ringo.node.server;
+
+import akka.actor.Cancellable;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.CoordinatedShutdown.Reason;
+import akka.actor.typed.ActorSystem;
+import dev.ringo.node.cli.ExitCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The graceful shutdown of a process: leaves the cluster, and sets the exit code. */
+final class GracefulShutdown {
+
+  static final class StopRequested implements Reason {}
+
+  private final Duration limit;
+  private final Thread withoutSystem = new Thread(this::halt, "ringo-stop");
+  private volatile int exitCode = ExitCode.OK;
+  private volatile ActorSystem<?> covered;
+
+  /** The shutdown hook of the covered system. It is cancelled so that the system can be freed. */
+  private Cancellable hook = Cancellable.alreadyCancelled();
+
+  private GracefulShutdown(Duration limit) {
+    this.limit = limit;
+  }
+
+  static GracefulShutdown install(Duration limit) {
+    GracefulShutdown stop = new GracefulShutdown(limit);
+    Runtime.getRuntime().addShutdownHook(stop.withoutSystem);
+    return stop;
+  }
+
+  /** Makes the process stop this actor system when it ends, instead of an earlier one. */
+  void register(ActorSystem<?> system) {
+    covered = system;
+    // Akka closes the connections only after the hooks in its own list.
+    hook.cancel();
+    hook = CoordinatedShutdown.get(system).addCancellableJvmShutdownHook(() -> stopAndHalt(system));
+    Runtime.getRuntime().removeShutdownHook(withoutSystem);
+  }
+
+  void setExitCode(int newExitCode) {
+    exitCode = newExitCode;
+  }
+
+  /** Stops the node when a stream ends. The parent process keeps the stream open. */
+  void stopAtEndOf(InputStream stream) {
+    Thread watch = new Thread(() -> awaitEnd(stream), "ringo-parent-watch");
+    watch.setDaemon(true);
+    watch.start();
+  }
+
+  private static void awaitEnd(InputStream stream) {
+    try {
+      stream.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // A broken stream counts as its end.
+    }
+    System.exit(ExitCode.OK);
+  }
+
+  private void stopAndHalt(ActorSystem<?> system) {
+    if (system != covered) {
+      return;
+    }
+    if (!stop(system)) {
+      exitCode = Math.max(exitCode, ExitCode.FAILED);
+    }
+    halt();
+  }
+
+  private void halt() {
+    // A shutdown hook can set the exit code only this way.
+    Runtime.getRuntime().halt(exitCode);
+  }
+
+  private boolean stop(ActorSystem<?> system) {
+    try {
+      CoordinatedShutdown.get(system)
+          .runAll(new StopRequested())
+          .toCompletableFuture()
+          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      System.err.println(
+          "ringo: the graceful shutdown took longer than " + limit + " and was aborted");
+      return false;
+    } catch (ExecutionException | InterruptedException e) {
+      System.err.println("ringo: the graceful shutdown failed: " + e.getMessage());
+      return false;
+    }
+  }
+}

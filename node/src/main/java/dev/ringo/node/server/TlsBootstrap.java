@@ -1,0 +1,197 @@
+package dev.ringo.node.server;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import com.typesafe.config.Config;
+import dev.ringo.http.auth.TokenSettings;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.InvitedNode;
+import dev.ringo.node.server.tls.OwnCertificates;
+import dev.ringo.rpc.tls.CertificateAuthority;
+import dev.ringo.rpc.tls.Certificates;
+import dev.ringo.rpc.tls.Invitation;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The certificates of a node that other machines can reach. If the node's directory has none, the
+ * node creates them: with the certificate authority of the node that invited it, or with a new one
+ * if it is the first node of its cluster.
+ */
+public final class TlsBootstrap {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TlsBootstrap.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration WARN_BEFORE = Duration.ofDays(14);
+  private static final Duration WARN_INTERVAL = Duration.ofDays(1);
+
+  private final Path directory;
+  private final NodeAddress address;
+
+  /** Whether this start created the certificate authority. */
+  private final boolean isNew;
+
+  private Instant warned = Instant.MIN;
+
+  private TlsBootstrap(Path directory, NodeAddress address, boolean isNew) {
+    this.directory = directory;
+    this.address = address;
+    this.isNew = isNew;
+  }
+
+  /**
+   * Creates the missing certificates. Returns empty if the node does not use encryption.
+   *
+   * @param mayFormCluster whether the node may form a new cluster
+   */
+  public static Optional<TlsBootstrap> prepare(
+      Config config, NodeAddress address, boolean mayFormCluster, Optional<Invitation> invitation) {
+    String named = config.getString("ringo.tls.directory");
+    if (named.isEmpty() || !TokenSettings.of(config).isOn()) {
+      checkOpen(config.getBoolean("ringo.tls.insecure"), address, named.isEmpty());
+    }
+    if (named.isEmpty()) {
+      return Optional.empty();
+    }
+    Path directory = Path.of(named);
+    try {
+      boolean isNew = !CertificateAuthority.hasCertificates(directory);
+      if (isNew) {
+        authority(directory, mayFormCluster, invitation)
+            .writeFirst(directory, invitation.isPresent());
+      }
+      TlsBootstrap bootstrap = new TlsBootstrap(directory, address, isNew && invitation.isEmpty());
+      bootstrap.renew();
+      Certificates.in(directory);
+      return Optional.of(bootstrap);
+    } catch (IOException e) {
+      throw CommandFailure.failed(directory + ": " + e.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage(e.getMessage());
+    }
+  }
+
+  /** Refuses a reachable node without encryption or tokens, unless the settings allow it. */
+  private static void checkOpen(boolean isInsecure, NodeAddress address, boolean isPlain) {
+    if (isInsecure) {
+      LOG.warn(
+          "Insecure: whoever reaches {} can read and change everything{}",
+          address.host(),
+          isPlain ? ", and see what others send" : "");
+    } else if (!address.isLoopback()) {
+      throw CommandFailure.usage(
+          (isPlain
+                  ? "--host %s: other machines can reach this node, and an in-memory node has nowhere"
+                      + " to store certificates. Specify a directory with --tls DIR, or disable"
+                      + " encryption with --insecure"
+                  : "--host %s: other machines reach this node, and ringo.http.tokens = off lets all"
+                      + " of them read and change everything. If you want that, add --insecure")
+              .formatted(address.host()));
+    }
+  }
+
+  private static CertificateAuthority authority(
+      Path directory, boolean mayFormCluster, Optional<Invitation> invitation) throws IOException {
+    if (invitation.isPresent()) {
+      return InvitedNode.fetch(invitation.get());
+    }
+    if (!mayFormCluster) {
+      throw CommandFailure.usage(
+          ("%s has no certificates, which this node needs to join others. 'ringo invite' on"
+                  + " one of them prints an invitation for --invitation. If they have no certificates"
+                  + " either, add --insecure. To enable encryption, stop all nodes, and give each the"
+                  + " same ca.crt and ca.key")
+              .formatted(directory));
+    }
+    return OwnCertificates.newAuthority();
+  }
+
+  private void renew() throws IOException {
+    Optional<CertificateAuthority> authority = CertificateAuthority.in(directory);
+    if (authority.isPresent()) {
+      OwnCertificates.renew(directory, authority.get(), address.host());
+    }
+  }
+
+  /** Renews the certificate before it expires, and loads changed files. */
+  void scheduleRenewal(ActorSystem<?> system) {
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            CHECK_INTERVAL,
+            CHECK_INTERVAL,
+            this::checkCertificate,
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
+  }
+
+  private void checkCertificate() {
+    try {
+      renew();
+    } catch (IOException | RuntimeException e) {
+      LOG.error("The certificate in {} cannot be renewed: {}", directory, e.toString());
+    }
+    X509Certificate current = Certificates.in(directory).certificate();
+    Instant end = current.getNotAfter().toInstant();
+    Instant now = Instant.now();
+    if (now.plus(WARN_BEFORE).isAfter(end) && now.minus(WARN_INTERVAL).isAfter(warned)) {
+      warned = now;
+      LOG.warn("The certificate in {} expires at {}: replace it", directory, end);
+    }
+  }
+
+  /**
+   * Prints the command with which the next node joins, if this one created the CA.
+   *
+   * @param data the parent of the directories of this machine's nodes, if they are on disk
+   */
+  public void invite(Optional<Path> data, PrintStream out) {
+    try {
+      Optional<CertificateAuthority> authority = CertificateAuthority.in(directory);
+      if (authority.isPresent()) {
+        LastAddress.in(directory).write(address);
+      }
+      if (isNew) {
+        out.println("To add another machine, run this on it within an hour:");
+        String option =
+            data.map(parent -> "--data $(./ringo create-node " + quoted(parent) + ")")
+                .orElse("--tls tls");
+        out.println(
+            "./ringo start " + option + " --invitation " + invitation(authority.get(), address));
+        out.flush();
+      }
+    } catch (IOException e) {
+      LOG.warn("{}: {}", directory, e.toString());
+    }
+  }
+
+  /** Returns a path as one word of a shell's command. */
+  private static String quoted(Path path) {
+    String text = path.toString();
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  /** Returns an invitation to the node that last used a directory of certificates. */
+  public static Invitation invitation(Path directory) throws IOException {
+    Optional<CertificateAuthority> authority = CertificateAuthority.in(directory);
+    Optional<NodeAddress> last = LastAddress.in(directory).read();
+    if (authority.isEmpty() || last.isEmpty()) {
+      throw CommandFailure.failed(
+          directory
+              + " does not contain the CA's private key; provide a certificate for the new node"
+              + " instead");
+    }
+    return invitation(authority.get(), last.get());
+  }
+
+  private static Invitation invitation(CertificateAuthority authority, NodeAddress from)
+      throws IOException {
+    return Invitation.issue(authority, from.host(), from.port(), from.httpPort());
+  }
+}

@@ -1,0 +1,45 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.replica.TableReadRequest;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.util.List;
+
+/** Reads by any replica: first the one that answered last, then the others, then the owner's. */
+final class AnyReadBatcher extends ReadBatcher {
+
+  private long lastAsked;
+  private int attempt;
+  private boolean wasOwner;
+
+  AnyReadBatcher(DomainName table, ChunkId chunk, Messenger messenger) {
+    super(table, chunk, messenger);
+  }
+
+  @Override
+  protected void ask(long request, List<byte[]> keys) {
+    if (request == lastAsked) {
+      attempt++;
+    }
+    lastAsked = request;
+    List<NodeId> nodes = messenger().membership().nearest(chunk());
+    int next = Math.floorMod(attempt, nodes.size() + 1);
+    wasOwner = next == nodes.size();
+    if (wasOwner) {
+      askOwner(request, keys);
+    } else {
+      messenger()
+          .toReplicas(
+              nodes.get(next), TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
+    }
+  }
+
+  @Override
+  void onUnanswered() {
+    attempt++;
+    if (wasOwner) {
+      backOff();
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.replica.OwnedReadReply;
+import dev.ringo.replica.OwnedReadRequest.OwnedEntries;
+import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * Batches a client's gets from the newest chunk of a domain. Without a confirmed reply, a get
+ * completes with {@link ReadStatus#UNAVAILABLE}, and its caller must ask the owner.
+ */
+final class GetBatcher extends ConfirmedReadBatcher<ReadReply> {
+
+  /** Identifies a batcher, whose gets all have the same value limit. */
+  record Key(DomainName domain, long number, int max) {}
+
+  private static final ReadReply NOT_CONFIRMED = ReadReply.failed(0, ReadStatus.UNAVAILABLE);
+
+  private final int max;
+
+  GetBatcher(Key key, Messenger messenger) {
+    super(ChunkId.of(key.number(), key.domain()), false, messenger);
+    this.max = key.max();
+  }
+
+  @Override
+  protected OptionalInt maxValues() {
+    return OptionalInt.of(max);
+  }
+
+  @Override
+  protected void confirmed(OwnedReadReply answer) {
+    List<ReadReply> found = ((OwnedEntries) answer).found();
+    List<KeyRead<ReadReply>> reads = takeBatch();
+    for (int i = 0; i < found.size(); i++) {
+      complete(reads.get(i), found.get(i));
+    }
+    requeue(reads.subList(found.size(), reads.size()).stream().filter(r -> !r.isDone()).toList());
+  }
+
+  @Override
+  protected void askOwner(long request, List<byte[]> keys) {
+    takeBatch().forEach(read -> complete(read, NOT_CONFIRMED));
+  }
+
+  @Override
+  protected ReadReply failed(KeyRead<ReadReply> read, Failure failure) {
+    return NOT_CONFIRMED;
+  }
+}

@@ -1,0 +1,59 @@
+package dev.ringo.client.internal;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Source;
+import dev.ringo.replica.KeyPage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** A page of results, and the request for the next page, if there is one. */
+public record Paged<T>(T page, Optional<PageRequest<T>> rest) {
+
+  /** A request for a page. */
+  public interface PageRequest<T> {
+    CompletionStage<Paged<T>> page();
+  }
+
+  /** Streams all pages, each requested when the stream needs it. */
+  public static <T> Source<T, NotUsed> all(PageRequest<T> first) {
+    return Source.<Optional<PageRequest<T>>, T>unfoldAsync(
+            Optional.of(first),
+            next ->
+                next.isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : next.get()
+                        .page()
+                        .thenApply(found -> Optional.of(Pair.create(found.rest(), found.page()))))
+        .mapError(CompletionException.class, Throwable::getCause);
+  }
+
+  /**
+   * Streams keys in their order.
+   *
+   * @param after the key before the first one
+   * @param ask takes the last known key and the size of a page, {@code max}
+   */
+  public static Source<byte[], NotUsed> keys(
+      byte[] after, int max, BiFunction<byte[], Integer, CompletionStage<KeyPage>> ask) {
+    return all(() -> keysAfter(after, max, ask)).mapConcat(keys -> keys);
+  }
+
+  private static CompletionStage<Paged<List<byte[]>>> keysAfter(
+      byte[] last, int max, BiFunction<byte[], Integer, CompletionStage<KeyPage>> ask) {
+    return ask.apply(last, max)
+        .thenApply(
+            page -> {
+              List<byte[]> keys = page.keys();
+              Optional<PageRequest<List<byte[]>>> rest =
+                  page.hasMore()
+                      ? Optional.of(() -> keysAfter(keys.get(keys.size() - 1), max, ask))
+                      : Optional.empty();
+              return new Paged<>(keys, rest);
+            });
+  }
+}

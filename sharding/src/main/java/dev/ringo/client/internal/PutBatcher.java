@@ -1,0 +1,154 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.PutSequence;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Batches a client's puts to the newest chunk of one domain that need the same acknowledgement. */
+final class PutBatcher extends WriteBatcher<PutResult> {
+
+  /**
+   * The key of a batcher.
+   *
+   * @param all whether all replicas must acknowledge an entry, not only a majority
+   * @param areRestored whether the entries keep their original ids, and may already be stored
+   */
+  record Key(DomainName domain, boolean all, boolean areRestored, Optional<PutSequence> sequence) {}
+
+  private final Key key;
+  private final KnownChunks chunks;
+
+  /** The number of the chunk that the batch is sent to. */
+  private long number;
+
+  private ChunkId chunkId;
+
+  /** Whether the last reply said that no node has a replica of the domain. */
+  private boolean isWithoutReplicas;
+
+  PutBatcher(Key key, KnownChunks chunks, Messenger messenger) {
+    super(messenger);
+    this.key = key;
+    this.chunks = chunks;
+  }
+
+  /** Idle batchers are removed immediately, because a client may put to very many domains. */
+  @Override
+  protected Duration idleTimeout() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  protected Optional<PutSequence> sequence() {
+    return key.sequence();
+  }
+
+  @Override
+  protected boolean hasErasedKeys() {
+    return true;
+  }
+
+  @Override
+  protected void begin(PendingWrite<PutResult> first) {
+    number = chunkOf(first);
+    chunkId = ChunkId.of(number, key.domain());
+  }
+
+  @Override
+  protected boolean belongs(PendingWrite<PutResult> next) {
+    return chunkOf(next) == number;
+  }
+
+  private long chunkOf(PendingWrite<PutResult> put) {
+    return put.isUncertain() ? put.uncertainIn() : chunks.of(key.domain()) - 1;
+  }
+
+  @Override
+  protected long chunk() {
+    return number;
+  }
+
+  @Override
+  protected void send(long request, List<PendingWrite<PutResult>> puts, byte[] entries) {
+    boolean areNew = !key.areRestored() && puts.stream().noneMatch(PendingWrite::isUncertain);
+    Origin origin = areNew ? Origin.NEW : Origin.WRITER;
+    messenger()
+        .toOwner(new PutBatch(request, chunkId, key.all(), origin, entries, messenger().replyTo()));
+  }
+
+  @Override
+  protected PutResult notStored(Failure failure) {
+    return new PutResult.NotStored(failure);
+  }
+
+  @Override
+  protected Failure notAccepted() {
+    return isWithoutReplicas ? Failure.NO_REPLICA : super.notAccepted();
+  }
+
+  @Override
+  protected void received(Reply answer) {
+    PutReply reply = (PutReply) answer;
+    chunks.learn(key.domain(), reply.chunks());
+    isWithoutReplicas = reply.statuses()[0] == PutStatus.NO_REPLICA;
+    settle(
+        reply.statuses(),
+        reply.horizonSeconds(),
+        (put, status, item) -> settle(put, status, reply, item));
+  }
+
+  private boolean settle(PendingWrite<PutResult> put, PutStatus status, PutReply reply, int item) {
+    return switch (status) {
+      case STORED ->
+          done(put, new PutResult.Stored(reply.owner(), chunkId, new EntryId(reply.ids()[item])));
+      case ID_TAKEN -> idTaken(put);
+      // That may be this very entry, if it was sent more than once.
+      case ID_TAKEN_BY_IDENTICAL -> !put.isUncertain() && idTaken(put);
+      case SEALED -> {
+        // The chunk is sealed, so no message that is still in flight can store the entry.
+        put.becomeCertain();
+        yield false;
+      }
+      // Clients learn of later chunks only when these exist.
+      case NO_SUCH_DOMAIN -> {
+        boolean mayExist = number > 0 || messenger().isDeleted(key.domain());
+        yield mayExist ? noReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
+      }
+      case DAMAGED -> damaged(put);
+      case IDEMPOTENCY_KEY_REUSED -> {
+        // If an earlier attempt had stored it, the owner would have recognised its contents.
+        put.becomeCertain();
+        yield refuse(
+            put,
+            new Failure(
+                Reason.IDEMPOTENCY_KEY_REUSED,
+                "the idempotency key was used for another key or value: this entry is not stored;"
+                    + " put it with a new idempotency key"));
+      }
+      case FORGOTTEN -> forgotten(put);
+      case BUSY -> noCapacity(put, Failure.busy("domain"));
+      case TOO_MANY_IDEMPOTENCY_KEYS ->
+          noCapacity(
+              put,
+              new Failure(
+                  Reason.BUSY,
+                  "more puts with idempotency keys arrive than ringo.domain.idempotency-keys"
+                      + " allows"));
+      case FULL -> full(put);
+      case NO_REPLICA -> noReplica(put, key.domain());
+      case UNAVAILABLE -> retryLater();
+    };
+  }
+}

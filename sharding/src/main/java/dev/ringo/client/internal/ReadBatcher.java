@@ -1,0 +1,89 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.Absent;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.replica.OwnedReadReply;
+import dev.ringo.replica.OwnedReadRequest.OwnedValues;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.TableReadRequest;
+import dev.ringo.replica.TableValue;
+import dev.ringo.replica.TableValues;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.Reply;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Batches a client's reads of one partition, which find every write that was acknowledged before.
+ */
+class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
+
+  private final DomainName table;
+  private final TableVersions versions;
+
+  ReadBatcher(DomainName table, ChunkId chunk, Messenger messenger) {
+    super(chunk, true, messenger);
+    this.table = table;
+    this.versions = TableVersions.of(table);
+  }
+
+  @Override
+  protected final void askOwner(long request, List<byte[]> keys) {
+    messenger().toOwner(TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
+  }
+
+  /** Reacts to a replica or owner that could not answer. */
+  void onUnanswered() {
+    backOff();
+  }
+
+  @Override
+  protected final FetchResult<byte[]> failed(KeyRead<FetchResult<byte[]>> read, Failure failure) {
+    return new NotFetched<>(failure.withMissing(messenger().missing()));
+  }
+
+  @Override
+  protected final void confirmed(OwnedReadReply found) {
+    answered(new TableValues(found.request(), ReadStatus.OK, ((OwnedValues) found).values()));
+  }
+
+  @Override
+  protected final void answered(Reply answer) {
+    TableValues reply = (TableValues) answer;
+    List<KeyRead<FetchResult<byte[]>>> batch = takeBatch();
+    boolean isBusy = reply.status() == ReadStatus.BUSY;
+    boolean isNotFound =
+        reply.status() == ReadStatus.NO_SUCH_DOMAIN || reply.status() == ReadStatus.NO_REPLICA;
+    boolean isDeleted = isNotFound && messenger().isDeleted(table);
+    List<KeyRead<FetchResult<byte[]>>> retries = new ArrayList<>();
+    for (int i = 0; i < batch.size(); i++) {
+      KeyRead<FetchResult<byte[]>> read = batch.get(i);
+      if (read.isDone()) {
+        continue;
+      }
+      if (isBusy) {
+        fail(read, Failure.busy("partition"));
+      } else if (isDeleted) {
+        fail(read, Failure.NO_SUCH_DOMAIN);
+      } else if (i < reply.values().size()) {
+        complete(read, resultOf(versions.of(reply.values().get(i))));
+      } else {
+        retries.add(read);
+      }
+    }
+    requeue(retries);
+    if (!isBusy && reply.status() != ReadStatus.OK) {
+      onUnanswered();
+    }
+  }
+
+  static FetchResult<byte[]> resultOf(TableValue value) {
+    return value.version() == 0
+        ? new Absent<>()
+        : new Present<>(value.version(), value.frame().value());
+  }
+}

@@ -1,0 +1,82 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.WriteResult;
+import dev.ringo.client.WriteResult.Conflict;
+import dev.ringo.client.WriteResult.NotWritten;
+import dev.ringo.client.WriteResult.UnknownWrite;
+import dev.ringo.client.WriteResult.Written;
+import dev.ringo.entity.TableStatus;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.entity.TableWritten;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.Reply;
+import java.util.List;
+
+/** Batches a client's writes to one partition. */
+final class TableWriteBatcher extends WriteBatcher<WriteResult> {
+
+  private final DomainName table;
+  private final TableVersions versions;
+  private final ChunkId chunk;
+
+  TableWriteBatcher(DomainName table, ChunkId chunk, Messenger messenger) {
+    super(messenger);
+    this.table = table;
+    this.versions = TableVersions.of(table);
+    this.chunk = chunk;
+  }
+
+  @Override
+  protected void send(long number, List<PendingWrite<WriteResult>> writes, byte[] entries) {
+    long[] conditions =
+        writes.stream().mapToLong(write -> versions.indexOf(write.condition())).toArray();
+    messenger().toOwner(new TableWrite(number, chunk, entries, conditions, messenger().replyTo()));
+  }
+
+  @Override
+  protected WriteResult notStored(Failure failure) {
+    return new NotWritten(failure);
+  }
+
+  @Override
+  protected void received(Reply answer) {
+    TableWritten reply = (TableWritten) answer;
+    settle(
+        reply.statuses(),
+        reply.horizonSeconds(),
+        (write, status, item) -> {
+          // Identical entries written in the same second can get the same id.
+          boolean isAnother = reply.wasKnown(item) && !write.isUncertain();
+          return isAnother
+              ? idTaken(write)
+              : settle(write, status, reply.versions().length == 0 ? 0 : reply.versions()[item]);
+        });
+  }
+
+  private boolean settle(PendingWrite<WriteResult> write, TableStatus status, long version) {
+    return switch (status) {
+      case STORED -> done(write, new Written(versions.of(version)));
+      case CONFLICT ->
+          done(
+              write,
+              mayHoldLater(write)
+                  ? new UnknownWrite("an earlier attempt may still take effect")
+                  : new Conflict(versions.of(version)));
+      case ID_TAKEN -> idTaken(write);
+      case FORGOTTEN -> forgotten(write);
+      case DAMAGED -> damaged(write);
+      case BUSY -> noCapacity(write, Failure.busy("partition"));
+      case FULL -> full(write);
+      // The partitions were created before the table existed.
+      case NO_SUCH_TABLE, NO_REPLICA -> noReplica(write, table);
+      case UNAVAILABLE -> retryLater();
+    };
+  }
+
+  /** Whether an earlier attempt may still be stored, once the key has no value again. */
+  private static boolean mayHoldLater(PendingWrite<WriteResult> write) {
+    return write.isUncertain() && write.condition() == TableWrite.ABSENT;
+  }
+}

@@ -1,0 +1,165 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.format.EntryId;
+import dev.ringo.ring.DomainName;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Batches the writes of one client to one domain or one partition of a table. */
+abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
+
+  protected interface Settling<T, S> {
+
+    /**
+     * Completes a write with the outcome that its status means.
+     *
+     * @param item the write's position in the batch
+     * @return false if the write must be resent
+     */
+    boolean settle(PendingWrite<T> write, S status, int item);
+  }
+
+  /** Seconds by which a horizon must exceed an entry's id to count as far ahead. */
+  private static final int FAR_AHEAD_SECONDS = 60;
+
+  /** The owner cannot tell whether entries with ids up to this second are new. */
+  private long horizonSeconds;
+
+  /** Whether that second was far above the id of an entry in the last batch. */
+  private boolean isFarAhead;
+
+  protected WriteBatcher(Messenger messenger) {
+    super(messenger);
+  }
+
+  @Override
+  protected final void send(long number, List<PendingWrite<T>> writes) {
+    ByteArrayOutputStream entries = new ByteArrayOutputStream(1024);
+    for (PendingWrite<T> write : writes) {
+      write.renewUnlessAbove(horizonSeconds);
+      entries.writeBytes(write.entry());
+    }
+    send(number, writes, entries.toByteArray());
+  }
+
+  /** Sends the entries of writes under the number of a message. */
+  protected abstract void send(long number, List<PendingWrite<T>> writes, byte[] entries);
+
+  /** Returns the number of the chunk that the batch is sent to. */
+  protected long chunk() {
+    return 0;
+  }
+
+  /** Whether a horizon may be that of one erased key, and not count for other writes. */
+  protected boolean hasErasedKeys() {
+    return false;
+  }
+
+  @Override
+  protected final void onNoReply(List<PendingWrite<T>> writes) {
+    writes.forEach(write -> write.becomeUncertain(chunk()));
+  }
+
+  @Override
+  protected final T failed(PendingWrite<T> write, Failure failure) {
+    return write.isUncertain() ? write.unknown(failure.message()) : notStored(failure);
+  }
+
+  /** Returns the outcome of a write that is not stored and never will be. */
+  protected abstract T notStored(Failure failure);
+
+  /**
+   * Settles the writes of the batch.
+   *
+   * @param statuses one for each write, or a single one for all
+   * @param horizon forgotten entries need an id after this second
+   */
+  protected final <S> void settle(S[] statuses, long horizon, Settling<T, S> settling) {
+    long before = horizonSeconds;
+    horizonSeconds = Math.max(before, horizon);
+    isFarAhead = false;
+    List<PendingWrite<T>> batch = takeBatch();
+    List<PendingWrite<T>> retries = new ArrayList<>();
+    for (int i = 0; i < batch.size(); i++) {
+      PendingWrite<T> write = batch.get(i);
+      S status = statuses[statuses.length == 1 ? 0 : i];
+      if (!write.isDone() && !settling.settle(write, status, i)) {
+        retries.add(write);
+      }
+    }
+    if (isFarAhead && hasErasedKeys()) {
+      // The second is that of one erased key.
+      horizonSeconds = before;
+    }
+    requeue(retries);
+  }
+
+  protected final boolean done(PendingWrite<T> write, T outcome) {
+    complete(write, outcome);
+    return true;
+  }
+
+  protected final boolean refuse(PendingWrite<T> write, Failure failure) {
+    fail(write, failure);
+    return true;
+  }
+
+  /** Resends the write after a backoff. */
+  protected final boolean retryLater() {
+    backOff();
+    return false;
+  }
+
+  /** Resends a write with a new id, because another entry has its old one. */
+  protected final boolean idTaken(PendingWrite<T> write) {
+    // No earlier attempt has stored it: the owner would have recognised its contents.
+    write.becomeCertain();
+    write.renew(EntryId.at(write.second()));
+    return false;
+  }
+
+  /** Settles a write whose id is too old for the owner to tell whether it is new. */
+  protected final boolean forgotten(PendingWrite<T> write) {
+    if (write.isUncertain()) {
+      return refuse(
+          write,
+          new Failure(
+              Reason.TIMEOUT, "it took so long that the owner cannot tell whether it is stored"));
+    }
+    isFarAhead |= horizonSeconds > write.second() + FAR_AHEAD_SECONDS;
+    write.renew(EntryId.at(horizonSeconds + 1));
+    return false;
+  }
+
+  /**
+   * Settles a write to a chunk that no node has. If its domain or table was deleted, an earlier
+   * attempt does not matter any more.
+   */
+  protected final boolean noReplica(PendingWrite<T> write, DomainName internalName) {
+    if (!messenger().isDeleted(internalName)) {
+      return retryLater();
+    }
+    write.becomeCertain();
+    return refuse(write, Failure.NO_SUCH_DOMAIN);
+  }
+
+  protected final boolean damaged(PendingWrite<T> write) {
+    return refuse(write, new Failure(Reason.INVALID, "the entry arrived damaged"));
+  }
+
+  protected final boolean full(PendingWrite<T> write) {
+    return noCapacity(
+        write, new Failure(Reason.FULL, "the disks or the memory of too many nodes are full"));
+  }
+
+  /**
+   * Settles a write that was rejected for lack of capacity. A write that may be stored already is
+   * resent until its owner says whether it is, or its deadline passes.
+   */
+  protected final boolean noCapacity(PendingWrite<T> write, Failure failure) {
+    return write.isUncertain() ? retryLater() : refuse(write, failure);
+  }
+}

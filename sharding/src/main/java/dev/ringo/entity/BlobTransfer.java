@@ -1,0 +1,276 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
+import dev.ringo.format.BlobRef;
+import dev.ringo.replica.BlobHost;
+import dev.ringo.replica.BlobHost.Outcome;
+import dev.ringo.replica.BlobNodes;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.DataTransport;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Transfers a blob to a majority of the replicas of a domain's newest chunk. The value's entry is
+ * put only afterwards, so that later entries in the log need not wait for the value.
+ *
+ * <pre>
+ *   ask the owner for the nodes ──> let each pull the value ──majority has it──> wait 1 s ──> end
+ * </pre>
+ */
+public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
+
+  /** A message to the transfer from itself. */
+  public sealed interface Command {}
+
+  private record Located(ReplicaNodes replicas) implements Command {}
+
+  private record Pulled(BlobHost.Pulled pulled) implements Command {}
+
+  private enum Tick implements Command {
+    INSTANCE
+  }
+
+  /**
+   * A value on its way to the replicas of a chunk.
+   *
+   * @param number of the domain's newest known chunk
+   * @param holder the node that has the value
+   * @param alsoIn another chunk, if the holder has the value for its replica of that chunk
+   * @param forPut whether a client waits. Otherwise the transfer ends once a majority of the nodes
+   *     has failed
+   */
+  public record Task(
+      DomainName domain,
+      long number,
+      BlobRef value,
+      NodeId holder,
+      Optional<ChunkId> alsoIn,
+      boolean forPut,
+      long deadlineNanos) {}
+
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /**
+   * The wait for the remaining replicas once a majority has the value. Lost nodes are not waited
+   * for.
+   */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  /** The time after which an owner that has not answered is asked again. */
+  private static final Duration OWNER_RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** The time after which a replica's node that has not answered is asked again. */
+  private static final Duration NODE_RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  private final Consumer<GetReplicaNodes> owners;
+  private final BlobNodes hosts;
+  private final Task task;
+  private final Consumer<Optional<PutStatus>> onComplete;
+  private final ActorRef<ReplicaNodes> onLocated;
+  private final ActorRef<BlobHost.Pulled> onPulled;
+
+  /** The number of the chunk whose replicas get the value. */
+  private long number;
+
+  /** Other chunks whose replicas may have the value, such as earlier targets of this transfer. */
+  private final Deque<ChunkId> alsoIn = new ArrayDeque<>();
+
+  /** The nodes of the chunk's replicas, those that have the value, and those that failed. */
+  private List<NodeId> nodes = List.of();
+
+  private final Set<NodeId> completeNodes = new HashSet<>();
+  private final Set<NodeId> failedNodes = new HashSet<>();
+  private long askAgainNanos = System.nanoTime();
+
+  /** The last time at which no majority of the replicas had the value. */
+  private long noMajorityNanos = System.nanoTime();
+
+  /** Whether the owner's last reply said that no node has a replica of the domain. */
+  private boolean isWithoutReplicas;
+
+  private Optional<PutStatus> outcome = Optional.empty();
+
+  private BlobTransfer(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Consumer<GetReplicaNodes> owners,
+      BlobNodes hosts,
+      Task task,
+      Consumer<Optional<PutStatus>> onComplete) {
+    super(context);
+    this.owners = owners;
+    this.hosts = hosts;
+    this.task = task;
+    this.onComplete = onComplete;
+    number = task.number();
+    task.alsoIn().ifPresent(alsoIn::add);
+    onLocated = context.messageAdapter(ReplicaNodes.class, Located::new);
+    onPulled = context.messageAdapter(BlobHost.Pulled.class, Pulled::new);
+    timers.startTimerWithFixedDelay(Tick.INSTANCE, Duration.ZERO, TICK);
+  }
+
+  /**
+   * Creates the actor that transfers a value, and then stops.
+   *
+   * @param owners receives the requests to the owners of chunks
+   * @param onComplete is called once: with {@code STORED} if a majority of the replicas has the
+   *     value, otherwise with the reason, or with nothing if this actor failed or was stopped
+   */
+  public static Behavior<Command> create(
+      Consumer<GetReplicaNodes> owners,
+      BlobNodes hosts,
+      Task task,
+      Consumer<Optional<PutStatus>> onComplete) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new BlobTransfer(context, timers, owners, hosts, task, onComplete)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Located.class, this::onLocated)
+        .onMessage(Pulled.class, this::onPulled)
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onSignal(PostStop.class, signal -> onStopped())
+        .build();
+  }
+
+  private Behavior<Command> onTick() {
+    long now = System.nanoTime();
+    if (now - task.deadlineNanos() >= 0) {
+      return finish(isWithoutReplicas ? PutStatus.NO_REPLICA : PutStatus.UNAVAILABLE);
+    }
+    if (now - askAgainNanos >= 0) {
+      ask();
+    }
+    return check();
+  }
+
+  /**
+   * Asks the owner, as the replicas may have moved, and all known nodes that are missing the value.
+   */
+  private void ask() {
+    askAgainIn(nodes.isEmpty() ? OWNER_RETRY_INTERVAL : NODE_RETRY_INTERVAL);
+    owners.accept(new GetReplicaNodes(number, chunk(), onLocated));
+    nodes.stream().filter(node -> !completeNodes.contains(node)).forEach(this::ask);
+  }
+
+  private void askAgainIn(Duration pause) {
+    askAgainNanos = System.nanoTime() + pause.toNanos();
+  }
+
+  private ChunkId chunk() {
+    return ChunkId.of(number, task.domain());
+  }
+
+  private void ask(NodeId node) {
+    List<NodeId> sources = new ArrayList<>(nodes);
+    sources.add(0, task.holder());
+    BlobHost.Pull pull =
+        new BlobHost.Pull(
+            chunk(), List.copyOf(alsoIn), task.value(), sources, task.forPut(), onPulled);
+    hosts
+        .hostOn(node)
+        .ifPresent(host -> DataTransport.get(getContext().getSystem()).tell(host, pull));
+  }
+
+  private Behavior<Command> onLocated(Located message) {
+    ReplicaNodes replicas = message.replicas();
+    if (replicas.refused().isPresent()) {
+      return refused(replicas.refused().get());
+    } else if (replicas.request() != number) {
+      return this;
+    } else if (replicas.chunks() > number + 1) {
+      moveTo(replicas.chunks() - 1);
+      return this;
+    }
+    List<NodeId> before = nodes;
+    nodes = replicas.nodes();
+    nodes.stream().filter(node -> !before.contains(node)).forEach(this::ask);
+    return check();
+  }
+
+  private Behavior<Command> refused(PutStatus why) {
+    if (why == PutStatus.NO_SUCH_DOMAIN || why == PutStatus.BUSY) {
+      return finish(why);
+    }
+    // The owner may be about to serve, or to create the next chunk.
+    isWithoutReplicas = why == PutStatus.NO_REPLICA;
+    askAgainIn(TICK);
+    return this;
+  }
+
+  /** Continues with a later chunk, as the earlier one is full. */
+  private void moveTo(long last) {
+    if (!nodes.isEmpty()) {
+      alsoIn.addFirst(chunk());
+    }
+    if (alsoIn.size() > BlobHost.MAX_CHUNKS) {
+      alsoIn.removeLast();
+    }
+    number = last;
+    nodes = List.of();
+    completeNodes.clear();
+    failedNodes.clear();
+    ask();
+  }
+
+  private Behavior<Command> onPulled(Pulled message) {
+    BlobHost.Pulled pulled = message.pulled();
+    if (!pulled.chunk().equals(chunk())) {
+      return this;
+    } else if (pulled.outcome() == Outcome.COMPLETE) {
+      completeNodes.add(pulled.node());
+      failedNodes.remove(pulled.node());
+    } else if (pulled.outcome() == Outcome.NO_SPACE || !task.forPut()) {
+      failedNodes.add(pulled.node());
+    }
+    return check();
+  }
+
+  private Behavior<Command> check() {
+    long now = System.nanoTime();
+    if (nodes.stream().filter(completeNodes::contains).count() > nodes.size() / 2) {
+      boolean allHave =
+          nodes.stream()
+              .allMatch(node -> completeNodes.contains(node) || hosts.hostOn(node).isEmpty());
+      boolean isOver = allHave || !task.forPut() || now - noMajorityNanos > GRACE.toNanos();
+      return isOver ? finish(PutStatus.STORED) : this;
+    }
+    noMajorityNanos = now;
+    long failed = nodes.stream().filter(failedNodes::contains).count();
+    return failed > 0 && nodes.size() - failed <= nodes.size() / 2 ? finish(PutStatus.FULL) : this;
+  }
+
+  private Behavior<Command> finish(PutStatus status) {
+    outcome = Optional.of(status);
+    return Behaviors.stopped();
+  }
+
+  /** Reports the outcome, even after a failure of this actor: a client may wait for it. */
+  private Behavior<Command> onStopped() {
+    onComplete.accept(outcome);
+    return this;
+  }
+}

@@ -1,0 +1,25 @@
+package dev.ringo.entity;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.rpc.ControlMessage;
+import dev.ringo.rpc.Reply;
+import java.util.Optional;
+
+/** A request for the properties of a table's partition 0, or of a domain with that name. */
+public record GetTableInfo(long request, ChunkId chunk, ActorRef<TableFound> replyTo)
+    implements Request, ControlMessage {
+  @Override
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(new TableFound(request, Optional.of(PutReply.refused(reason)), Optional.empty()));
+  }
+
+  /** The reply. {@code refused} is the reason if the request was refused. */
+  public record TableFound(long request, Optional<PutStatus> refused, Optional<ChunkInfo> info)
+      implements ControlMessage, Reply {}
+}

@@ -1,0 +1,156 @@
+package dev.ringo.entity;
+
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Connectivity;
+import dev.ringo.cluster.Membership;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Ownership;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaReconciler;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The cluster as the {@link ReplicaReconciler} of a chunk sees it. Limits how many chunks of the
+ * node move replicas at the same time.
+ */
+final class ReplicaPlacement implements ReplicaReconciler.Nodes {
+
+  private static final Duration LONG_MOVE = Duration.ofSeconds(10);
+
+  private final Ownership ownership;
+  private final ChunkInfo info;
+  private final ClusterView view;
+  private final Connectivity contact;
+  private final OwnerSettings.Reconciliation settings;
+  private final Semaphore permits;
+  private final ReplicaReconciler reconciler;
+
+  /** Whether a replica moves with one of the node's permits, and since when. */
+  private boolean isMoving;
+
+  private long movesSinceNanos;
+
+  ReplicaPlacement(ChunkContext chunk) {
+    this.ownership = chunk.ownership();
+    this.info = chunk.info();
+    this.view = chunk.view();
+    this.contact = Connectivity.get(chunk.actor().getSystem());
+    this.settings = chunk.settings().reconciliation();
+    this.permits = chunk.limits().moves();
+    this.reconciler =
+        new ReplicaReconciler(ownership, info.nrepl(), settings.stragglerAfter().toNanos(), this);
+  }
+
+  void tick() {
+    if (isMoving && now() - movesSinceNanos > LONG_MOVE.toNanos()) {
+      // A replica that cannot catch up must not block the moves of other chunks.
+      onMovesFinished();
+    }
+    reconciler.tick();
+  }
+
+  boolean isSettled() {
+    return !isMoving && reconciler.isSettled();
+  }
+
+  @Override
+  public long now() {
+    return System.nanoTime();
+  }
+
+  /** Whether a replica is lost. A replica on disk survives its process, and comes back with it. */
+  @Override
+  public boolean isLost(ReplicaId replica) {
+    return !settings.onDisk() && isDead(replica);
+  }
+
+  @Override
+  public boolean isForgotten(ReplicaId replica) {
+    return absence(replica).compareTo(settings.forcedRecoveryAfter()) > 0;
+  }
+
+  private boolean isDead(ReplicaId replica) {
+    return view.isDead(replica.node(), replica.store());
+  }
+
+  private Duration absence(ReplicaId replica) {
+    return view.absence(replica.node(), replica.store());
+  }
+
+  @Override
+  public boolean isUnreachable(ReplicaId replica) {
+    return isRemoved(replica) || !view.membership().reachable().contains(replica.node());
+  }
+
+  private boolean isRemoved(ReplicaId replica) {
+    return isDead(replica) || !absence(replica).isZero();
+  }
+
+  @Override
+  public boolean mayBeExcluded(ReplicaId replica) {
+    return isRemoved(replica) || contact.reachesMajority(settings.stragglerAfter().dividedBy(2));
+  }
+
+  @Override
+  public List<NodeId> placement() {
+    return view.membership().ring().placement(info.id(), info.replicationFactor());
+  }
+
+  @Override
+  public Map<NodeId, Long> stores() {
+    return view.membership().stores();
+  }
+
+  /**
+   * Whether a node may rejoin, in which case it keeps its replicas although it is not on the ring
+   * yet.
+   */
+  @Override
+  public boolean mayComeBack(ReplicaId replica) {
+    Membership membership = view.membership();
+    boolean isRejoining =
+        membership.joining().contains(replica.node())
+            && Long.valueOf(replica.store()).equals(membership.stores().get(replica.node()));
+    boolean isAbsent =
+        !membership.stores().containsKey(replica.node())
+            && absence(replica).compareTo(settings.replaceAfter()) < 0;
+    return isRejoining || isAbsent;
+  }
+
+  @Override
+  public boolean mayMoveTo(NodeId node) {
+    boolean mayBegin =
+        (view.isSettled() || isAnyLeaving()) && contact.reaches(node, RingAllocation.MAX_PING_AGE);
+    if (mayBegin && !isMoving && permits.tryAcquire()) {
+      isMoving = true;
+      movesSinceNanos = now();
+    }
+    return mayBegin && isMoving;
+  }
+
+  /** Whether a node with a replica is leaving: it waits until other nodes have its replicas. */
+  private boolean isAnyLeaving() {
+    Set<NodeId> onRing = view.membership().ring().hosts().keySet();
+    return !ownership.replicas().members().stream()
+        .allMatch(replica -> onRing.contains(replica.node()));
+  }
+
+  @Override
+  public void onMovesFinished() {
+    if (isMoving) {
+      isMoving = false;
+      permits.release();
+    }
+  }
+
+  @Override
+  public long newNumber() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.ringo.maintenance.repair;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.typed.Cluster;
+import dev.ringo.cluster.Membership;
+import dev.ringo.replica.BackgroundTask;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.ReplicaHost;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Starts the detection and repair of damage in a node's replica files. */
+public final class RepairService {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  private RepairService() {}
+
+  /** Starts the scrubber and the repairer. Does nothing on a node without a disk. */
+  public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
+    LocalReplicaInventory replicas = LocalReplicaInventory.get(system);
+    if (replicas.areInMemory()) {
+      return;
+    }
+    ScrubSettings scrub = ScrubSettings.from(system.settings().config().getConfig("ringo"));
+    Membership.nodeOf(Cluster.get(system).selfMember().getRoles())
+        .ifPresent(node -> StoreBean.register(system, node, replicas.after(Optional.empty())));
+    Repairer repairer = new Repairer(system, replicas.ofDomains(), host);
+    BackgroundTask.repeat(system, "ringo-mender", POLL_INTERVAL, repairer::repair);
+    Scrubber.start(system, replicas.ofDomains(), replicas.values(), scrub, host);
+  }
+}

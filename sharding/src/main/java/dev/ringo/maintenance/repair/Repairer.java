@@ -1,0 +1,236 @@
+package dev.ringo.maintenance.repair;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.Frame;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.journal.Patch;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.StoreHealth;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.log.Damage;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repairs damaged locations in the files of a node's replicas, one by one: fetches the entries from
+ * other replicas, and has the journal write them over the damage. Blocks its thread.
+ *
+ * <pre>
+ *   damage known ──> fetch from another replica ──> do the entries fit? ──> overwrite ──> check
+ *                     '── no replica has them: retry later
+ * </pre>
+ *
+ * <p>An entry of the same epoch at the same index has the same bytes in every replica. Entries
+ * whose offsets are unknown are repaired together, as a gap, and then the replica is reloaded.
+ */
+final class Repairer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Repairer.class);
+
+  /** The backoff at which a failed repair is logged. A restarting node is back by then. */
+  private static final Duration WARN_AT_BACKOFF = Duration.ofSeconds(8);
+
+  private static final int MAX_WARNINGS = 10;
+
+  /**
+   * The timeout of a write: the disk may be slow, or the journal may stop with its actor system.
+   */
+  private static final int WRITE_SECONDS = 60;
+
+  private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final Map<ChunkId, PublishedReplica> published;
+  private final ActorRef<ReplicaHost.Command> host;
+  private final StoreHealth health;
+  private final ErasedKeys erased;
+  private final Map<ChunkId, RepairRound> rounds = new HashMap<>();
+
+  /** Replicas in which an erasure may have skipped a damaged entry that is repaired now. */
+  private final Set<ChunkId> erasedByRepair = new HashSet<>();
+
+  Repairer(
+      ActorSystem<?> system,
+      Map<ChunkId, PublishedReplica> published,
+      ActorRef<ReplicaHost.Command> host) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.health = StoreHealth.get(system);
+    this.erased = ErasedKeys.get(system);
+    this.published = published;
+    this.host = host;
+  }
+
+  /** Repairs all that can be repaired now. Must be called periodically, by one thread at a time. */
+  void repair() {
+    rounds.keySet().retainAll(published.keySet());
+    health.unreadable().stream()
+        .filter(chunk -> damaged(chunk).isEmpty())
+        .forEach(health::markIntact);
+    for (ChunkId chunk : published.keySet()) {
+      Optional<PublishedReplica> replica = damaged(chunk);
+      while (replica.isPresent() && tryRepairNext(replica.get())) {
+        replica = damaged(chunk);
+      }
+      if (replica.isEmpty() && published.containsKey(chunk) && erasedByRepair.remove(chunk)) {
+        completeErasure(chunk);
+      }
+    }
+  }
+
+  /** Removes the keys, counts and blobs that are left of erased entries. */
+  private void completeErasure(ChunkId chunk) {
+    LocalReplicaInventory.get(system)
+        .values()
+        .ifPresent(values -> values.files().requestCleanup(chunk));
+    FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
+        .whenComplete(
+            (done, failure) ->
+                host.tell(new ReplicaHost.ForReplica(chunk, Replica.Erased.UNKNOWN)));
+  }
+
+  private Optional<PublishedReplica> damaged(ChunkId chunk) {
+    return Optional.ofNullable(published.get(chunk))
+        .filter(replica -> replica.stored().isDamaged());
+  }
+
+  /** Tries to repair the next damaged location of a replica; returns false if none is due now. */
+  private boolean tryRepairNext(PublishedReplica replica) {
+    RepairRound round = rounds.computeIfAbsent(replica.info().id(), fresh -> new RepairRound());
+    if (round.isBackingOff(System.nanoTime())) {
+      return false;
+    }
+    try {
+      Optional<Repair> next = nextOf(replica, round);
+      next.ifPresent(repair -> repair(repair, round));
+      return next.isPresent();
+    } catch (DamagedEntryException e) {
+      // The offset index is damaged and is being rebuilt.
+      return false;
+    }
+  }
+
+  private Optional<Repair> nextOf(PublishedReplica replica, RepairRound round) {
+    Damage damage = replica.stored().damage();
+    long last = replica.log().last();
+    Optional<Long> entry = round.nextEntry(damage, last);
+    if (entry.isPresent()) {
+      return Optional.of(Repair.entry(replica, entry.get()));
+    }
+    Optional<Damage.Gap> gap = round.nextGap(damage, last);
+    if (gap.isEmpty() && round.end(System.nanoTime())) {
+      host.tell(new ReplicaHost.Reload(replica.info().id()));
+    }
+    return gap.map(found -> Repair.gap(replica, found));
+  }
+
+  private void repair(Repair repair, RepairRound round) {
+    String id = Replica.persistenceIdOf(repair.replica().info().id()).id();
+    long file = FileJournal.fileId(system, id);
+    long erasures = erased.learned();
+    // An erasure skips damaged entries, so none may run between the fetch and the write.
+    Optional<String> failure =
+        fetch(repair)
+            ? write(repair, id, file, () -> erased.learned() == erasures)
+            : Optional.of("no other replica can provide the entries");
+    if (failure.isEmpty()) {
+      round.repaired(repair.isGap());
+      if (repair.hasErasedEntry()) {
+        erasedByRepair.add(repair.replica().info().id());
+      }
+      return;
+    }
+    round.failed(System.nanoTime());
+    if (round.backoff().equals(WARN_AT_BACKOFF) && round.failures() <= MAX_WARNINGS) {
+      LOG.warn("{} cannot be repaired yet: {}", repair, failure.get());
+    }
+  }
+
+  /** Fetches the damaged entries from another replica; returns whether one had them. */
+  private boolean fetch(Repair repair) {
+    List<ReplicaId> sources = new ArrayList<>(repair.replica().replicas().members());
+    sources.remove(repair.replica().replica());
+    Collections.shuffle(sources);
+    return sources.stream().anyMatch(source -> fetch(repair, source));
+  }
+
+  private boolean fetch(Repair repair, ReplicaId source) {
+    ChunkInfo chunk = repair.replica().info();
+    repair.begin();
+    while (repair.next() <= repair.damage().last()) {
+      Optional<List<Batch>> batches =
+          ReplicaComparison.fetch(view, source, chunk.id(), repair.next(), repair.damage().last());
+      if (!repair.accept(erased.without(chunk, batches.orElse(List.of())))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Overwrites the damage with the fetched entries; returns the reason if that fails now. */
+  private Optional<String> write(Repair repair, String id, long file, BooleanSupplier isValid) {
+    byte[] after = repair.bytes();
+    long offset = repair.damage().offset();
+    try (EntryFile data = EntryFile.of(system, id)) {
+      byte[] existing = data.read(offset, after.length + Frame.OVERHEAD);
+      if (!repair.mayOverwrite(existing)) {
+        return Optional.of("it would overwrite another frame, or pass the end of the file");
+      }
+      byte[] before = Arrays.copyOf(existing, after.length);
+      // Equal bytes were just repaired, or could not be read for a moment.
+      if (!Arrays.equals(before, after)) {
+        Patch patch = new Patch(file, offset, before, after);
+        FileJournal.repair(system, id, patch, isValid)
+            .toCompletableFuture()
+            .orTimeout(WRITE_SECONDS, TimeUnit.SECONDS)
+            .join();
+        health.repaired();
+        LOG.info("{} was repaired", repair);
+      }
+    } catch (UncheckedIOException e) {
+      // The rest of the entry's disk block cannot be read, so the block cannot be written.
+      health.unreadable(
+          repair.replica().info().id(),
+          repair + " cannot be read from the disk and cannot be repaired: " + e.getCause());
+      return Optional.of(e.toString());
+    } catch (CompletionException e) {
+      return Optional.of(e.toString());
+    }
+    return isIntact(repair) ? Optional.empty() : Optional.of("it is damaged again");
+  }
+
+  /** Whether the repaired entries can be read. A gap is checked when its replica is reloaded. */
+  private boolean isIntact(Repair repair) {
+    PublishedReplica replica = published.get(repair.replica().info().id());
+    if (replica == null || repair.isGap()) {
+      return true;
+    }
+    replica.stored().check(repair.damage().first(), repair.damage().last());
+    return !replica.stored().damage().has(repair.damage().first());
+  }
+}

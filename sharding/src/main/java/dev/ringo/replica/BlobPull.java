@@ -1,0 +1,152 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.format.BlobRef;
+import dev.ringo.replica.BlobHost.Outcome;
+import dev.ringo.replica.BlobHost.Pull;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.PartFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pull of one blob from other nodes to a file, a few blocks at a time. If the node has the blob
+ * in another place, the file is linked instead.
+ */
+final class BlobPull {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlobPull.class);
+
+  /** Number of blocks that are requested at the same time, and the time for a node's reply. */
+  private static final int WINDOW = 4;
+
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(8);
+
+  /**
+   * Time that other nodes have for a block after the wait for the first, before the pull gives up.
+   */
+  private static final Duration FALLBACK_TIMEOUT = Duration.ofSeconds(12);
+
+  private record Block(int number, Duration timeout, CompletableFuture<byte[]> bytes) {}
+
+  private final BlobFiles files;
+  private final Pull pull;
+  private final BlobRef value;
+  private final BlobBlocks blocks;
+  private final Path file;
+
+  BlobPull(ActorSystem<?> system, BlobFiles files, BlobNodes nodes, Pull pull) {
+    this.files = files;
+    this.pull = pull;
+    value = pull.value();
+    file = files.fileOf(pull.chunk(), value.name());
+    blocks = new BlobBlocks(system, nodes, REPLY_TIMEOUT, pull, (node, wrong) -> isDamaged(wrong));
+  }
+
+  /**
+   * Whether a wrong block is from a replica of this chunk. Other replicas may still lack the blob.
+   */
+  private boolean isDamaged(BlobHost.BlockRead wrong) {
+    return wrong.bytes().length > 0
+        && !wrong.partial()
+        && !pull.forPut()
+        && pull.alsoIn().isEmpty();
+  }
+
+  void startWith(List<NodeId> nodes) {
+    blocks.startWith(nodes);
+  }
+
+  /**
+   * Gets the blob. If no node gives some of the blocks, the others stay for the next pull. Blocks
+   * its thread.
+   */
+  Outcome run() {
+    try {
+      if (!tryLinkReceived() && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
+        get();
+      }
+      return Outcome.COMPLETE;
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("{} of {} could not be pulled: {}", value, pull.chunk(), e.toString());
+      return e instanceof IOException ? Outcome.NO_SPACE : Outcome.NOT_FOUND;
+    }
+  }
+
+  /** Whether this node received the blob from a client. If so, links to that file. */
+  private boolean tryLinkReceived() throws IOException {
+    Path received = files.incoming(value.name());
+    try (FileChannel channel = FileChannel.open(received, StandardOpenOption.WRITE)) {
+      if (channel.size() != value.length()) {
+        return false;
+      }
+      channel.force(true);
+      PartFile.createDirectoryOf(file);
+      return files.link(file, received);
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether the node's replica of another chunk has the blob, intact. If so, links to that file.
+   */
+  private boolean tryLinkFrom(ChunkId other) {
+    try {
+      if (!files.holds(other, value) || !files.isIntact(other, value)) {
+        return false;
+      }
+      PartFile.createDirectoryOf(file);
+      return files.link(file, files.fileOf(other, value.name()));
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("{} of {} is not linked: {}", value, other, e.toString());
+      return false;
+    }
+  }
+
+  private void get() throws IOException {
+    try (PartFile part = files.openPart(pull.chunk(), value)) {
+      try {
+        files.checkSpaceFor(part.missingBytes());
+        write(part);
+        files.name(file, part::finish);
+      } catch (IOException e) {
+        part.drop();
+        throw e;
+      }
+    }
+  }
+
+  private void write(PartFile part) throws IOException {
+    Iterator<Integer> missing = part.missing().iterator();
+    Deque<Block> asked = new ArrayDeque<>();
+    while (missing.hasNext() || !asked.isEmpty()) {
+      while (missing.hasNext() && asked.size() < WINDOW) {
+        int number = missing.next();
+        Duration timeout = blocks.waitForNode().plus(FALLBACK_TIMEOUT);
+        asked.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
+      }
+      Block next = asked.remove();
+      byte[] bytes =
+          next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
+      // Other blobs may have used up the space meanwhile.
+      files.checkSpaceFor(bytes.length);
+      part.write(next.number(), bytes);
+    }
+  }
+}

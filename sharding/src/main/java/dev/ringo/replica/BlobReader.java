@@ -1,0 +1,65 @@
+package dev.ringo.replica;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import dev.ringo.format.BlobRef;
+import dev.ringo.replica.BlobHost.BlockRead;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.List;
+
+/** The reader that streams blobs from the nodes that have them. Thread-safe. */
+public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
+
+  /** Blocks that a stream holds or has asked for, at most. */
+  private static final int WINDOW = 4;
+
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * Streams the bytes of a blob between two offsets, block by block. Fails if no node has a block.
+   *
+   * @param replicas nodes with replicas of the chunk, which are asked first
+   */
+  public Source<ByteString, NotUsed> stream(
+      ChunkId chunk, BlobRef value, List<NodeId> replicas, long from, long to) {
+    if (from >= to) {
+      return Source.empty();
+    }
+    return Source.lazySource(
+            () -> {
+              BlobBlocks blocks = blocks(chunk, value, replicas);
+              return Source.range(value.blockAt(from), value.blockAt(to - 1))
+                  .mapAsync(
+                      WINDOW,
+                      block ->
+                          blocks
+                              .get(block)
+                              .thenApply(bytes -> slice(value.startOf(block), bytes, from, to)));
+            })
+        .mapMaterializedValue(begun -> NotUsed.getInstance());
+  }
+
+  private static ByteString slice(long start, byte[] bytes, long from, long to) {
+    int begin = (int) Math.max(0, from - start);
+    int end = (int) Math.min(bytes.length, to - start);
+    return ByteString.fromArrayUnsafe(bytes, begin, end - begin);
+  }
+
+  private BlobBlocks blocks(ChunkId chunk, BlobRef value, List<NodeId> replicas) {
+    return new BlobBlocks(
+        system,
+        nodes,
+        REPLY_TIMEOUT,
+        new BlobHost.Pull(chunk, List.of(), value, replicas, false, system.ignoreRef()),
+        (node, wrong) -> isDamaged(wrong, replicas.contains(node)));
+  }
+
+  /** Whether a wrong reply shows damage. Only nodes with a replica must have the block. */
+  private static boolean isDamaged(BlockRead wrong, boolean isReplica) {
+    return wrong.bytes().length > 0 ? !wrong.partial() : isReplica;
+  }
+}

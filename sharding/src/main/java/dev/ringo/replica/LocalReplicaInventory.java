@@ -1,0 +1,179 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.Props;
+import akka.cluster.typed.Cluster;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.Membership;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.file.EntryReader;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.blob.BlobFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The replicas that this actor system stores; none if its member does not have the role for it. */
+public final class LocalReplicaInventory implements Extension {
+
+  /** As many as {@code ringo.store.dispatcher} has threads. */
+  private static final int DISK_READERS = 8;
+
+  private static final ExtensionId<LocalReplicaInventory> ID =
+      new OnePerSystem<>(LocalReplicaInventory::new);
+
+  private final NodeReplicas published = new NodeReplicas();
+  private final OwnedLogs owned = new OwnedLogs();
+  private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
+  private final NewerReplicaSets newer = new NewerReplicaSets();
+  private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
+  private final Optional<NodeStore> self;
+  private volatile Optional<LocalBlobs> values = Optional.empty();
+
+  /** Null before the start. */
+  private volatile StorageLimit limit;
+
+  private LocalReplicaInventory(ActorSystem<?> system) {
+    Set<String> roles = Cluster.get(system).selfMember().getRoles();
+    boolean onDisk = system.settings().config().getBoolean("ringo.store.on-disk");
+    self =
+        Membership.nodeOf(roles)
+            .flatMap(node -> Membership.storeOf(roles).map(id -> new NodeStore(node, id, onDisk)));
+  }
+
+  public static LocalReplicaInventory get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Starts to store replicas, and returns the actor that hosts them. */
+  public ActorRef<ReplicaHost.Command> start(ActorSystem<?> system, long maxBytes) {
+    NodeStore store =
+        self.orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "to store replicas, akka.cluster.roles must include the roles from"
+                        + " Membership.roles"));
+    if (store.onDisk()) {
+      // Fails here if the directory cannot be used.
+      FileJournal.open(system);
+      values =
+          Optional.of(LocalBlobs.start(system, store.node(), LocalReplicaInventory::blobNamesIn));
+    }
+    limit = limit(system, store, maxBytes);
+    ActorRef<ReplicaHost.Command> host =
+        system.systemActorOf(
+            ReplicaHost.create(
+                new NodeResources(store, published, limit, values),
+                owned.chunks(),
+                suspect,
+                Catalog.get(system)::isRetired),
+            ReplicaHost.NAME,
+            Props.empty());
+    Predicate<DomainName> isDeleted = Catalog.get(system)::isDeleted;
+    Function<ChunkId, PublishedReplica> readable = chunk -> published.readable(chunk, isDeleted);
+    system.systemActorOf(
+        ReplicaReader.create(readable, store.onDisk() ? DISK_READERS : 0),
+        ReplicaReader.NAME,
+        Props.empty());
+    OwnedReader.start(
+        system,
+        readable,
+        owned,
+        store.onDisk()
+            ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))
+            : Runnable::run);
+    return host;
+  }
+
+  private static StorageLimit limit(ActorSystem<?> system, NodeStore store, long maxBytes) {
+    if (!store.onDisk()) {
+      return new StorageLimit(maxBytes, false);
+    }
+    long kept = system.settings().config().getBytes("ringo.store.min-free-space");
+    return new StorageLimit(maxBytes, true, Optional.of(FileJournal.directory(system)), kept);
+  }
+
+  /** Returns the names of the blobs that the entries in a replica's directory need. */
+  public static Set<String> blobNamesIn(Path directory) throws IOException {
+    if (BlobFiles.hasQuarantinedReplica(directory)) {
+      throw new IOException("a replica is quarantined, and its replacement may need them");
+    }
+    return EventReader.existsIn(directory) ? EntryReader.valuesOf(directory) : Set.of();
+  }
+
+  /** Returns why this node rejects new values; empty if it has capacity. */
+  public Optional<String> fullReason() {
+    return Optional.ofNullable(limit).flatMap(StorageLimit::fullReason);
+  }
+
+  public Optional<LocalBlobs> values() {
+    return values;
+  }
+
+  /** Returns a live view of this node's replicas after a chunk, in the order of the chunks' ids. */
+  public Collection<PublishedReplica> after(Optional<ChunkId> chunk) {
+    return chunk.map(last -> published.tailMap(last, false)).orElse(published).values();
+  }
+
+  /** Returns a live view of this node's replicas of domains. */
+  public NavigableMap<ChunkId, PublishedReplica> ofDomains() {
+    return published.ofDomains();
+  }
+
+  public OwnedLogs owned() {
+    return owned;
+  }
+
+  /**
+   * Returns the chunks whose replica here may be wrong, behind or lost, so that the periodic check
+   * has to wake their owners.
+   */
+  public Set<ChunkId> suspect() {
+    return suspect;
+  }
+
+  /** Returns the replica sets that are newer than those of the replicas here. */
+  public NewerReplicaSets newer() {
+    return newer;
+  }
+
+  public LongerReplicas longer() {
+    return longer;
+  }
+
+  public Optional<PublishedReplica> ofTable(ChunkId chunk) {
+    return replicaOf(chunk).filter(replica -> replica.info().isTable());
+  }
+
+  /** Whether the replicas can be read without waiting for a disk. */
+  public boolean areInMemory() {
+    return self.filter(NodeStore::onDisk).isEmpty();
+  }
+
+  /** Returns this node's replica of a chunk, if it can be read without waiting for a disk. */
+  public Optional<PublishedReplica> inMemory(ChunkId chunk) {
+    return replicaOf(chunk).filter(replica -> areInMemory());
+  }
+
+  public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
+    return Optional.ofNullable(published.get(chunk));
+  }
+
+  /** Returns the number of entries whose index fits into the memory; 0 without a store. */
+  public long maxEntries() {
+    return limit == null ? 0 : limit.maxEntries();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.ringo.replica;
+
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * The replicas on other nodes that were longer than the replicas here when they were last compared,
+ * after this node's start. Thread-safe.
+ */
+public final class LongerReplicas {
+
+  private final Function<ChunkId, Optional<PublishedReplica>> local;
+
+  /** The last indexes of each node's longer replicas. */
+  private final Map<NodeId, Map<ChunkId, Long>> ends = new ConcurrentHashMap<>();
+
+  LongerReplicas(Function<ChunkId, Optional<PublishedReplica>> local) {
+    this.local = local;
+  }
+
+  /** Replaces the last indexes of a node's longer replicas. */
+  public void update(NodeId node, Map<ChunkId, Long> lastIndexes) {
+    ends.compute(node, (same, before) -> lastIndexes.isEmpty() ? null : Map.copyOf(lastIndexes));
+  }
+
+  /** Forgets the replicas of all other nodes. */
+  public void retainOnly(Collection<NodeId> nodes) {
+    ends.keySet().retainAll(nodes);
+  }
+
+  /** Whether a replica here has not reached the end of a longer one yet. */
+  public boolean areAheadOf(PublishedReplica replica) {
+    return ends.values().stream().anyMatch(ofNode -> lags(replica, ofNode));
+  }
+
+  /** Whether some replica here has not reached the end of the replica on a node yet. */
+  public boolean areOn(NodeId node) {
+    Map<ChunkId, Long> ofNode = ends.getOrDefault(node, Map.of());
+    return ofNode.keySet().stream()
+        .flatMap(chunk -> local.apply(chunk).stream())
+        .anyMatch(replica -> lags(replica, ofNode));
+  }
+
+  private static boolean lags(PublishedReplica replica, Map<ChunkId, Long> ofNode) {
+    return !replica.isClosed()
+        && replica.log().last() < ofNode.getOrDefault(replica.info().id(), 0L);
+  }
+}

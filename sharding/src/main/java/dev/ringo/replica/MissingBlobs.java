@@ -1,0 +1,144 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryScan;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Event;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The blobs that a replica is missing. An append waits until the node has pulled the blobs of its
+ * entries. Not thread-safe.
+ */
+final class MissingBlobs {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MissingBlobs.class);
+
+  /** Maximum number of concurrent pulls per replica. */
+  private static final int PARALLELISM = 16;
+
+  /** Time after which an unfinished pull is requested again, as the request may be lost. */
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration MIN_BACKOFF = RETRY_INTERVAL;
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+  private final ChunkId chunk;
+  private final Optional<LocalBlobs> values;
+  private final ActorRef<BlobHost.Pulled> onPulled;
+
+  /** The names of the requested values, with the times of the requests. */
+  private final Map<String, Long> pulling = new HashMap<>();
+
+  /** The backoff after the disk was full; null if it has space. */
+  private Duration backoff;
+
+  private long fullSince;
+
+  /** The newest append, which waits for the values; null if none waits. */
+  private Replica.Append waiting;
+
+  /**
+   * @param values empty on a node without a disk, which accepts no entries with blobs
+   */
+  MissingBlobs(ChunkId chunk, Optional<LocalBlobs> values, ActorRef<BlobHost.Pulled> onPulled) {
+    this.chunk = chunk;
+    this.values = values;
+    this.onPulled = onPulled;
+  }
+
+  /**
+   * Whether an append is missing blobs. Requests them; {@link #pulled} returns the append later.
+   */
+  boolean areMissingFor(Replica.Append append, Event event, ReplicaSet replicas) {
+    List<BlobRef> missing = missingIn(event);
+    if (missing.isEmpty()) {
+      waiting = null;
+      return false;
+    }
+    if (values.isEmpty() && waiting == null) {
+      LOG.error(
+          "{} has large values, which require a disk, and this node has none: its replica"
+              + " will lag",
+          chunk);
+    }
+    waiting = append;
+    if (isDiskFull()) {
+      return true;
+    }
+    long now = System.nanoTime();
+    List<NodeId> nodes = replicas.members().stream().map(ReplicaId::node).toList();
+    for (BlobRef value : missing) {
+      Long since = pulling.get(value.name());
+      if (values.isPresent() && (since == null || now - since > RETRY_INTERVAL.toNanos())) {
+        pulling.put(value.name(), now);
+        values
+            .get()
+            .host()
+            .tell(new BlobHost.Pull(chunk, List.of(), value, nodes, false, onPulled));
+      }
+    }
+    return true;
+  }
+
+  /** Whether pulls are backing off because the disk was recently full. */
+  boolean isDiskFull() {
+    return backoff != null && System.nanoTime() - fullSince < backoff.toNanos();
+  }
+
+  private List<BlobRef> missingIn(Event event) {
+    List<BlobRef> missing = new ArrayList<>();
+    if (event instanceof Appended appended) {
+      for (Batch batch : appended.batches()) {
+        EntryScan scan = new EntryScan(batch.bytes(), 0);
+        while (missing.size() < PARALLELISM && scan.next()) {
+          scan.blobRef().filter(value -> !isLocal(value)).ifPresent(missing::add);
+        }
+      }
+    }
+    return missing;
+  }
+
+  private boolean isLocal(BlobRef value) {
+    return values.isPresent() && values.get().files().holds(chunk, value);
+  }
+
+  private static Duration nextBackoff(Duration backoff) {
+    Duration twice = backoff.multipliedBy(2);
+    return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
+  }
+
+  /** Records the end of a pull. Returns the waiting append if it has all its blobs now. */
+  Optional<Replica.Append> pulled(BlobHost.Pulled pulled) {
+    pulling.remove(pulled.name());
+    if (pulled.outcome() == BlobHost.Outcome.NO_SPACE && !isDiskFull()) {
+      fullSince = System.nanoTime();
+      backoff = backoff == null ? MIN_BACKOFF : nextBackoff(backoff);
+    } else if (pulled.outcome() == BlobHost.Outcome.COMPLETE) {
+      backoff = null;
+    }
+    if (pulled.outcome() != BlobHost.Outcome.COMPLETE) {
+      // The owner resends the append, and this requests the value again.
+      waiting = null;
+    }
+    if (!pulling.isEmpty() || waiting == null) {
+      return Optional.empty();
+    }
+    Optional<Replica.Append> ready = Optional.of(waiting);
+    waiting = null;
+    return ready;
+  }
+}

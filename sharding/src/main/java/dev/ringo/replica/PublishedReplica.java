@@ -1,0 +1,96 @@
+package dev.ringo.replica;
+
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.StoredLog;
+import dev.ringo.storage.log.TableLog;
+
+/**
+ * The published state of a replica, which any thread may read without the replica's mailbox. Only
+ * the replica writes it, before each reply.
+ *
+ * @param promised the epoch that the replica follows
+ * @param commit index up to which the replica knows its log to be committed
+ * @param ownersCommitted commit index of the owner, in its last append. The replica should have all
+ *     entries up to there
+ * @param seal index of the seal, after which there are no data; 0 if there is none. It may not be
+ *     committed
+ * @param isClosed whether the seal is committed and the next chunk exists, so that the replica may
+ *     answer without an owner
+ * @param started second since 1970 in which the replica started
+ */
+public record PublishedReplica(
+    ReplicaId replica,
+    ChunkInfo info,
+    ReplicaSetAt replicaSetAt,
+    Epoch promised,
+    EpochRuns log,
+    long committed,
+    long ownersCommitted,
+    long seal,
+    boolean isClosed,
+    long started,
+    LocalLog entries) {
+
+  /** Returns the minimum number of chunks in the domain. A closed chunk has a successor. */
+  public long chunks() {
+    return info.number() + (isClosed ? 2 : 1);
+  }
+
+  /**
+   * Returns the replica's lag: the number of entries committed at the last append that it is
+   * missing.
+   */
+  public long lag() {
+    return Math.max(0, ownersCommitted - log.last());
+  }
+
+  public boolean isSealed() {
+    return seal > 0;
+  }
+
+  /** Returns the number of permanent entries in the chunk, which excludes any after the seal. */
+  public long permanentEntries() {
+    return isClosed || (isSealed() && seal < committed) ? seal : committed;
+  }
+
+  public ReplicaSet replicas() {
+    return replicaSetAt.replicas();
+  }
+
+  /**
+   * Whether the replica may serve reads without the owner. One that is catching up is missing
+   * entries, and one that has not yet learned the commit index would report none.
+   */
+  public boolean canServeWithoutOwner() {
+    boolean isComplete = !info.isTable() || table().isComplete();
+    return isClosed || (isComplete && committed > 0 && replicas().contains(replica));
+  }
+
+  /**
+   * Whether the chunk had a forced recovery, so that a forgotten replica may have entries that this
+   * replica lacks.
+   */
+  public boolean hadForcedRecovery() {
+    return !replicaSetAt.forced().equals(LogPosition.ORIGIN);
+  }
+
+  /** Whether a forgotten replica may come back from its disk with more entries. */
+  public boolean mayBeIncomplete() {
+    return !info.isTable() && hadForcedRecovery() && stored().isOnDisk();
+  }
+
+  public StoredLog stored() {
+    return (StoredLog) entries;
+  }
+
+  public TableLog table() {
+    return (TableLog) entries;
+  }
+}

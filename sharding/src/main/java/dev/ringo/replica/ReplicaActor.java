@@ -1,0 +1,251 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.RecoveryCompleted;
+import akka.persistence.typed.RecoveryFailed;
+import akka.persistence.typed.SnapshotAdapter;
+import akka.persistence.typed.javadsl.CommandHandlerBuilderByState;
+import akka.persistence.typed.javadsl.Effect;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import akka.persistence.typed.javadsl.SignalHandlerBuilder;
+import dev.ringo.journal.LostEventsException;
+import dev.ringo.replica.Replica.Append;
+import dev.ringo.replica.Replica.AppendReply;
+import dev.ringo.replica.Replica.AwaitRecovery;
+import dev.ringo.replica.Replica.Claim;
+import dev.ringo.replica.Replica.ClaimReply;
+import dev.ringo.replica.Replica.Command;
+import dev.ringo.replica.Replica.Drop;
+import dev.ringo.replica.Replica.Dropping;
+import dev.ringo.replica.Replica.Recovered;
+import dev.ringo.replica.Replica.Reload;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Event;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.rpc.DataTransport;
+import dev.ringo.storage.log.PersistedEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The actor of one replica, of a domain's chunk or of a table's partition. Grants epochs and
+ * persists appends, with one event for each. Publishes its state for reads, which do not use its
+ * mailbox.
+ *
+ * <pre>
+ *   request ──> pure core decides ──> event persisted ──> state and published replica ──> reply
+ * </pre>
+ */
+abstract class ReplicaActor<S extends StoredReplicaState>
+    extends EventSourcedBehavior<Command, PersistedEvent, S> {
+
+  final ActorContext<Command> context;
+  final NodeResources node;
+  final ChunkId chunk;
+  private final DataTransport transport;
+  private final Consumer<Boolean> onUnreadable;
+
+  /**
+   * @param onUnreadable called when the events cannot be read; receives whether they are damaged
+   */
+  ReplicaActor(
+      PersistenceId id,
+      ActorContext<Command> context,
+      NodeResources node,
+      ChunkId chunk,
+      Consumer<Boolean> onUnreadable) {
+    super(
+        id,
+        SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
+    this.context = context;
+    this.transport = DataTransport.get(context.getSystem());
+    this.node = node;
+    this.chunk = chunk;
+    this.onUnreadable = onUnreadable;
+  }
+
+  @Override
+  public final String journalPluginId() {
+    return node.store().journal();
+  }
+
+  @Override
+  public final SnapshotAdapter<S> snapshotAdapter() {
+    return new SnapshotAdapter<>() {
+      @Override
+      public Object toJournal(S state) {
+        return state.snapshot();
+      }
+
+      @Override
+      public S fromJournal(Object snapshot) {
+        return restore(snapshot);
+      }
+    };
+  }
+
+  /** Returns the state in a snapshot, to which the events after it are applied. */
+  abstract S restore(Object snapshot);
+
+  final CommandHandlerBuilderByState<Command, PersistedEvent, S, S> commands() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Claim.class, this::onClaim)
+        .onCommand(Append.class, this::onAppend)
+        .onCommand(Drop.class, this::onDrop)
+        .onCommand(AwaitRecovery.class, this::onAwaitRecovery)
+        .onCommand(Reload.class, command -> Effect().stop());
+  }
+
+  final SignalHandlerBuilder<S> signals() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), this::onRecovered)
+        .onSignal(RecoveryFailed.class, (state, failed) -> onRecoveryFailed(failed.getFailure()))
+        // Akka replays all events into the same state object.
+        .onSignal(PreRestart.instance(), StoredReplicaState::restart)
+        .onSignal(PostStop.instance(), this::onStopped);
+  }
+
+  @Override
+  public final EventHandler<S, PersistedEvent> eventHandler() {
+    return newEventHandlerBuilder()
+        .forAnyState()
+        .onAnyEvent(
+            (state, event) -> {
+              state.apply(event);
+              return state;
+            });
+  }
+
+  private Effect<PersistedEvent, S> onClaim(S state, Claim command) {
+    if (!state.log().isOrMayBe(command.claim().replica())) {
+      // The owner wants another replica on this node, and this one is not dropped yet.
+      return Effect().none();
+    }
+    return persist(
+        state.log().claimed(command.claim()),
+        after -> {
+          publish(after);
+          command
+              .replyTo()
+              .tell(new ClaimReply(after.log().reply(command.claim()), context.getSelf().narrow()));
+        });
+  }
+
+  final Effect<PersistedEvent, S> persist(Optional<Event> event, Consumer<S> then) {
+    if (event.isEmpty()) {
+      return Effect().none().thenRun(then::accept);
+    }
+    PersistedEvent persisted = new PersistedEvent(event.get());
+    return Effect()
+        .persist(persisted)
+        .thenRun(
+            (S after) -> {
+              after.onPersisted();
+              then.accept(after);
+            });
+  }
+
+  final Effect<PersistedEvent, S> onAppend(S state, Append command) {
+    Optional<Event> event =
+        state.log().appended(command.append()).map(fresh -> withoutErased(state, fresh));
+    if (event.isPresent() && !hasCapacityFor(state, command.append(), event.get())) {
+      rejectForCapacity(state, command);
+      return Effect().none();
+    } else if (event.isPresent() && mustWait(state, command, event.get())) {
+      return Effect().none();
+    }
+    return persist(
+        event,
+        after -> {
+          Protocol.AppendReply reply = after.log().reply(command.append(), node.limit().isFull());
+          publish(after);
+          transport.tell(command.replyTo(), new AppendReply(reply));
+          appended(after);
+        });
+  }
+
+  /** Returns the event with any entries erased in the meantime replaced by placeholders. */
+  Event withoutErased(S state, Event event) {
+    return event;
+  }
+
+  /** Rejects an append for lack of capacity and publishes the replica's lag. */
+  final void rejectForCapacity(S state, Append command) {
+    state.log().refused(command.append());
+    publish(state);
+    command.replyTo().tell(new AppendReply(new Protocol.StoreFull(command.append().epoch())));
+  }
+
+  private boolean hasCapacityFor(S state, Protocol.Append append, Event event) {
+    if (!event.needsCapacity()) {
+      return true;
+    }
+    long bytes = sizeOf(((Appended) event).batches());
+    return node.limit().hasCapacityFor(bytes)
+        || (state.log().mayBlockTakeover(append) && node.limit().hasTakeoverCapacityFor(bytes));
+  }
+
+  /** Returns the bytes that batches count against the node's limit. */
+  abstract long sizeOf(List<Batch> batches);
+
+  /** Whether an append has to wait. Then it is resumed later, or the owner resends it. */
+  boolean mustWait(S state, Append command, Event event) {
+    return false;
+  }
+
+  void appended(S state) {}
+
+  private Effect<PersistedEvent, S> onDrop(S state, Drop command) {
+    if (!state.log().mayBeDroppedBy(command.epoch())) {
+      return Effect().none();
+    }
+    state.release();
+    command
+        .replyTo()
+        .tell(
+            new Dropping(
+                state.log().info(),
+                state.log().self(),
+                state.log().promised(),
+                command.keepsFiles()));
+    return Effect().stop();
+  }
+
+  private Effect<PersistedEvent, S> onAwaitRecovery(S state, AwaitRecovery command) {
+    command.replyTo().tell(new Recovered(chunk, state.log().exists()));
+    return state.log().exists() ? Effect().none() : Effect().stop();
+  }
+
+  final void publish(S state) {
+    if (state.log().exists()) {
+      node.published().put(chunk, state.published());
+    }
+  }
+
+  void onRecovered(S state) {
+    state.onReplayCompleted();
+    publish(state);
+  }
+
+  /** Reports whether the events are damaged. An I/O error alone is no reason to drop them. */
+  private void onRecoveryFailed(Throwable failure) {
+    context.getLog().error("The replica of {} cannot be read: {}", chunk, failure.toString());
+    // The replica is still published if the actor was restarted after a failed write.
+    node.published().remove(chunk);
+    onUnreadable.accept(LostEventsException.isDamage(failure));
+  }
+
+  void onStopped(S state) {
+    state.release();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.replica.ReplicaHost.ClaimReplica;
+import dev.ringo.replica.ReplicaHost.FindReplica;
+import dev.ringo.replica.ReplicaHost.FindReplicaReply;
+import dev.ringo.replica.memory.Promises;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.Protocol.ClaimReply;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Survey;
+import dev.ringo.replication.Survey.Found;
+import dev.ringo.ring.ChunkId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Handles owners' requests to find or claim this node's replica of a chunk. A claim creates the
+ * replica if there is none, but never one that was dropped or lost. Confined to the host's thread.
+ *
+ * @param suspect receives the chunks whose owner claims a different replica from the one the node
+ *     has
+ * @param hasEnded see {@link ReplicaHost#create}
+ */
+record ReplicaClaims(
+    ActorContext<ReplicaHost.Command> context,
+    NodeResources node,
+    PromiseStore promiseStore,
+    LocalReplicas replicas,
+    Set<ChunkId> suspect,
+    Predicate<ChunkInfo> hasEnded) {
+
+  /** How long a reply waits for its reservation to be persisted. */
+  private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
+
+  void ask(FindReplica ask) {
+    ChunkId chunk = ask.chunk();
+    boolean isLost = !replicas.has(chunk) && promiseStore.promises().createdFor(chunk).isPresent();
+    if (!promiseStore.canPromise() || replicas.state(chunk).withholdsReplies()) {
+      return;
+    } else if (isLost) {
+      replicas.markLostIfCreated(chunk);
+    } else if (ask.creation().isPresent() && !replicas.has(chunk)) {
+      reserve(ask, ask.creation().get());
+    } else {
+      answer(ask);
+    }
+  }
+
+  /**
+   * Reserves the epoch of a creation and replies. A creation needs replies from all nodes, so one
+   * unwritable disk would block every creation. If persisting times out, the reservation is kept in
+   * memory and may be lost on restart.
+   */
+  private void reserve(FindReplica ask, Epoch epoch) {
+    Promises.Reserved reserved = new Promises.Reserved(ask.chunk(), epoch);
+    if (promiseStore.isWaiting(reserved)) {
+      // A retry. Writing again would make the subsequent claim wait for a second write.
+      return;
+    }
+    long sequence = promiseStore.promise(reserved, () -> answer(ask));
+    if (node.store().onDisk()) {
+      context.scheduleOnce(
+          DISK_TIMEOUT,
+          context.getSelf(),
+          new ReplicaHost.Step(() -> promiseStore.continueWithoutWaiting(sequence)));
+    }
+  }
+
+  private void answer(FindReplica ask) {
+    Optional<PublishedReplica> localReplica =
+        Optional.ofNullable(node.published().get(ask.chunk()));
+    if (localReplica.isEmpty() && replicas.has(ask.chunk())) {
+      // The replica has not read its events yet, or not persisted its first claim.
+      return;
+    }
+    NodeStore store = node.store();
+    ReplicaId replica =
+        localReplica
+            .map(PublishedReplica::replica)
+            .orElseGet(
+                () -> promiseStore.promises().creatable(ask.chunk(), store.node(), store.id()));
+    Optional<Found> found =
+        localReplica.map(here -> new Found(here.info(), here.replicaSetAt(), here.promised()));
+    Survey.Answer answer =
+        new Survey.Answer(replica, found, promiseStore.promises().floorOf(ask.chunk()));
+    int damaged = localReplica.map(here -> here.entries().damageCount()).orElse(0);
+    ask.replyTo().tell(new FindReplicaReply(ask.survey(), answer, damaged));
+  }
+
+  void claim(ClaimReplica command) {
+    Protocol.Claim claim = command.claim();
+    ChunkId chunk = claim.info().id();
+    if (!promiseStore.canPromise()
+        || replicas.state(chunk).isPendingDeletion()
+        || replicas.state(chunk).withholdsReplies()) {
+      return;
+    }
+    boolean hasReplica = replicas.has(chunk);
+    Optional<ClaimReply> refusal =
+        promiseStore.promises().refusal(claim, node.store().id(), hasReplica);
+    if (refusal.isPresent()) {
+      refuse(command, refusal.get());
+    } else if (!hasReplica && hasEnded.test(claim.info()) && isExpectedToExist(claim)) {
+      refuse(command, new Protocol.ReplicaGone(claim.epoch()));
+    } else if (hasReplica) {
+      Optional.ofNullable(node.published().get(chunk))
+          .filter(localReplica -> !localReplica.replica().equals(claim.replica()))
+          .ifPresent(another -> suspect.add(chunk));
+      forward(command);
+    } else if (promiseStore.promises().createdFor(chunk).isPresent()) {
+      replicas.markLostIfCreated(chunk);
+    } else {
+      replicas.beginCreation(chunk);
+      promiseStore.promise(new Promises.Made(chunk, claim.replica()), () -> create(command));
+    }
+  }
+
+  /**
+   * Quarantines a replica from a conflicting creation of a table. Keeps an in-memory replica, whose
+   * values would be destroyed, and a replica of a domain or of a table with other parameters.
+   */
+  void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict rival) {
+    ChunkId chunk = rival.served().id();
+    PublishedReplica localReplica = node.published().get(chunk);
+    if (node.store().onDisk()
+        && localReplica != null
+        && localReplica.info().equals(rival.served())
+        && promiseStore.promises().createdFor(chunk).equals(Optional.of(rival.replica()))) {
+      String what =
+          "Two parts of the cluster created the table {}: quarantining the local replica of"
+              + " {}";
+      context.getLog().error(what, localReplica.info().domain(), chunk);
+      replicas.quarantineConflicting(chunk, rival.epoch());
+    }
+  }
+
+  /** Whether the owner expects the replica to exist already, rather than intending to create it. */
+  private static boolean isExpectedToExist(Protocol.Claim claim) {
+    return claim.round() > 0 || claim.replicaSet().replicas().contains(claim.replica());
+  }
+
+  private void create(ClaimReplica command) {
+    replicas.create(command.claim().info());
+    forward(command);
+    replicas.stopIfEmpty(command.claim().info().id());
+  }
+
+  private void forward(ClaimReplica command) {
+    ChunkId chunk = command.claim().info().id();
+    promiseStore.promises().hasReplica(chunk);
+    replicas.tell(chunk, new Replica.Claim(command.claim(), command.replyTo()));
+  }
+
+  private void refuse(ClaimReplica command, ClaimReply reply) {
+    ActorRef<Replica.Append> nobody = context.getSystem().deadLetters();
+    command.replyTo().tell(new Replica.ClaimReply(reply, nobody));
+  }
+}

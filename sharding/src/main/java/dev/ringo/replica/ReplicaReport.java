@@ -1,0 +1,64 @@
+package dev.ringo.replica;
+
+import dev.ringo.replica.ReplicaHost.NodeStats;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.ring.ChunkId;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+
+/** A report on a node's replicas, one by one and in total, from their published states. */
+record ReplicaReport(NodeResources node, Set<ChunkId> owned, StoreHealth health) {
+
+  private static final int MAX_LISTED = 500;
+
+  /** Returns a page of replicas, in the order of their chunks' ids. */
+  ReplicaList list(ReplicaHost.ListReplicas list) {
+    NavigableMap<ChunkId, PublishedReplica> after =
+        list.after().map(chunk -> node.published().tailMap(chunk, false)).orElse(node.published());
+    List<ReplicaList.ReplicaStatus> replicas =
+        after.values().stream()
+            .filter(
+                replica -> list.of().isEmpty() || list.of().get().equals(replica.info().domain()))
+            .limit(MAX_LISTED)
+            .map(this::describe)
+            .toList();
+    return new ReplicaList(replicas, replicas.size() == MAX_LISTED);
+  }
+
+  private ReplicaList.ReplicaStatus describe(PublishedReplica replica) {
+    return new ReplicaList.ReplicaStatus(
+        replica.info(),
+        !replica.isSealed(),
+        replica.replicaSetAt(),
+        replica.replicas().contains(replica.replica()),
+        owned.contains(replica.info().id()),
+        replica.entries().entries(),
+        replica.entries().entryBytes(),
+        replica.promised(),
+        replica.log().last(),
+        replica.committed(),
+        replica.lag(),
+        replica.entries().blockedAt(),
+        replica.started(),
+        health.rootsOf(replica.info().id()));
+  }
+
+  NodeStats stats() {
+    Runtime runtime = Runtime.getRuntime();
+    boolean onDisk = node.store().onDisk();
+    StoreHealth.Report disk =
+        onDisk ? health.report(node.published().values()) : StoreHealth.Report.NONE;
+    return new NodeStats(
+        node.limit().stored(),
+        node.limit().maxBytes(),
+        node.published().size(),
+        owned.size(),
+        runtime.totalMemory() - runtime.freeMemory(),
+        onDisk ? disk.orTrouble(node.limit().fullReason()) : disk,
+        onDisk
+            ? Optional.of(health.forecast(disk, node.limit().reservedBytes()))
+            : Optional.empty());
+  }
+}

@@ -1,0 +1,211 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.DispatcherSelector;
+import akka.japi.Pair;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValueLimits;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.IncomingBlob;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member without a disk, and a node with one. */
+final class BlobsTest {
+
+  private static final int MAX_IN_MEMORY = 1_500_000;
+
+  @TempDir private static Path root;
+
+  @AutoClose private static LocalCluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = LocalCluster.start(0, 1, Map.of("ringo.client.max-reply-bytes", MAX_IN_MEMORY));
+    cluster.join(NodeDirectory.create(root, NodeId.random()));
+  }
+
+  private static byte[] value(int length) {
+    byte[] value = new byte[length];
+    new Random(length).nextBytes(value);
+    return value;
+  }
+
+  private static Domain<byte[], byte[]> domain(int member, DomainName name) {
+    return cluster
+        .client(member)
+        .domain(name)
+        .withPuts(PutOptions.within(AWAIT_TIMEOUT))
+        .withGets(GetOptions.within(AWAIT_TIMEOUT));
+  }
+
+  @Test
+  void theLongestValueOfAMemberWithoutADiskIsReadThroughANodeWithOne() throws Exception {
+    DomainName name = cluster.create("pieces", CreateOptions.within(AWAIT_TIMEOUT));
+    byte[] value = value(ValueLimits.MAX_INLINE);
+    assertThat(await(domain(0, name).put(bytes("k"), value))).isInstanceOf(Stored.class);
+    Domain<byte[], byte[]> throughDisk = domain(1, name);
+    assertThat(((Found<byte[]>) await(throughDisk.get(bytes("k")))).values())
+        .containsExactly(value);
+    List<DomainEntry<byte[], byte[]>> entries =
+        await(throughDisk.entries().runWith(Sink.seq(), cluster.system(1)));
+    assertThat(entries).extracting(DomainEntry::value).containsExactly(value);
+  }
+
+  @Test
+  void aStreamReportsAnOversizedValueAndWhereToResume() throws Exception {
+    DomainName name = cluster.create("long", CreateOptions.within(AWAIT_TIMEOUT));
+    Domain<byte[], byte[]> domain = domain(1, name);
+    await(domain.put(bytes("k"), value(MAX_IN_MEMORY + 1)));
+    await(domain.put(bytes("k"), bytes("next")));
+    assertThatThrownBy(() -> await(domain.entries().runWith(Sink.seq(), cluster.system(1))))
+        .cause()
+        .isInstanceOf(ReadException.class)
+        .hasMessageContaining("ringo.client.max-reply-bytes")
+        .hasMessageEndingWith("resume from 0:3 to skip it");
+    assertThat(await(domain.entries(new ScanCursor(0, 3)).runWith(Sink.seq(), cluster.system(1))))
+        .extracting(DomainEntry::value)
+        .containsExactly(bytes("next"));
+  }
+
+  private static List<Path> filesOfLength(int length) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.filter(path -> path.toFile().length() == length).toList();
+    }
+  }
+
+  @Test
+  void aValueThatNoNodeHasIsAskedForUntilTheTimeout() throws Exception {
+    DomainName name = cluster.create("away", CreateOptions.within(AWAIT_TIMEOUT));
+    byte[] value = value(400_001);
+    await(domain(1, name).put(bytes("k"), value));
+    // The received file is deleted a moment after the put.
+    Path file =
+        Awaitility.await()
+            .atMost(AWAIT_TIMEOUT)
+            .ignoreExceptions()
+            .until(() -> filesOfLength(value.length), files -> files.size() == 1)
+            .get(0);
+    Path away = Files.move(file, root.resolve("away"));
+    CompletionStage<ValueResult<byte[]>> patient = domain(0, name).getOne(bytes("k"));
+    Domain<byte[], byte[]> brief =
+        domain(0, name).withGets(GetOptions.within(Duration.ofSeconds(2)));
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> (FailedResult) await(brief.getOne(bytes("k"))),
+            failed -> failed.failure().reason() == Reason.UNAVAILABLE);
+    Files.move(away, file);
+    assertThat(((ValueResult.Found<byte[]>) await(patient)).value()).isEqualTo(value);
+  }
+
+  @Test
+  void aReadThatItsCallerCancelsGivesItsBytesBack() throws Exception {
+    DomainName name = cluster.create("cancelled", CreateOptions.within(AWAIT_TIMEOUT));
+    await(domain(1, name).put(bytes("k"), value(MAX_IN_MEMORY)));
+    RingoClient client = cluster.client(0);
+    GetOptions options = GetOptions.within(AWAIT_TIMEOUT);
+    Value value = ((Found<Value>) await(client.getOne(name, bytes("k"), options))).values().get(0);
+    client.bytes(value, options).toCompletableFuture().cancel(false);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(client.bytes(value, options)) instanceof ValueResult.Found);
+  }
+
+  @Test
+  void aParallelismOfOneKeepsBlobsInTheirOrder() throws Exception {
+    Domain<byte[], byte[]> domain =
+        domain(1, cluster.create("order", CreateOptions.within(AWAIT_TIMEOUT)));
+    List<byte[]> values = List.of(value(1_000_000), bytes("short"), value(300_000), bytes("last"));
+    await(
+        Source.from(values)
+            .map(value -> Pair.create(bytes("k"), value))
+            .via(domain.puts(1))
+            .runWith(Sink.ignore(), cluster.system(1)));
+    assertThat(await(domain.values(bytes("k")).runWith(Sink.seq(), cluster.system(1))))
+        .containsExactlyElementsOf(values);
+  }
+
+  @Test
+  void blobsWaitForASlowDiskWithinTheLimitsOfTheClientAndOfTheirTime() throws Exception {
+    DomainName name = cluster.create("queued", CreateOptions.within(AWAIT_TIMEOUT));
+    Executor disk =
+        cluster
+            .system(1)
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
+    CompletableFuture<Void> isFast = new CompletableFuture<>();
+    IntStream.range(0, 100).forEach(thread -> disk.execute(isFast::join));
+    byte[] value = value(300_000);
+    PutOptions brief = PutOptions.within(Duration.ofNanos(1));
+    List<CompletionStage<PutResult>> puts =
+        IntStream.range(0, 100)
+            .mapToObj(i -> cluster.client(1).put(name, bytes("k"), value, brief))
+            .toList();
+    isFast.complete(null);
+    assertThat(await(RequestSender.all(puts)))
+        .extracting(result -> ((FailedResult) result).failure().reason())
+        .startsWith(Reason.TIMEOUT)
+        .endsWith(Reason.BUSY);
+  }
+
+  /** It does not know yet under which name the new domain is kept. */
+  @Test
+  void aNodeThatHasJustJoinedPutsABlobIntoADomainThatWasRecreated() throws Exception {
+    try (LocalCluster young = LocalCluster.start(0, 1, Map.of())) {
+      young.join(NodeDirectory.create(root, NodeId.random()));
+      CreateOptions one = CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1);
+      DomainName name = young.create("anew", one);
+      await(young.client(0).delete(name, AWAIT_TIMEOUT));
+      young.create("anew", one);
+      young.join(NodeDirectory.create(root, NodeId.random()));
+      IncomingBlob value = young.client(2).receive();
+      value.add(ByteBuffer.wrap(value(300_000)));
+      assertThat(
+              await(
+                  young
+                      .client(2)
+                      .put(name, bytes("k"), value.finish(), PutOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(Stored.class);
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.NodeStatus;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas that follow the ring when nodes join, leave and fail. */
+@Tag("system")
+final class MovingReplicasTest {
+
+  /** Timeout for a node that is not yet known to be missing. */
+  private static final Duration ONE_QUERY = Duration.ofSeconds(5);
+
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
+  private static final Map<String, Object> SOON =
+      Map.of("ringo.replication.replace-after", "1 s", "ringo.ring.rebalance-delay", "1 s");
+  private static final int DOMAINS = 12;
+
+  private static DomainName domain(int number) {
+    return DomainName.of("d" + number);
+  }
+
+  private static void fill(RingoClient client) throws Exception {
+    for (int i = 0; i < DOMAINS; i++) {
+      assertThat(await(client.create(domain(i), CreateOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(Created.class);
+      for (int entry = 0; entry < 20; entry++) {
+        assertThat(await(client.put(domain(i), bytes("k" + entry), bytes("v" + entry), PUT)))
+            .isInstanceOf(Stored.class);
+      }
+    }
+  }
+
+  private static void checkAll(RingoClient client) throws Exception {
+    for (int i = 0; i < DOMAINS; i++) {
+      for (int entry = 0; entry < 20; entry++) {
+        Found<Value> found = (Found<Value>) await(client.get(domain(i), bytes("k" + entry), GET));
+        assertThat(found.values()).hasSize(1);
+        assertThat(found.values().get(0).bytes()).isEqualTo(bytes("v" + entry));
+      }
+    }
+  }
+
+  /**
+   * Whether each domain has exactly this number of replicas, all complete and on the right nodes.
+   */
+  private static boolean isBalanced(RingoClient client, int replicas) throws Exception {
+    for (int i = 0; i < DOMAINS; i++) {
+      List<ChunkStatus> found = await(client.replicasOf(domain(i), Duration.ofSeconds(10)));
+      boolean inOrder =
+          found.size() == replicas
+              && found.stream()
+                  .allMatch(
+                      replica ->
+                          replica.state().counts()
+                              && replica.wanted()
+                              && replica.state().list().replicas().members().size() == replicas
+                              && replica.replicasWanted() == replicas
+                              && replica.entries() == 20);
+      if (!inOrder) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean areOwnersBalanced(RingoClient client) throws Exception {
+    for (int i = 0; i < DOMAINS; i++) {
+      // A get wakes an owner that stopped because its shard moved.
+      await(client.get(domain(i), bytes("k0"), GET));
+      List<ChunkStatus> found = await(client.replicasOf(domain(i), Duration.ofSeconds(10)));
+      if (found.stream().noneMatch(replica -> replica.owner() && replica.ownerWanted())
+          || found.stream().anyMatch(replica -> replica.owner() && !replica.ownerWanted())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static void awaitBalanced(RingoClient client, int replicas) {
+    Awaitility.await("copies where the ring wants them")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> isBalanced(client, replicas));
+  }
+
+  @Test
+  void lostReplicasAreReplacedAlsoOfDomainsThatNobodyAsksFor() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4, 0, SOON)) {
+      fill(cluster.client(0));
+      awaitBalanced(cluster.client(0), 3);
+      cluster.crash(3);
+      awaitBalanced(cluster.client(0), 3);
+      checkAll(cluster.client(1));
+      // With this crash, two nodes are lost. The first three replicas could bear only one loss.
+      cluster.crash(2);
+      awaitBalanced(cluster.client(0), 2);
+      checkAll(cluster.client(1));
+    }
+  }
+
+  @Test
+  void aNodeThatJoinsGetsItsShareOfReplicasAndOwners() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, SOON)) {
+      fill(cluster.client(0));
+      awaitBalanced(cluster.client(0), 3);
+      int late = cluster.join();
+      awaitBalanced(cluster.client(0), 3);
+      checkAll(cluster.client(late));
+      Awaitility.await("owners where the ring wants them")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> areOwnersBalanced(cluster.client(0)));
+      NodeStatus joined =
+          await(cluster.client(0).nodes(AWAIT_TIMEOUT)).stream()
+              .filter(node -> cluster.indexOf(node.node().id()) == late)
+              .findFirst()
+              .orElseThrow();
+      assertThat(joined.onRing()).isTrue();
+      assertThat(joined.shards()).isPositive();
+      assertThat(joined.stats().orElseThrow().replicas()).isPositive();
+      checkAll(cluster.client(0));
+    }
+  }
+
+  private static NodeStatus leavingNode(RingoClient client) {
+    return Awaitility.await("a node that is off the ring")
+        .pollInterval(20, TimeUnit.MILLISECONDS)
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                await(client.nodes(ONE_QUERY)).stream().filter(node -> !node.onRing()).findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  @Test
+  void aNodeThatLeavesHandsItsReplicasOverFirst() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4, 0, SOON)) {
+      fill(cluster.client(0));
+      awaitBalanced(cluster.client(0), 3);
+      RingoClient leaving = cluster.client(3);
+      leaving.leave();
+      NodeStatus seen = leavingNode(cluster.client(0));
+      assertThat(seen.shards()).isZero();
+      // The node can still be asked by its full name.
+      assertThat(NodeName.parse(seen.node().toString())).isEqualTo(seen.node());
+      Awaitility.await("its copies to be handed over")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> leaving.leaveStatus().replicas() == 0);
+      cluster.awaitEndOf(3);
+      awaitBalanced(cluster.client(0), 3);
+      checkAll(cluster.client(1));
+    }
+  }
+
+  /** The new node's memory holds five indexes, but not the beginnings of all twenty. */
+  @Test
+  void anEmptyDiskIsFilledAlthoughFewIndexesFitIntoMemory(@TempDir Path root) throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "ringo.domain.chunk-size", "384 KiB",
+            "ringo.replication.catch-up-bytes-per-second", "1 MiB");
+    try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      RingoClient client = cluster.client(0);
+      assertThat(
+              await(client.create(domain(0), CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3))))
+          .isInstanceOf(Created.class);
+      Awaitility.await("twenty closed chunks")
+          .atMost(AWAIT_TIMEOUT)
+          .pollInterval(Duration.ofMillis(1))
+          .until(
+              () -> {
+                await(
+                    RequestSender.all(
+                        Stream.generate(() -> client.put(domain(0), bytes("k"), new byte[7], PUT))
+                            .limit(500)
+                            .toList()));
+                return LocalReplicaInventory.get(cluster.system(1))
+                    .replicaOf(ChunkId.of(20, domain(0)))
+                    .isPresent();
+              });
+      cluster.join(
+          NodeDirectory.create(root, NodeId.random()),
+          Map.of("ringo.memory.max-bytes", "2560 KiB"));
+      Awaitility.await("three copies of all chunks")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.health(AWAIT_TIMEOUT)).state() == ClusterHealth.State.OK);
+    }
+  }
+
+  /** Within the budget, the replica would take an hour to catch up. */
+  @Test
+  void aReplicaThatPutsWaitForIsNotThrottled(@TempDir Path root) throws Exception {
+    Map<String, Object> settings = Map.of("ringo.replication.catch-up-bytes-per-second", "1 KiB");
+    try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
+      NodeDirectory behind = NodeDirectory.create(root, NodeId.random());
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(behind);
+      RingoClient client = cluster.client(0);
+      assertThat(
+              await(client.create(domain(0), CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3))))
+          .isInstanceOf(Created.class);
+      Awaitility.await("three copies")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.health(AWAIT_TIMEOUT)).state() == ClusterHealth.State.OK);
+      cluster.crash(3);
+      await(
+          RequestSender.all(
+              Stream.generate(() -> client.put(domain(0), bytes("k"), new byte[4000], PUT))
+                  .limit(1000)
+                  .toList()));
+      cluster.join(behind);
+      cluster.crash(2);
+      assertThat(await(client.put(domain(0), bytes("k"), bytes("v"), PUT)))
+          .isInstanceOf(Stored.class);
+    }
+  }
+}

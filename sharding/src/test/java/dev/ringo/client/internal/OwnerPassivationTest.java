@@ -1,0 +1,52 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** The owner of a domain that is used now and then. */
+final class OwnerPassivationTest {
+
+  private static final Duration IDLE = Duration.ofMillis(100);
+
+  /** Each new owner leaves a record in the chunk's log: there must be few of them. */
+  @Test
+  void aDomainThatIsUsedNowAndThenGetsAnOwnerThatStays() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(1, 0, Map.of("ringo.domain.passivate-after", IDLE.toMillis() + " ms"))) {
+      DomainName domain = cluster.create("now-and-then", CreateOptions.within(AWAIT_TIMEOUT));
+      Set<ChunkId> owned = LocalReplicaInventory.get(cluster.system(0)).owned().chunks();
+      Awaitility.await("an owner that stays from one put to the next")
+          .atMost(AWAIT_TIMEOUT)
+          .pollInterval(IDLE.multipliedBy(4))
+          .until(
+              () -> {
+                boolean stayed = owned.contains(ChunkId.of(0, domain));
+                assertThat(
+                        await(
+                            cluster
+                                .client(0)
+                                .put(
+                                    domain,
+                                    bytes("k"),
+                                    bytes("v"),
+                                    PutOptions.within(AWAIT_TIMEOUT))))
+                    .isInstanceOf(Stored.class);
+                return stayed;
+              });
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.ringo.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateTableResult.TableCreated;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult.UnknownWrite;
+import dev.ringo.client.WriteResult.Written;
+import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/** Requests of an actor system that ends, as it does when its member is removed. */
+@Order(2)
+final class TerminatedSystemTest {
+
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final byte[] KEY = {1};
+
+  @Test
+  void requestsFailIfTheActorSystemHasEnded() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      RequestSender sender = RequestSender.get(cluster.system(0));
+      CompletionStage<Optional<Reply>> before = unanswered(sender);
+      cluster.system(0).terminate();
+      requireToHaveFailed(before);
+      requireToHaveFailed(unanswered(sender));
+    }
+  }
+
+  /** Without the only node with replicas, the writes are still in flight when their member ends. */
+  @Test
+  void writesInFlightHaveAnUnknownOutcome() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      DomainName domain = cluster.create("d", CreateOptions.within(LIMIT));
+      Table<byte[], byte[]> table = cluster.table(1, DomainName.of("t"));
+      assertThat(LocalCluster.await(table.create(TableOptions.within(LIMIT))))
+          .isInstanceOf(TableCreated.class);
+      assertThat(LocalCluster.await(table.put(KEY, KEY))).isInstanceOf(Written.class);
+      end(cluster, 0);
+
+      var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
+      var write = table.put(KEY, KEY);
+      var updates = Stream.generate(() -> table.update(KEY, KEY, old -> old)).limit(3).toList();
+      assertThat(Stream.of(put, write, updates.get(0)))
+          .noneMatch(stage -> stage.toCompletableFuture().isDone());
+      end(cluster, 1);
+
+      assertThat(LocalCluster.await(put)).isInstanceOf(PutResult.Unknown.class);
+      assertThat(LocalCluster.await(write)).isInstanceOf(UnknownWrite.class);
+      for (var update : updates) {
+        assertThat(LocalCluster.await(update)).isInstanceOf(FailedResult.class);
+      }
+    }
+  }
+
+  @Test
+  void statusRequestsDoNotHang() throws Exception {
+    Duration time = Duration.ofSeconds(2);
+    CompletionStage<Boolean> nodes;
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      nodes = cluster.client(0).awaitNodes(time);
+    }
+    assertThat(LocalCluster.await(nodes)).isFalse();
+
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      DomainName domain = cluster.create("d", CreateOptions.within(LIMIT));
+      end(cluster, 0);
+      RingoClient client = cluster.client(1);
+      List<CompletionStage<?>> asked =
+          List.of(
+              client.health(time),
+              client.create(DomainName.of("e"), CreateOptions.within(time)),
+              client.changePolicy(domain, List.of(), time));
+      end(cluster, 1);
+      for (CompletionStage<?> stage : asked) {
+        CompletionStage<Boolean> ended = stage.handle((answer, failure) -> true);
+        assertThat(LocalCluster.await(ended)).isTrue();
+      }
+    }
+  }
+
+  private static void end(LocalCluster cluster, int member) throws Exception {
+    cluster.system(member).terminate();
+    LocalCluster.await(cluster.system(member).getWhenTerminated());
+  }
+
+  private static CompletionStage<Optional<Reply>> unanswered(RequestSender sender) {
+    long deadline = System.nanoTime() + Duration.ofHours(1).toNanos();
+    return sender.ask(deadline, (number, messenger) -> {}, reply -> true);
+  }
+
+  private static void requireToHaveFailed(CompletionStage<?> request) {
+    assertThatThrownBy(() -> LocalCluster.await(request))
+        .isInstanceOf(ExecutionException.class)
+        .hasMessageContaining("actor system has terminated");
+  }
+}

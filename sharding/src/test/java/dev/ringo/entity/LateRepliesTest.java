@@ -1,0 +1,260 @@
+package dev.ringo.entity;
+
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import dev.ringo.entity.ChunkOwner.Reconcile;
+import dev.ringo.format.Frame;
+import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaReader.Fetch;
+import dev.ringo.replica.ReplicaReader.Fetched;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.TableReadRequest;
+import dev.ringo.replica.TableValue;
+import dev.ringo.replica.TableValues;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.Protocol.ClaimRefused;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.storage.log.StoredLog.Identity;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Answers that an owner gets from replicas for which it no longer waits. */
+final class LateRepliesTest extends OwnerWithFakeReplicas {
+
+  @BeforeEach
+  void startOwner() {
+    startOwner(INFO, "60 s", "2 s");
+  }
+
+  /** Reports a returned replica repeatedly, until its owner asks for its entries. */
+  private Fetch callUntilFetched(ReplicaId replica, int epoch) {
+    return Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> {
+              call(replica, epoch);
+              return fetches.poll(100, TimeUnit.MILLISECONDS);
+            },
+            fetch -> fetch != null && fetch.replica().equals(replica));
+  }
+
+  private void call(ReplicaId replica, int epoch) {
+    EpochRuns log = log(1, 1, epoch, epoch, epoch);
+    owner.tell(
+        new Reconcile(
+            INFO.id(), replica, epoch(epoch), log, new LogPosition(epoch(epoch), 3), false));
+  }
+
+  /** Returns the replica's entries after the first two. */
+  private static void answerPage(Fetch ask, int epoch, String name) {
+    Batch batch = new Batch(epoch(epoch), 3, 3, Batch.Kind.DATA, frames(name, 3));
+    ask.replyTo().tell(new Fetched(ask.request(), List.of(batch)));
+  }
+
+  /**
+   * Lets the replica refuse its owner, in the name of a claimant that never completes its claim.
+   */
+  private void loseOwnership() {
+    Epoch lost = lastClaim.claim().epoch();
+    Epoch higher = new Epoch(lost.number() + 1, lost.claimant());
+    ActorRef<ReplicaChild.Message> child = child();
+    claims.clear();
+    lastClaim.replyTo().tell(new Replica.ClaimReply(new ClaimRefused(lost, higher), replica));
+    // The owner stops the child once it has processed the refusal.
+    kit.createTestProbe().expectTerminated(child, AWAIT_TIMEOUT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLatePageIsNotMistakenForOneOfAnotherReplica(boolean isOwnedAgain) {
+    Fetch ofA = callUntilFetched(A, 3);
+    if (isOwnedAgain) {
+      loseOwnership();
+    }
+    Fetch ofB = callUntilFetched(B, 4);
+
+    answerPage(ofA, 3, "a");
+    answerPage(ofB, 4, "b");
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> {
+              call(B, 4);
+              return done.contains("dropped B");
+            });
+
+    // The owner drops the replica again each time it calls.
+    assertThat(done.stream().distinct()).containsExactly("b0", "b1", "b2", "dropped B");
+    assertThat(done).filteredOn(key -> !key.startsWith("dropped")).hasSize(3);
+  }
+
+  /** The replica follows a claimant that never completed its claim. */
+  @Test
+  void anOwnerThatAReplicaRefusesAndWantsToEndItsChunkContinues() {
+    callUntilFetched(A, 3);
+    LogPosition forced = new LogPosition(epoch(9), 3);
+    owner.tell(new Reconcile(INFO.id(), B, epoch(9), log(1, 1, 9), forced, true));
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
+    assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
+  }
+
+  @Test
+  void entriesOfAnEarlierOwnershipAreNotAssumedStored() throws Exception {
+    byte[] entry = frames("k", 1);
+    Frame frame = Frame.at(entry, 0);
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    PutBatch put = new PutBatch(1, INFO.id(), false, Origin.WRITER, entry, replies.ref());
+    identifiesAtOnce = false;
+    owner.tell(put);
+    IdentitiesRequest before = identifies.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    loseOwnership();
+    owner.tell(put);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !claims.isEmpty());
+    IdentitiesRequest now =
+        Awaitility.await()
+            .atMost(AWAIT_TIMEOUT)
+            .until(identifies::poll, ask -> ask != null && ask.upTo() > before.upTo());
+
+    // The entry was in the log then, and was removed before it was committed.
+    identifiesAtOnce = true;
+    answer(before, List.of(new Identity(3, frame.id(), frame.contentHash(), Optional.empty())));
+    answer(now, List.of());
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> {
+              for (IdentitiesRequest ask = identifies.poll();
+                  ask != null;
+                  ask = identifies.poll()) {
+                answer(ask, List.of());
+              }
+              return done.contains("k0");
+            });
+
+    PutReply reply = replies.receiveMessage(AWAIT_TIMEOUT);
+    assertThat(reply.statuses()).containsExactly(PutStatus.STORED);
+    assertThat(done).containsExactly("k0");
+  }
+
+  /** Akka falsely reports the end of a returned node's actors, until that node is Up. */
+  @Test
+  void anActorThatIsGrantedAgainAfterItsReportedEndIsWatchedAgain() {
+    callUntilFetched(A, 3);
+    TestProbe<Replica.Append> reportedAsEnded = kit.createTestProbe();
+    reportedAsEnded.stop();
+    replica = reportedAsEnded.ref();
+    loseOwnership();
+    owner.tell(
+        new PutBatch(
+            1,
+            INFO.id(),
+            false,
+            Origin.WRITER,
+            frames("k", 1),
+            kit.<PutReply>createTestProbe().ref()));
+
+    // Each reported end causes the next round of the claim.
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> claims.stream().anyMatch(claim -> claim.round() > 3));
+  }
+
+  /** On a busy machine, each survey takes longer than a request may wait for it. */
+  @Test
+  void aSurveyOutlastsTheRequestThatStartedIt() throws Exception {
+    kit.shutdownTestKit();
+    startOwner(INFO, "10 ms", "2 s");
+    BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
+    surveyAnswers = held::add;
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    PutBatch put = new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref());
+
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> {
+              held.clear();
+              owner.tell(put);
+              replies.receiveMessage(AWAIT_TIMEOUT);
+              held.forEach(Runnable::run);
+              return claims.poll(1, TimeUnit.SECONDS) != null;
+            });
+  }
+
+  /** The owner asks a full replica again and again whether it has capacity. */
+  @Test
+  void answersOfAFullReplicaDoNotKeepAnIdleOwnerAlive() {
+    kit.shutdownTestKit();
+    idleAfter = "2 s";
+    isFull = true;
+    startOwner(INFO, "60 s", "2 s");
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
+
+    assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.FULL);
+    shard.expectMessageClass(ClusterSharding.Passivate.class, AWAIT_TIMEOUT);
+  }
+
+  /** On a slow disk, each epoch grant takes longer than an owner has for its first claim. */
+  @Test
+  void anOwnerWhoseClaimsAreLateTakesMoreTime() {
+    kit.shutdownTestKit();
+    startOwner(INFO, "60 s", "100 ms");
+    claimAnswers = CompletableFuture.delayedExecutor(450, TimeUnit.MILLISECONDS)::execute;
+    TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
+    owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
+    assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
+  }
+
+  private static void answer(TableReadRequest ask, long version) {
+    List<TableValue> values = List.of(new TableValue(version, new byte[0]));
+    ask.replyTo().tell(new TableValues(ask.request(), ReadStatus.OK, values));
+  }
+
+  @Test
+  void aVersionThatWasAskedForInAnEarlierOwnershipDecidesNothing() throws Exception {
+    kit.shutdownTestKit();
+    startOwner(TABLE, "60 s", "2 s");
+    TestProbe<TableWritten> replies = kit.createTestProbe(TableWritten.class);
+    long[] onlyIfAbsent = {TableWrite.ABSENT};
+    TableWrite write = new TableWrite(1, TABLE.id(), frames("k", 1), onlyIfAbsent, replies.ref());
+    owner.tell(write);
+    TableReadRequest before = reads.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    loseOwnership();
+    owner.tell(write);
+    TableReadRequest now = reads.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+
+    answer(before, 2);
+    answer(now, 0);
+
+    assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses())
+        .containsExactly(TableStatus.STORED);
+    assertThat(done).containsExactly("k0");
+
+    // Only A has no entry in common with the owner's log: another part of the cluster created it.
+    owner.tell(new Reconcile(TABLE.id(), B, epoch(3), log(1, 3), LogPosition.ORIGIN, false));
+    owner.tell(new Reconcile(TABLE.id(), A, epoch(3), log(3, 3), LogPosition.ORIGIN, false));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> done.size() > 1);
+    assertThat(done).containsExactly("k0", "put aside A");
+  }
+}

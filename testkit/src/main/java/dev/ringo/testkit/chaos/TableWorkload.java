@@ -1,0 +1,181 @@
+package dev.ringo.testkit.chaos;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import dev.ringo.client.Codec;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.CreateTableResult.TableNotCreated;
+import dev.ringo.client.GetOptions.Read;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.TableOptions;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.ring.DomainName;
+import dev.ringo.testkit.chaos.TableUser.Outcome;
+import dev.ringo.testkit.harness.ApplicationMember;
+import dev.ringo.testkit.harness.ProcessHarness;
+import dev.ringo.testkit.harness.RecordingTable;
+import dev.ringo.testkit.harness.RunLog;
+import dev.ringo.testkit.history.Bound;
+import dev.ringo.testkit.history.RegisterChecker;
+import dev.ringo.testkit.history.RegisterHistory;
+import dev.ringo.testkit.history.RegisterReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
+
+/**
+ * Reads and changes of a few keys of one table, through the Java clients of client members. Several
+ * users share each key.
+ */
+final class TableWorkload extends Workload {
+
+  private static final DomainName TABLE = DomainName.of("chaos-table");
+  private static final int MEMBERS = 3;
+  private static final int USERS_PER_KEY = 4;
+  private static final int MAX_CREATIONS = 5;
+
+  /** So short that some operations time out before the cluster removes a suspended node. */
+  private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_OPERATIONS = RegisterHistory.LIMIT / 2;
+
+  private final Members members;
+  private final RunLog log;
+  private final RegisterHistory history = new RegisterHistory();
+  private final List<String> keys = new ArrayList<>();
+
+  TableWorkload(ChaosOptions options, ProcessHarness cluster, RunLog log) {
+    super(options);
+    this.members = new Members(cluster, options.settings, log);
+    this.log = log;
+    for (int i = 0; i < Math.max(1, options.writers / USERS_PER_KEY); i++) {
+      keys.add("key-" + i);
+    }
+  }
+
+  @Override
+  void start() {
+    members.start(MEMBERS);
+    create();
+    gaps.begin(keys);
+    run(options.writers, this::user);
+  }
+
+  /** Creates the table. Tries another member if one ends before its client answers. */
+  private void create() {
+    for (int i = 0; i < MAX_CREATIONS; i++) {
+      ApplicationMember member = members.member(0);
+      CompletableFuture<CreateTableResult> created =
+          member.client().table(TABLE).create(TableOptions.within(TIMEOUT)).toCompletableFuture();
+      Awaitility.await()
+          .atMost(TIMEOUT.multipliedBy(2))
+          .until(() -> created.isDone() || member.isTerminated());
+      if (created.isDone() && created.join() instanceof TableNotCreated not) {
+        throw new IllegalStateException("no table: " + not.failure());
+      } else if (created.isDone()) {
+        return;
+      }
+    }
+    throw new IllegalStateException("no table: the clients that were to create it were removed");
+  }
+
+  private Runnable user(int number) {
+    String key = keys.get(number % keys.size());
+    TableUser user = new TableUser("user-" + number, key);
+    return () -> {
+      Outcome outcome = next(user, number % MEMBERS);
+      count(outcome);
+      if (outcome == Outcome.CHANGED) {
+        gaps.acknowledged(key);
+      }
+    };
+  }
+
+  private Outcome next(TableUser user, int number) {
+    // Another user may replace the member meanwhile.
+    ApplicationMember member = members.member(number);
+    RecordingTable table = table(member.client(), options.read, OPERATION_TIMEOUT);
+    try {
+      return user.next(table);
+    } catch (IllegalStateException e) {
+      if (member.isTerminated()) {
+        return Outcome.UNKNOWN;
+      }
+      throw e;
+    }
+  }
+
+  private RecordingTable table(RingoClient client, Read read, Duration timeout) {
+    return new RecordingTable(
+        client.table(TABLE, Codec.utf8(), Codec.utf8()), history, read, timeout);
+  }
+
+  @Override
+  boolean isHistoryFull() {
+    return history.size() > MAX_OPERATIONS;
+  }
+
+  /**
+   * Whether replicas may be lost. A partition without a majority of its replicas stays unavailable.
+   */
+  @Override
+  boolean toleratesLoss(int nodes) {
+    RingoClient client = members.client(0);
+    ClusterHealth health;
+    try {
+      health =
+          client
+              .health(HEALTH_TIMEOUT)
+              .toCompletableFuture()
+              .get(2 * HEALTH_TIMEOUT.toSeconds(), SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    return health.nodes() == nodes
+        && health.unreachable().isEmpty()
+        && health.state() == ClusterHealth.State.OK;
+  }
+
+  @Override
+  Findings check() {
+    Map<String, String> unavailable = new TreeMap<>();
+    for (String key : keys) {
+      for (int i = 0; i < MEMBERS && !unavailable.containsKey(key); i++) {
+        RecordingTable table = table(members.client(i), Read.CONFIRMED, TIMEOUT);
+        if (new TableUser("", key).read(table) != Outcome.READ) {
+          unavailable.put(key, "by client " + i);
+        }
+      }
+    }
+    log.info("checking the table");
+    RegisterReport report = RegisterChecker.check(history, Bound.DEFAULT);
+    return findings("key", unavailable, report, report.isClean());
+  }
+
+  @Override
+  public void close() {
+    members.close();
+  }
+
+  @Override
+  public String toString() {
+    return String.format(
+        "table: %,d reads, %,d changes, %,d refused, %,d unknown, %,d not done",
+        countOf(Outcome.READ),
+        countOf(Outcome.CHANGED),
+        countOf(Outcome.REFUSED),
+        countOf(Outcome.UNKNOWN),
+        countOf(Outcome.NOT_DONE));
+  }
+}

@@ -1,0 +1,132 @@
+package dev.ringo.testkit.chaos;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import dev.ringo.testkit.history.AckGaps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+
+/** A client workload that runs during faults, and the checker of its history. */
+abstract class Workload implements AutoCloseable {
+
+  /** A human-readable summary, and whether all guarantees held. */
+  record Findings(String summary, boolean isClean) {}
+
+  /** Exceeds the time of any operation. */
+  private static final long STOP_SECONDS = 180;
+
+  final ChaosOptions options;
+  final AckGaps gaps = new AckGaps(System::nanoTime);
+  private final Map<Enum<?>, Long> outcomes = new ConcurrentHashMap<>();
+  private final List<Future<?>> running = new ArrayList<>();
+  private volatile boolean stopped;
+
+  Workload(ChaosOptions options) {
+    this.options = options;
+  }
+
+  /** Creates the data, and starts the clients. */
+  abstract void start();
+
+  /** Whether the history is nearly full. */
+  abstract boolean isHistoryFull();
+
+  /**
+   * Whether the workload can tolerate losing replicas now.
+   *
+   * @param nodes the number of running nodes
+   */
+  abstract boolean toleratesLoss(int nodes);
+
+  /** Reads all keys once more after the faults, and checks the history. */
+  abstract Findings check();
+
+  /**
+   * Returns the summary.
+   *
+   * @param unit the part of the data that can become unavailable by itself, such as a domain
+   * @param unavailable the units that could not be read at the end, with the key or client
+   *     concerned
+   * @param report of the history's checker
+   */
+  final Findings findings(
+      String unit, Map<String, String> unavailable, Object report, boolean isHistoryClean) {
+    StringBuilder text = new StringBuilder("\nload:    ").append(this);
+    text.append("\nlongest time without an acknowledgement in a " + unit)
+        .append(", by the last fault before:");
+    gaps.longest()
+        .forEach(
+            (fault, gap) ->
+                text.append(String.format("%n         %-8s %,d ms", fault, gap.toMillis())));
+    unavailable.forEach(
+        (name, asked) ->
+            text.append("\nUNAVAILABLE at the end: " + unit + " " + name + ", " + asked));
+    text.append("\nhistory: ").append(report);
+    return new Findings(text.toString(), isHistoryClean && unavailable.isEmpty());
+  }
+
+  /**
+   * Starts clients, each in a thread. Together they reach the rate in the options.
+   *
+   * @param operationOf returns the operation of a client, by the client's number
+   */
+  final void run(int clients, IntFunction<Runnable> operationOf) {
+    ExecutorService threads = Executors.newFixedThreadPool(clients);
+    long pace = SECONDS.toNanos(1) * clients / options.rate;
+    for (int i = 0; i < clients; i++) {
+      Runnable operation = operationOf.apply(i);
+      running.add(threads.submit(() -> repeat(pace, operation)));
+    }
+    threads.shutdown();
+  }
+
+  private void repeat(long pace, Runnable operation) {
+    long due = System.nanoTime();
+    while (!stopped && !isHistoryFull()) {
+      operation.run();
+      // The time lost in a slow operation is not made up for.
+      due = Math.max(due + pace, System.nanoTime());
+      LockSupport.parkNanos(due - System.nanoTime());
+    }
+  }
+
+  final void count(Enum<?> outcome) {
+    outcomes.merge(outcome, 1L, Long::sum);
+  }
+
+  final long countOf(Enum<?> outcome) {
+    return outcomes.getOrDefault(outcome, 0L);
+  }
+
+  /**
+   * Ends the load.
+   *
+   * @throws IllegalStateException if a client failed, which is a fault of the run and not of Ringo
+   */
+  final void stop() {
+    stopped = true;
+    try {
+      for (Future<?> each : running) {
+        each.get(STOP_SECONDS, SECONDS);
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IllegalStateException("a client failed", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+    gaps.end();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,232 @@
+package dev.ringo.testkit.simulation;
+
+import dev.ringo.replica.ReplicaState;
+import dev.ringo.replica.StorageLimit;
+import dev.ringo.replica.memory.Promises.Reserved;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Protocol.Append;
+import dev.ringo.replication.Protocol.AppendReply;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.Protocol.ClaimReply;
+import dev.ringo.replication.Protocol.Confirm;
+import dev.ringo.replication.Protocol.Confirmed;
+import dev.ringo.replication.Protocol.StoreFull;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Event;
+import dev.ringo.replication.Survey;
+import dev.ringo.replication.Survey.Found;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.PersistedEvent;
+import dev.ringo.storage.log.StoredLog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A replica of a chunk on a node: the state of a real replica, and a journal. While it persists an
+ * event, other requests wait, except for reads of stored entries.
+ */
+final class SimulatedReplica {
+
+  private static final int MAX_WAITING = 1_000;
+
+  private final World world;
+  private final Node node;
+  private final Chunk chunk;
+  private final List<PersistedEvent> journal = new ArrayList<>();
+  private final Deque<Runnable> waiting = new ArrayDeque<>();
+  private ReplicaState state;
+
+  /** Completes the event that is being persisted; null if there is none. */
+  private Runnable persisting;
+
+  private int incarnation;
+
+  SimulatedReplica(World world, Node node, Chunk chunk) {
+    this.world = world;
+    this.node = node;
+    this.chunk = chunk;
+    replay();
+  }
+
+  private void replay() {
+    StorageLimit none = new StorageLimit(Long.MAX_VALUE, false);
+    state = new ReplicaState(none, new MemoryEntries(), world.rules::replicaLog);
+    journal.forEach(state::apply);
+    state.onReplayCompleted();
+  }
+
+  ReplicaLog log() {
+    return state.log();
+  }
+
+  Node node() {
+    return node;
+  }
+
+  private void handle(Runnable request) {
+    if (persisting == null) {
+      request.run();
+    } else {
+      waiting.addLast(request);
+      Violation.unless(waiting.size() < MAX_WAITING, "a replica's stash is bounded");
+    }
+  }
+
+  private void persist(Supplier<String> what, Runnable fact, Runnable then) {
+    persisting = fact;
+    int began = incarnation;
+    world.timeline.in(
+        world.random.nextInt(world.scenario.persistMillis()),
+        () -> node + " persisted " + what.get(),
+        () -> {
+          if (began == incarnation) {
+            persisting = null;
+            fact.run();
+            then.run();
+            while (persisting == null && !waiting.isEmpty()) {
+              waiting.removeFirst().run();
+            }
+          }
+        });
+  }
+
+  private void persist(Optional<Event> event, Runnable then) {
+    event.ifPresentOrElse(news -> persist(news::toString, () -> store(news), then), then);
+  }
+
+  private void store(Event event) {
+    PersistedEvent persisted = new PersistedEvent(event);
+    journal.add(persisted);
+    boolean truncates = event instanceof Appended appended && appended.keep() < log().log().last();
+    state.apply(persisted);
+    state.onPersisted();
+    if (event instanceof Appended appended) {
+      chunk.ledger.stored(appended.batches());
+    }
+    if (truncates) {
+      world.counters.count(Counter.LOGS_CUT);
+      chunk.checkHeld();
+    }
+  }
+
+  void survey(Optional<Epoch> creation, Consumer<Survey.Answer> reply) {
+    handle(
+        () -> {
+          if (creation.isEmpty() || log().exists() || !world.rules.creationIsReserved()) {
+            reply.accept(answer());
+          } else {
+            Reserved promise = new Reserved(chunk.id, creation.get());
+            persist(
+                promise::toString,
+                () -> node.promises().apply(promise),
+                () -> reply.accept(answer()));
+          }
+        });
+  }
+
+  private Survey.Answer answer() {
+    Optional<Found> found =
+        log().exists()
+            ? Optional.of(new Found(log().info(), log().replicaSet(), log().promised()))
+            : Optional.empty();
+    ReplicaId self = log().exists() ? log().self() : node.creatableReplica(chunk);
+    return new Survey.Answer(self, found, node.promises().floorOf(chunk.id));
+  }
+
+  void claim(Claim claim, Consumer<ClaimReply> reply) {
+    handle(
+        () -> {
+          Optional<ClaimReply> refusal =
+              node.promises().refusal(claim, node.store(), log().exists());
+          if (refusal.isPresent()) {
+            reply.accept(refusal.get());
+          } else if (log().isOrMayBe(claim.replica())) {
+            persist(log().claimed(claim), () -> reply.accept(log().reply(claim)));
+          }
+        });
+  }
+
+  void append(Append append, Consumer<AppendReply> reply) {
+    handle(
+        () -> {
+          Optional<Event> event = log().appended(append);
+          if (node.isFull() && event.filter(Event::needsCapacity).isPresent()) {
+            reply.accept(new StoreFull(append.epoch()));
+          } else {
+            persist(event, () -> answer(append, reply));
+          }
+        });
+  }
+
+  private void answer(Append append, Consumer<AppendReply> reply) {
+    AppendReply answer = log().reply(append, node.isFull());
+    chunk.ledger.checkCommitted(this);
+    reply.accept(answer);
+    if (log().closing().isPresent()) {
+      persist(log().closing(), this::closed);
+    }
+  }
+
+  private void closed() {
+    chunk.ledger.closed(this, log().end());
+    world.counters.count(Counter.CLOSED_REPLICAS);
+  }
+
+  /** Removes the replica, which is no longer in any of its owner's replica sets. */
+  void drop(Epoch epoch) {
+    handle(
+        () -> {
+          if (log().mayBeDroppedBy(epoch)) {
+            incarnation++;
+            waiting.clear();
+            node.drop(chunk, log());
+          }
+        });
+  }
+
+  boolean hasData() {
+    return state.entries().entries() > 0;
+  }
+
+  void confirm(Confirm confirm, Consumer<Confirmed> reply) {
+    handle(() -> reply.accept(new Confirmed(log().promised(), confirm.round())));
+  }
+
+  /** Returns entries between two indexes, up to about a number of bytes. Does not wait. */
+  List<Batch> read(long from, long to, int bytes) {
+    StoredLog entries = state.entries();
+    return entries.read(from, Math.min(to, entries.last()), bytes);
+  }
+
+  /** Ends the replica. An event that is being persisted may be stored or lost. */
+  void crash() {
+    incarnation++;
+    waiting.clear();
+    if (persisting != null && world.random.nextBoolean()) {
+      persisting.run();
+    }
+    persisting = null;
+  }
+
+  void restart() {
+    ReplicaLog before = log();
+    replay();
+    Violation.unless(
+        log().log().equals(before.log()) && log().promised().equals(before.promised()),
+        "events replayed give the state that they gave before",
+        node);
+  }
+
+  @Override
+  public String toString() {
+    return node + " " + log().log().lastPosition() + " of " + log().promised();
+  }
+}

@@ -1,0 +1,249 @@
+package dev.ringo.testkit.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.testkit.harness.NodeSpec;
+import dev.ringo.testkit.harness.ProcessHarness;
+import dev.ringo.testkit.harness.ProcessNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Five nodes in memory whose network is partitioned in different ways, one after the other, while
+ * values are put through each node. After each partition, they become one cluster again by
+ * themselves. In the end, every gateway returns each acknowledged value once.
+ *
+ * <p>The system property {@code ringo.test.cut-seconds} sets the duration of the partitions.
+ */
+@Tag("system")
+final class NetworkPartitionIT {
+
+  private static final Duration CUT =
+      Duration.ofSeconds(Integer.getInteger("ringo.test.cut-seconds", 15));
+
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+
+  /** Time in which the nodes have to become one cluster after a network partition. */
+  private static final Duration HEALED = Duration.ofMinutes(1);
+
+  private static final Duration READING = Duration.ofMinutes(10);
+  private static final Duration BETWEEN_PUTS = Duration.ofMillis(250);
+  private static final int NODES = 5;
+  private static final int DOMAINS = 4;
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Pattern OK = Pattern.compile("\"ok\":true");
+
+  /** The kinds of network partition. */
+  enum Cut {
+    /** Nodes 0 and 1 are isolated from the others. */
+    IN_TWO {
+      @Override
+      void begin(ProcessHarness harness, List<ProcessNode> nodes) {
+        harness.partition(nodes.subList(0, 2), nodes.subList(2, NODES));
+      }
+    },
+    /** Nodes 0 and 1 are isolated, and lose their links to node 2 first. */
+    LINK_BY_LINK {
+      @Override
+      void begin(ProcessHarness harness, List<ProcessNode> nodes) throws InterruptedException {
+        harness.partition(nodes.subList(0, 2), nodes.subList(2, 3));
+        // The nodes have to notice the first broken links before the others break.
+        TimeUnit.SECONDS.sleep(3);
+        harness.partition(nodes.subList(0, 2), nodes.subList(3, NODES));
+      }
+    },
+    /** No side has a majority. */
+    IN_THREE {
+      @Override
+      void begin(ProcessHarness harness, List<ProcessNode> nodes) {
+        harness.partition(nodes.subList(0, 2), nodes.subList(2, NODES));
+        harness.partition(nodes.subList(2, 4), nodes.subList(4, NODES));
+      }
+    },
+    /** Messages from nodes 0 and 1 to the others are lost. */
+    ONE_WAY {
+      @Override
+      void begin(ProcessHarness harness, List<ProcessNode> nodes) {
+        nodes.subList(0, 2).stream()
+            .forEach(
+                one -> nodes.subList(2, NODES).forEach(two -> harness.partitionOneWay(one, two)));
+      }
+    },
+    /** Each node reaches only the one before it and the one after it. */
+    RING {
+      @Override
+      void begin(ProcessHarness harness, List<ProcessNode> nodes) {
+        for (int i = 0; i < NODES; i++) {
+          harness.partition(nodes.subList(i, i + 1), List.of(nodes.get((i + 2) % NODES)));
+        }
+      }
+    },
+    /** Nodes 0 and 1 and the others refuse each other's connections, as if all had died. */
+    REFUSED {
+      @Override
+      void begin(ProcessHarness harness, List<ProcessNode> nodes) {
+        nodes.subList(0, 2).stream()
+            .forEach(one -> nodes.subList(2, NODES).forEach(two -> harness.refuse(one, two)));
+      }
+    };
+
+    abstract void begin(ProcessHarness harness, List<ProcessNode> nodes)
+        throws InterruptedException;
+  }
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<String> stored = Collections.synchronizedList(new ArrayList<>());
+  private final AtomicBoolean isOver = new AtomicBoolean();
+
+  @Test
+  void theNodesBecomeOneClusterAgainWithAllThatWasAcknowledged() throws Exception {
+    ExecutorService writers = Executors.newFixedThreadPool(NODES);
+    try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "cuts"))) {
+      assumeTrue(harness.canPartition(), "a network that can be cut");
+      List<ProcessNode> nodes = harness.start(NODES, NodeSpec.SMALL);
+      for (int i = 0; i < DOMAINS; i++) {
+        String create = "/mon/data/cut" + i + "?create&nrepl=2&timeout=60000";
+        // On a busy machine, a new node may be removed once, and join again.
+        Awaitility.await("a domain")
+            .atMost(LIMIT)
+            .ignoreExceptionsInstanceOf(IOException.class)
+            .untilAsserted(() -> assertThat(post(nodes.get(0), create)).contains("ok"));
+      }
+      List<Future<?>> writing = new ArrayList<>();
+      for (int i = 0; i < NODES; i++) {
+        int writer = i;
+        writing.add(writers.submit(() -> write(writer, nodes.get(writer).gateway())));
+      }
+      for (Cut cut : Cut.values()) {
+        partitionAndHeal(cut, harness, nodes);
+      }
+      isOver.set(true);
+      for (Future<?> writer : writing) {
+        writer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      }
+      List<Future<Void>> checks = new ArrayList<>();
+      for (int i = 0; i < NODES; i++) {
+        int part = i;
+        checks.add(writers.submit(() -> hasAllOnce(nodes.get(part), part)));
+      }
+      for (Future<Void> check : checks) {
+        check.get(READING.toSeconds(), TimeUnit.SECONDS);
+      }
+      assertThat(nodes).allMatch(ProcessNode::isAlive);
+    } finally {
+      isOver.set(true);
+      writers.shutdownNow();
+    }
+  }
+
+  private void partitionAndHeal(Cut cut, ProcessHarness harness, List<ProcessNode> nodes)
+      throws InterruptedException {
+    int before = stored.size();
+    Awaitility.await("all to take values").atMost(LIMIT).until(() -> stored.size() > before + 50);
+    cut.begin(harness, nodes);
+    TimeUnit.MILLISECONDS.sleep(CUT.toMillis());
+    int meanwhile = stored.size();
+    harness.heal();
+    long healed = System.nanoTime();
+    Awaitility.await("one cluster after the cut " + cut)
+        .atMost(HEALED)
+        .until(() -> nodes.stream().allMatch(this::reachesAll));
+    System.out.printf(
+        "%s for %d s: %d values acknowledged meanwhile; one cluster %.1f s after it%n",
+        cut, CUT.toSeconds(), meanwhile - before, (System.nanoTime() - healed) / 1e9);
+  }
+
+  private Void write(int writer, URI gateway) throws InterruptedException {
+    RetryingWriter puts = new RetryingWriter(List.of(gateway));
+    for (int i = 0; !isOver.get(); i++) {
+      String key = "/mon/data/cut" + i % DOMAINS + "/" + writer + "-" + i;
+      puts.put(key, key, 0);
+      stored.add(key);
+      TimeUnit.MILLISECONDS.sleep(BETWEEN_PUTS.toMillis());
+    }
+    return null;
+  }
+
+  /**
+   * Checks that a gateway returns each value once, and finds a part of the keys. Waits, as a
+   * replica that has returned may still merge its entries.
+   */
+  private Void hasAllOnce(ProcessNode node, int part) {
+    for (int domain = 0; domain < DOMAINS; domain++) {
+      String path = "/mon/data/cut" + domain;
+      List<String> expected = stored.stream().filter(key -> key.startsWith(path)).sorted().toList();
+      Awaitility.await("all values of " + path + " through " + node.gateway())
+          .atMost(LIMIT)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> assertThat(valuesIn(node, path)).isEqualTo(expected));
+    }
+    for (int i = part; i < stored.size(); i += NODES) {
+      String key = stored.get(i);
+      HttpRequest get = HttpRequest.newBuilder(node.gateway().resolve(key)).build();
+      Awaitility.await(key + " through " + node.gateway())
+          .pollDelay(Duration.ZERO)
+          .atMost(LIMIT)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> send(get), (key.length() + " ok " + key)::equals);
+    }
+    return null;
+  }
+
+  /** Returns the values of a domain, which are the paths of their keys. */
+  private List<String> valuesIn(ProcessNode node, String path) throws Exception {
+    HttpRequest read =
+        HttpRequest.newBuilder(node.gateway().resolve(path))
+            .header("Accept", "application/x-ndjson")
+            .build();
+    List<String> values = new ArrayList<>();
+    for (String line : send(read).lines().toList()) {
+      byte[] value = JSON.readTree(line).path("value").binaryValue();
+      if (value != null) {
+        values.add(new String(value, StandardCharsets.US_ASCII));
+      }
+    }
+    Collections.sort(values);
+    return values;
+  }
+
+  private String post(ProcessNode node, String path) throws Exception {
+    return send(
+        HttpRequest.newBuilder(node.gateway().resolve(path)).POST(BodyPublishers.noBody()).build());
+  }
+
+  private String send(HttpRequest request) throws Exception {
+    return http.send(request, BodyHandlers.ofString()).body();
+  }
+
+  private boolean reachesAll(ProcessNode node) {
+    URI members = node.gateway().resolve("/mon/ring/nodes?detail");
+    try {
+      String seen = send(HttpRequest.newBuilder(members).timeout(Duration.ofSeconds(5)).build());
+      return OK.matcher(seen).results().count() == NODES;
+    } catch (Exception e) {
+      // The node is restarting.
+      return false;
+    }
+  }
+}
