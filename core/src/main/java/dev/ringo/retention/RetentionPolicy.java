@@ -209,7 +209,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
                   complianceEnd().equals(lockEnd())
                       ? "the domain is locked for compliance until %s, and the lock cannot be lifted"
                           ::formatted
-                      : "the domain is locked until %s: 'ringo rules DOMAIN --lock off' lifts the lock"
+                      : "the domain is locked until %s: 'ringo retention DOMAIN --lock off' lifts the lock"
                           ::formatted);
       case HELD -> {
         List<byte[]> held = key.map(List::of).orElseGet(this::holds);
@@ -219,7 +219,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
             .map(first -> new String(first, StandardCharsets.UTF_8))
             .map(
                 first ->
-                    ("the key '%s' is under a legal hold%s: 'ringo rules DOMAIN --release %s' releases"
+                    ("the key '%s' is under a legal hold%s: 'ringo retention DOMAIN --release %s' releases"
                             + " it")
                         .formatted(first, others, first));
       }

@@ -68,9 +68,13 @@ public final class Main {
 
   private static final String COMPLETION = "completion";
   private static final String VERSION = "--version";
+
+  /** Accepted for existing scripts, but not listed in the help. */
+  private static final String RETENTION_ALIAS = "rules";
+
   private static final List<String> NAMES =
       List.of(
-          ("start start-nodes create-node invite config create rules delete put get head ls keys status"
+          ("start start-nodes create-node invite config create retention delete put get head ls keys status"
                   + " erase erasures prove check-proof ring leave forget scrub domains table token cat tail import export"
                   + " backup backups verify-backup restore verify info completion")
               .split(" ", -1));
@@ -100,7 +104,7 @@ public final class Main {
                 .versionHelp(true)
                 .description("Prints the versions of Ringo and of Java.")
                 .build());
-    neededFor(arguments).forEach(name -> line.addSubcommand(command(name)));
+    neededFor(arguments).forEach(name -> line.addSubcommand(name, command(name)));
     return configured(line);
   }
 
@@ -108,6 +112,9 @@ public final class Main {
     String first = arguments.length == 0 ? "" : arguments[0];
     if (first.equals(VERSION)) {
       return List.of();
+    }
+    if (first.equals(RETENTION_ALIAS)) {
+      return List.of(first);
     }
     return NAMES.contains(first) && !first.equals(COMPLETION) ? List.of(first) : NAMES;
   }
@@ -133,7 +140,7 @@ public final class Main {
       case "verify-backup" -> method(ReadBackupCommands.class, "verify");
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
-      case "rules" -> method(RetentionCommands.class, name);
+      case "retention", RETENTION_ALIAS -> method(RetentionCommands.class, "retention");
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);
       default -> method(DomainCommands.class, name);

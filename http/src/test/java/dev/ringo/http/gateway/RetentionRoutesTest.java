@@ -30,7 +30,7 @@ final class RetentionRoutesTest {
     String rules =
         "{\"keep\":\"90d\",\"keep-size\":500000000000,\"lock\":\"2999-12-31T00:00:00Z\","
             + "\"holds\":[\"a%2Fb\"],\"expired\":0,\"deletion\":\"refused: the domain is locked until"
-            + " 2999-12-31T00:00:00Z: 'ringo rules DOMAIN --lock off' lifts the lock\"}";
+            + " 2999-12-31T00:00:00Z: 'ringo retention DOMAIN --lock off' lifts the lock\"}";
     assertThat(post(RULES + "?keep=90d&keep-size=500GB&lock=2999-12-31&hold=a%2Fb").text())
         .isEqualTo(rules);
     assertThat(node.send("GET", RULES, "").text()).isEqualTo(rules);

@@ -58,8 +58,8 @@ public final class ClusterCommands {
       System.out.println("since: " + health.get("since"));
     }
     if (health.get("advice") instanceof Map<?, ?> advice) {
-      System.out.println("works: " + advice.get("works"));
-      System.out.println("to do: " + advice.get("todo"));
+      System.out.println("impact: " + advice.get("works"));
+      System.out.println("action: " + advice.get("todo"));
       System.out.println("    " + advice.get("command"));
     }
   }

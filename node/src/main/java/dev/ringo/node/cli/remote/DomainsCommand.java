@@ -128,7 +128,7 @@ public final class DomainsCommand {
       return;
     }
     long healthy = chunks.values().stream().filter(Chunk::isHealthy).count();
-    System.out.println("in order: " + healthy + " of " + chunks.size());
+    System.out.println("healthy: " + healthy + " of " + chunks.size());
     long away = owners - chunks.values().stream().filter(Chunk::isOwned).count();
     if (away > 0) {
       System.out.println(away + " owners are on nodes without a replica of their chunks");

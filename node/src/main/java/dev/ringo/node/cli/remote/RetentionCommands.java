@@ -37,7 +37,7 @@ public final class RetentionCommands {
           gateway.post(path(domain, this, Map.of())).map();
         } catch (CommandFailure e) {
           throw e.withHint(
-              " (the domain is created, but keeps all values: 'ringo rules' changes that)");
+              " (the domain is created, but keeps all values: 'ringo retention' changes that)");
         }
       }
     }
@@ -46,17 +46,17 @@ public final class RetentionCommands {
   private RetentionCommands() {}
 
   @Command(
-      name = "rules",
+      name = "retention",
       description =
           "Prints or changes the retention policy of a domain. Locks and legal holds"
               + " prevent the removal of values. Pass 'off' to disable an option.",
       footer = {
-        "  ringo rules archive",
-        "  ringo rules archive --keep 90d --keep-size 500GB",
-        "  ringo rules archive --lock 2030-12-31",
-        "  ringo rules archive --hold invoice-7"
+        "  ringo retention archive",
+        "  ringo retention archive --keep 90d --keep-size 500GB",
+        "  ringo retention archive --lock 2030-12-31",
+        "  ringo retention archive --hold invoice-7"
       })
-  static void rules(
+  static void retention(
       @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
       @Mixin RetentionOptions keep,
       @Option(
@@ -92,7 +92,7 @@ public final class RetentionCommands {
         rules);
     if (hold != null && !gateway.request("HEAD", Paths.item(domain, hold) + "?single").isFound()) {
       System.err.println(
-          "ringo rules: the key '%s' has no values yet; the hold applies to future values"
+          "ringo retention: the key '%s' has no values yet; the hold applies to future values"
               .formatted(hold));
     }
   }

@@ -90,7 +90,7 @@ final class ListingCommandsTest {
         .on("GET /mon/data", 200, DOMAINS + "{\"end\":true,\"domains\":2}\n");
     CommandRun domains = run("domains");
     assertThat(domains.code()).as(domains.err()).isEqualTo(ExitCode.OK);
-    assertThat(domains.out()).contains("unavailable", "in order: 0 of 2");
+    assertThat(domains.out()).contains("unavailable", "healthy: 0 of 2");
   }
 
   @Test
