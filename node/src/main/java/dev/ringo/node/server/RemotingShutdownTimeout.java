@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * downed node cannot rejoin until its actor system has terminated.
  *
  * <p>Relies on the path of Akka's stream supervisors, so it must never be installed in an
- * application's actor system. See {@code docs/decisions/0030-public-akka-api.md}.
+ * application's actor system. See {@code docs/decisions/0025-public-akka-api.md}.
  */
 final class RemotingShutdownTimeout {
 
