@@ -32,7 +32,7 @@ final class OutputMatcher {
         Pattern.compile("\\b[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} [\\d:]{8} GMT\\b"), "TIME");
     VOLATILE.put(Pattern.compile("\\b\\d{4}/\\d\\d/\\d\\d [\\d:]{8}"), "TIME");
     VOLATILE.put(
-        Pattern.compile("(?<=leaving: )\\d+(?= copies)|(?<=handed over )\\[.*\\]"), "COPIES");
+        Pattern.compile("(?<=leaving: )\\d+(?= replicas)|(?<=handed over )\\[.*\\]"), "REPLICAS");
     VOLATILE.put(Pattern.compile("\\S+/ringo-acceptance-\\d+"), "LOGS");
     VOLATILE.put(Pattern.compile("\\b\\d+\\.\\d s\\b"), "SPAN");
     VOLATILE.put(Pattern.compile("127\\.0\\.0\\.1:\\d+"), "127.0.0.1:PORT");
