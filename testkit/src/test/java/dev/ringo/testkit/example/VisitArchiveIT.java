@@ -213,7 +213,7 @@ final class VisitArchiveIT {
       }
       RingoClient client = RingoClient.get(applications.get(1));
       // The first application may have created the domain and the four partitions alone.
-      Awaitility.await("three copies of all chunks")
+      Awaitility.await("three replicas of all chunks")
           .atMost(PATIENCE)
           .until(
               () -> await(client.health(Duration.ofSeconds(5))),

@@ -54,7 +54,7 @@ final class EncryptionIT {
   @Test
   void nodesServeOnlyTrustedPeersAndSurviveRotationAndPartitions() throws Exception {
     try (ProcessHarness plain = ProcessHarness.inNamespaces(Path.of("target", "encryption"))) {
-      assumeTrue(plain.canPartition(), "a network that can be cut");
+      assumeTrue(plain.canPartition(), "support for network partitions");
       cluster = plain.encrypted();
       access = cluster.access().orElseThrow();
       http =

@@ -53,7 +53,7 @@ final class LossIT {
       long both = System.nanoTime();
       holders.get(0).kill();
       holders.get(1).kill();
-      report("the owner's node and another with a copy killed at once", both, client);
+      report("the owner's node and another with a replica killed simultaneously", both, client);
       checkAll(client);
       cluster.start(List.of(again(holders.get(0)), again(holders.get(1))));
 
@@ -104,7 +104,7 @@ final class LossIT {
 
   /** Returns the nodes with complete replicas that vote, beginning with the owner's. */
   private List<ProcessNode> holders(ProcessHarness cluster) {
-    return Awaitility.await("three whole copies")
+    return Awaitility.await("three complete replicas")
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> HeldReplicas.whole(cluster, 3), holders -> holders.size() == 3);

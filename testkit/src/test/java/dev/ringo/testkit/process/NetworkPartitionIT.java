@@ -120,7 +120,7 @@ final class NetworkPartitionIT {
   void theNodesBecomeOneClusterAgainWithAllThatWasAcknowledged() throws Exception {
     ExecutorService writers = Executors.newFixedThreadPool(NODES);
     try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "cuts"))) {
-      assumeTrue(harness.canPartition(), "a network that can be cut");
+      assumeTrue(harness.canPartition(), "support for network partitions");
       List<ProcessNode> nodes = harness.start(NODES, NodeSpec.SMALL);
       for (int i = 0; i < DOMAINS; i++) {
         String create = "/mon/data/cut" + i + "?create&nrepl=2&timeout=60000";

@@ -94,7 +94,7 @@ final class RepairIT {
       scrub.header("Ringo-Command", "scrub").POST(BodyPublishers.noBody());
       assertThat(send(scrub).statusCode()).isEqualTo(202);
       URI progress = scrubOf(nodes.get(1));
-      Awaitility.await("all copies are read through and mended")
+      Awaitility.await("all replicas are scrubbed and repaired")
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(() -> assertThat(isDone(progress)).isTrue());
       IntStream.range(0, KEYS).forEach(key -> assertThat(client.get("key" + key)).isPresent());

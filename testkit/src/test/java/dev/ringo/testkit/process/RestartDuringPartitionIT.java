@@ -34,7 +34,7 @@ final class RestartDuringPartitionIT {
   void theFirstNodeFindsTheOthersWhenThePartitionHeals() throws Exception {
     try (ProcessHarness harness =
         ProcessHarness.inNamespaces(Path.of("target", "restart-in-cut"))) {
-      assumeTrue(harness.canPartition(), "a network that can be cut");
+      assumeTrue(harness.canPartition(), "support for network partitions");
       List<ProcessNode> nodes = harness.start(3, NodeSpec.SMALL);
       URI other = nodes.get(1).gateway();
       // On a busy machine, a new node may be removed once, and join again.

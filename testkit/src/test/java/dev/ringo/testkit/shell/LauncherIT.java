@@ -139,7 +139,7 @@ final class LauncherIT {
     try (Launcher node = start("--set", "ringo.no-such-setting=1")) {
       assertThat(node.awaitExit()).isEqualTo(2);
       // The first start after a build prints this line.
-      assertThat(node.err().lines().filter(line -> !line.startsWith("ringo: preparing")))
+      assertThat(node.err().lines().filter(line -> !line.startsWith("ringo: creating the CDS archive")))
           .singleElement(as(STRING))
           .contains("there is no such setting");
     }

@@ -27,7 +27,7 @@ final class OutputMatcher {
     VOLATILE.put(Pattern.compile("(?<=\"owner\":)(true|false)"), "IS_OWNER");
     // A new owner uses up a version.
     VOLATILE.put(Pattern.compile("(?<=\"version\":|version )\\d+"), "VERSION");
-    VOLATILE.put(Pattern.compile("(?<=^id: )[\\d.]+"), "PLACE");
+    VOLATILE.put(Pattern.compile("(?<=^id: )[\\d.]+"), "POSITION");
     VOLATILE.put(
         Pattern.compile("\\b[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} [\\d:]{8} GMT\\b"), "TIME");
     VOLATILE.put(Pattern.compile("\\b\\d{4}/\\d\\d/\\d\\d [\\d:]{8}"), "TIME");
@@ -39,9 +39,9 @@ final class OutputMatcher {
     VOLATILE.put(Pattern.compile("\\b[0-9a-f]{32}\\b"), "NODE");
     VOLATILE.put(Pattern.compile("\\b([0-9a-f]{16}|[0-9A-F]{16})\\b"), "ID");
     VOLATILE.put(Pattern.compile("\\b1\\d{9}\\b"), "SECONDS");
-    VOLATILE.put(Pattern.compile("\\b[0-9a-f]{8}\\b\\*?"), "COPY");
+    VOLATILE.put(Pattern.compile("\\b[0-9a-f]{8}\\b\\*?"), "REPLICA");
     VOLATILE.put(Pattern.compile("\\b\\d{4}-\\d\\d-\\d\\d[T ][\\d:.]+Z?"), "TIME");
-    VOLATILE.put(Pattern.compile("\\b\\d+:\\d+\\b"), "PLACE");
+    VOLATILE.put(Pattern.compile("\\b\\d+:\\d+\\b"), "POSITION");
     VOLATILE.put(Pattern.compile("\\b\\d{1,3}(,\\d{3})+\\b"), "BYTES");
     // The last three columns in a row of 'ringo info', or a row of 'ringo ring'.
     VOLATILE.put(Pattern.compile(" \\d+ +\\d+ +no$"), " BYTES EPOCH no");

@@ -28,11 +28,11 @@ final class OutputMatcherTest {
 
   @Test
   void aShortenedLineIsComparedBesideWhatIsLeftOut() {
-    List<String> documented = List.of("[{\"copies\":3,\"left\":3},…]");
-    assertThat(isAlike(List.of("[{\"copies\":3,\"left\":0},{\"copies\":2}]"), documented)).isTrue();
-    assertThat(isAlike(List.of("[{\"copies\":2,\"left\":3},{\"copies\":2}]"), documented))
+    List<String> documented = List.of("[{\"replicas\":3,\"left\":3},…]");
+    assertThat(isAlike(List.of("[{\"replicas\":3,\"left\":0},{\"replicas\":2}]"), documented)).isTrue();
+    assertThat(isAlike(List.of("[{\"replicas\":2,\"left\":3},{\"replicas\":2}]"), documented))
         .isFalse();
-    assertThat(isAlike(List.of("[{\"copies\":3,\"left\":3},{"), documented)).isFalse();
+    assertThat(isAlike(List.of("[{\"replicas\":3,\"left\":3},{"), documented)).isFalse();
   }
 
   @Test
