@@ -57,7 +57,7 @@ final class CommandLineTest {
         "start-nodes --nodes 3 ; DATA_DIR",
         "start-nodes --in-memory 3 d --nodes 3 ; mutually exclusive",
         "start-nodes d --nodes 0 ; --nodes 0: must be 1 to 100 nodes",
-        "start-nodes --in-memory 2 --port 65535 ; --port 65535: 2 ports from there on",
+        "start-nodes --in-memory 2 --port 65535 ; --port 65535: 2 consecutive ports",
         "start-nodes --in-memory 2 --set a=b ; --set a: there is no such setting",
         "put d ; Missing required parameter: 'KEY'",
         "put d k v --file f ; there are two values",

@@ -144,14 +144,14 @@ public record Call(
     if (latin1.length() > DomainName.MAX_BYTES) {
       parameters.refuse(
           ErrorCode.DOMAIN_TOO_LONG,
-          "A %s's name has up to %d bytes, not %d."
+          "A %s's name must be at most %d bytes, not %d."
               .formatted(kind, DomainName.MAX_BYTES, latin1.length()));
       return Optional.empty();
     }
     Optional<DomainName> name = Optional.of(latin1).filter(l -> !l.isEmpty()).map(DomainName::new);
     if (name.filter(one -> one.deletions() > 0).isPresent()) {
       parameters.refuse(
-          ErrorCode.BAD_PARAMETER, "A name does not end with the byte 0, '#' and a number.");
+          ErrorCode.BAD_PARAMETER, "A name must not end with the byte 0, '#' and a number.");
     }
     return name;
   }
@@ -168,6 +168,6 @@ public record Call(
   private void refuseEscape(String where) {
     parameters.refuse(
         ErrorCode.BAD_ESCAPE,
-        "In " + where + ", '%' takes two hex digits after it; percent-encode what is not ASCII.");
+        "In " + where + ", '%' must be followed by two hex digits; percent-encode non-ASCII bytes.");
   }
 }

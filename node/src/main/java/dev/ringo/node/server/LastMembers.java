@@ -39,7 +39,7 @@ final class LastMembers {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
   private static final Duration SETTLE_DELAY = Duration.ofMillis(20);
-  private static final String REFRESH = "look again";
+  private static final String REFRESH = "refresh";
 
   /** The file, or empty for a node in memory. */
   private final Optional<Path> file;

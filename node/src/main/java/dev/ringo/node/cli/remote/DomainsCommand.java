@@ -79,7 +79,7 @@ public final class DomainsCommand {
           "Prints the chunks of all domains and tables, and the nodes with their replicas."
               + " * marks the owner, a percentage a replica that is catching up, and - a replica"
               + " that is about to move.",
-      footer = {"  ringo domains", "  ringo domains --json | jq -r 'select(.in_order | not).id'"})
+      footer = {"  ringo domains", "  ringo domains --json | jq -r 'select(.healthy | not).id'"})
   static void domains(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
     Map<String, Chunk> chunks = new LinkedHashMap<>();
     long owners = 0;

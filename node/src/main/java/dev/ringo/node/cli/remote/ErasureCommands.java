@@ -65,7 +65,7 @@ public final class ErasureCommands {
   static void erasures(
       @Option(
               names = "--forget",
-              paramLabel = "PLACE",
+              paramLabel = "TARGET",
               description =
                   "Stops listing the backups in this directory or bucket, after you have removed"
                       + " it.")

@@ -32,7 +32,7 @@ public final class InvitedNode {
       return new CertificateAuthority(
           String.valueOf(reply.get("certificates")), String.valueOf(reply.get("key")));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK has TLS", e);
+      throw new IllegalStateException("failed to initialize TLS", e);
     }
   }
 

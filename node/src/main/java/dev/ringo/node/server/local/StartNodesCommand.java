@@ -125,7 +125,7 @@ public final class StartNodesCommand implements Callable<Integer> {
   private static void requirePorts(String option, int first, int count) {
     if (first < 1 || first + count - 1 > Endpoint.MAX_PORT) {
       throw CommandFailure.usage(
-          "%s %d: %d ports from there on are not within 1 to %d"
+          "%s %d: %d consecutive ports do not fit in the range 1 to %d"
               .formatted(option, first, count, Endpoint.MAX_PORT));
     }
   }
