@@ -88,8 +88,8 @@ public final class RecordingTable {
 
   private WriteResult recordWrite(Pending pending, CompletionStage<WriteResult> stage) {
     WriteResult result = await(stage);
-    if (result instanceof Written recordWrite) {
-      pending.returned(new Register.Changed(recordWrite.version()));
+    if (result instanceof Written written) {
+      pending.returned(new Register.Changed(written.version()));
     } else if (result instanceof Conflict conflict) {
       pending.returned(new Register.RefusedAt(conflict.version()));
     } else if (result instanceof NotWritten) {

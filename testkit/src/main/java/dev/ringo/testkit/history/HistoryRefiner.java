@@ -80,9 +80,9 @@ final class HistoryRefiner {
     List<Operation<Request, Answer>> refined = new ArrayList<>();
     for (Operation<Request, Answer> each : history) {
       if (each.answer().isPresent() || !(each.request() instanceof Read)) {
-        Operation<Request, Answer> refine = refine(each);
-        originals.put(refine, each);
-        refined.add(refine);
+        Operation<Request, Answer> restated = refine(each);
+        originals.put(restated, each);
+        refined.add(restated);
       }
     }
     return refined;
@@ -103,13 +103,13 @@ final class HistoryRefiner {
     if (isLost && change.after().isPresent() && !named.contains(value)) {
       change = renamed(change);
     }
-    Operation<Request, Answer> refine =
+    Operation<Request, Answer> restated =
         change.equals(asked)
             ? operation
             : new Operation<>(change, operation.answer(), operation.span());
     return isLost && isWrittenOnce(value) && seen.containsKey(value)
-        ? asSeen(refine, seen.get(value))
-        : refine;
+        ? asSeen(restated, seen.get(value))
+        : restated;
   }
 
   private boolean isWrittenOnce(String value) {

@@ -87,7 +87,7 @@ final class RepairIT {
       IntStream.range(0, KEYS)
           .forEach(key -> assertThat(client.get("key" + key).orElseThrow()).hasSize(4));
       ProcessNode first = nodes.get(0);
-      Awaitility.await("a copy that cannot be read is put aside, and there is another one")
+      Awaitility.await("the unreadable replica is quarantined and replaced")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> quarantinedOn(first) == 1 && Files.exists(fileOf(first, "broken")));
       HttpRequest.Builder scrub = HttpRequest.newBuilder(scrubOf(nodes.get(0)));
