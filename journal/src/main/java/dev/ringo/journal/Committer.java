@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class Committer implements AutoCloseable {
 
   record Event(
-      List<byte[]> entries, Trailer trailer, Optional<EntrySerializer.OffsetAware> placed) {}
+      List<byte[]> entries, Trailer trailer, Optional<EntrySerializer.OffsetAware> offsetAware) {}
 
   private sealed interface Request {
     DataFile file();
@@ -149,8 +149,8 @@ final class Committer implements AutoCloseable {
       requests.add(next);
       bytes += lengthOf(next);
       // A deletion may replace the data file; later requests must go to the new one.
-      boolean ends = next instanceof Delete || bytes >= MAX_BATCH_BYTES;
-      next = ends ? null : queue.poll();
+      boolean endsBatch = next instanceof Delete || bytes >= MAX_BATCH_BYTES;
+      next = endsBatch ? null : queue.poll();
     }
   }
 
@@ -164,9 +164,9 @@ final class Committer implements AutoCloseable {
   }
 
   private void commitBatch(List<Request> requests) {
-    List<PositionedWrite> placed = position(requests);
-    if (!placed.isEmpty() && appendToLog(placed)) {
-      writeToFiles(placed);
+    List<PositionedWrite> writes = position(requests);
+    if (!writes.isEmpty() && appendToLog(writes)) {
+      writeToFiles(writes);
     }
     for (Request request : requests) {
       if (request instanceof Task task) {
@@ -186,8 +186,8 @@ final class Committer implements AutoCloseable {
   }
 
   private List<PositionedWrite> position(List<Request> requests) {
-    List<PositionedWrite> placed = new ArrayList<>();
-    Map<DataFile, Long> ends = new HashMap<>();
+    List<PositionedWrite> writes = new ArrayList<>();
+    Map<DataFile, Long> endOffsets = new HashMap<>();
     for (Request request : requests) {
       if (!(request instanceof Write || request instanceof Delete)) {
         continue;
@@ -199,15 +199,15 @@ final class Committer implements AutoCloseable {
           continue;
         }
         file.create();
-        long position = ends.getOrDefault(file, file.end());
+        long position = endOffsets.getOrDefault(file, file.end());
         ByteBuffer bytes = bytesOf(request, position);
-        ends.put(file, position + bytes.remaining());
-        placed.add(new PositionedWrite(request, position, bytes));
+        endOffsets.put(file, position + bytes.remaining());
+        writes.add(new PositionedWrite(request, position, bytes));
       } catch (IOException e) {
         fail(request, e);
       }
     }
-    return placed;
+    return writes;
   }
 
   private static ByteBuffer bytesOf(Request request, long position) {
@@ -217,7 +217,7 @@ final class Committer implements AutoCloseable {
       for (Event event : write.events()) {
         // If the write fails, the offset is not used.
         long entriesAt = at;
-        event.placed().ifPresent(placed -> placed.setFileOffset(entriesAt));
+        event.offsetAware().ifPresent(payload -> payload.setFileOffset(entriesAt));
         parts.addAll(event.entries());
         at += event.trailer().entryBytes();
         byte[] trailer = event.trailer().frame(at);
@@ -237,28 +237,28 @@ final class Committer implements AutoCloseable {
     return new Deletion(Math.min(delete.to(), highest), highest);
   }
 
-  private boolean appendToLog(List<PositionedWrite> placed) {
+  private boolean appendToLog(List<PositionedWrite> writes) {
     if (log.isEmpty()) {
       return true;
     }
     try {
       log.get()
           .append(
-              placed.stream()
+              writes.stream()
                   .map(one -> new CommitRecord(one.request().file(), one.position(), one.bytes()))
                   .toList());
       writeFailures.succeeded(COMMIT_LOG_NAME);
       return true;
     } catch (IOException e) {
       writeFailures.failed(COMMIT_LOG_NAME, e);
-      placed.forEach(one -> one.request().done().completeExceptionally(e));
+      writes.forEach(one -> one.request().done().completeExceptionally(e));
       return false;
     }
   }
 
-  private void writeToFiles(List<PositionedWrite> placed) {
+  private void writeToFiles(List<PositionedWrite> writes) {
     Set<DataFile> failed = new HashSet<>();
-    for (PositionedWrite one : placed) {
+    for (PositionedWrite one : writes) {
       Request request = one.request();
       DataFile file = request.file();
       try {

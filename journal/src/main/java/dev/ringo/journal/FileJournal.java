@@ -220,11 +220,11 @@ public final class FileJournal extends AsyncWriteJournal {
 
   private List<Committer.Event> encode(AtomicWrite write) throws Exception {
     List<PersistentRepr> payload = CollectionConverters.asJava(write.payload());
-    List<Committer.Event> encode = new ArrayList<>();
+    List<Committer.Event> encoded = new ArrayList<>();
     for (int i = 0; i < payload.size(); i++) {
-      encode.add(events.encode(payload.get(i), payload.size() - 1 - i));
+      encoded.add(events.encode(payload.get(i), payload.size() - 1 - i));
     }
-    return encode;
+    return encoded;
   }
 
   @Override
@@ -276,8 +276,8 @@ public final class FileJournal extends AsyncWriteJournal {
         if (!isFound) {
           throw lost(data, end);
         }
-        long encode = Math.min(to, reader.deletion().map(Deletion::highest).orElse(0L));
-        if (reader.state() == State.AFTER_LOST && encode > last) {
+        long highest = Math.min(to, reader.deletion().map(Deletion::highest).orElse(0L));
+        if (reader.state() == State.AFTER_LOST && highest > last) {
           throw lost(data, reader.end());
         }
         Trailer event = reader.event().orElse(null);

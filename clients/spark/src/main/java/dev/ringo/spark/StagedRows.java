@@ -90,7 +90,7 @@ final class StagedRows implements DataWriter<InternalRow> {
   public void write(InternalRow row) throws IOException {
     for (int column : new int[] {key, value}) {
       if (row.isNullAt(column)) {
-        throw new IOException("a row has no " + columns.fieldNames()[column] + ", which is null");
+        throw new IOException("the column " + columns.fieldNames()[column] + " must not be null");
       }
       byte[] bytes =
           columns.apply(column).dataType() instanceof StringType

@@ -32,7 +32,7 @@ public final class Damage {
 
   private final NavigableSet<Long> entries = new ConcurrentSkipListSet<>();
   private final List<Gap> gaps = new CopyOnWriteArrayList<>();
-  private volatile long wanted;
+  private volatile long lastRequested;
 
   public void add(long index) {
     if (canTrack(index)) {
@@ -51,12 +51,12 @@ public final class Damage {
 
   /** Records that another replica asked for an entry that is damaged here. */
   public void wanted(long index) {
-    wanted = index;
+    lastRequested = index;
   }
 
   /** Returns the entry that another replica asked for last; 0 if it is not damaged any more. */
   long blockedAt() {
-    long index = wanted;
+    long index = lastRequested;
     boolean isDamaged = has(index) || gaps.stream().anyMatch(gap -> gap.has(index));
     return isDamaged ? index : 0;
   }
