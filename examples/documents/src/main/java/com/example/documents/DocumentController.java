@@ -51,7 +51,7 @@ public class DocumentController {
             (text, signed) -> new Document(found(text), found(signed)));
   }
 
-  /** Adds a signature. Two that come at the same moment, through any member, are both kept. */
+  /** Adds a signature. Concurrent updates through any member are all kept. */
   @PostMapping("/signatures")
   CompletionStage<Document> sign(@PathVariable String name, @RequestBody String signer) {
     return get(name)

@@ -29,7 +29,7 @@ public class RingoConfiguration {
     return ConfigFactory.load();
   }
 
-  /** Ends the service if the cluster removes it, so that it can be started again. */
+  /** Stops the service if the cluster removes it, so that it can be restarted. */
   @Bean(destroyMethod = "terminate")
   ActorSystem<Void> cluster(Config akka, ConfigurableApplicationContext service) {
     ActorSystem<Void> cluster = ActorSystem.create(Behaviors.empty(), "ringo", akka);

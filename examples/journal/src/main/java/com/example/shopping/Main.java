@@ -16,7 +16,7 @@ import java.util.function.Function;
 /** Adds the arguments to a shopping list, and prints all that is on it. */
 final class Main {
 
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private Main() {}
 
@@ -35,7 +35,7 @@ final class Main {
   }
 
   private static <T> T ask(ActorSystem<Command> list, Function<ActorRef<T>, Command> command) {
-    return AskPattern.ask(list, command::apply, LIMIT, list.scheduler())
+    return AskPattern.ask(list, command::apply, TIMEOUT, list.scheduler())
         .toCompletableFuture()
         .join();
   }

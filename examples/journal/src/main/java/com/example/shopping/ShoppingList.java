@@ -11,13 +11,13 @@ import akka.persistence.typed.javadsl.RetentionCriteria;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A shopping list that is made of its events, as an actor of Akka Persistence. */
+/** An event-sourced shopping list. */
 final class ShoppingList
     extends EventSourcedBehavior<ShoppingList.Command, ShoppingList.Added, ShoppingList.Items> {
 
   sealed interface Command {}
 
-  /** Adds an item. The answer comes when the event is on the disk. */
+  /** Adds an item. The reply is sent once the event is persisted. */
   record Add(String item, ActorRef<Done> replyTo) implements Command {}
 
   record Show(ActorRef<Items> replyTo) implements Command {}
