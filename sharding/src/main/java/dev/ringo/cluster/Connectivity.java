@@ -28,7 +28,7 @@ public final class Connectivity implements Extension {
 
   private static final ExtensionId<Connectivity> ID = new OnePerSystem<>(Connectivity::new);
 
-  private static final String NAME = "ringo-contact";
+  private static final String NAME = "ringo-connectivity";
   private static final Duration PING_INTERVAL = Duration.ofMillis(100);
   private static final Duration PING_WINDOW = Duration.ofSeconds(2);
 

@@ -81,7 +81,7 @@ public final class HandOver implements Extension {
           phase,
           "must be longer than ringo.leave.timeout, which is " + limit.toSeconds() + " s");
     }
-    CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-copies", () -> get(system).begin());
+    CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-replicas", () -> get(system).begin());
   }
 
   private CompletionStage<Done> begin() {

@@ -65,7 +65,7 @@ public final class Owners implements Extension {
     if (view.self().isPresent()) {
       PeriodicReplicaCheck check =
           new PeriodicReplicaCheck(system, settings.reconcilesPerSecond(), region::tell);
-      BackgroundTask.repeat(system, "ringo-copy-check", CHECK_INTERVAL, check::check);
+      BackgroundTask.repeat(system, "ringo-replica-check", CHECK_INTERVAL, check::check);
       BackgroundTask.repeat(
           system, "ringo-start-check", CHECK_INTERVAL, new StartCheck(system)::check);
     }

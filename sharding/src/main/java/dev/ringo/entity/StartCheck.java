@@ -70,7 +70,7 @@ final class StartCheck {
                   !checked.contains(node) && compareWith(node, Optional.empty(), new HashMap<>()))
           .forEach(checked::add);
       if (checked.containsAll(others)) {
-        local.newer().areAllCompared();
+        local.newer().markAllCompared();
       }
     }
   }

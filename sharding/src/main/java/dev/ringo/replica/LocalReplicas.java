@@ -259,7 +259,7 @@ final class LocalReplicas {
     inventory.transition(chunk, ReplicaLifecycle.DROPPING);
     inventory.row(chunk).droppedChunk = dropping.chunk();
     keeper.promise(gone, () -> onDropRecorded(chunk));
-    context.getLog().debug("dropped the copy {} of {}", dropping.replica(), chunk);
+    context.getLog().debug("Dropped replica {} of {}", dropping.replica(), chunk);
   }
 
   private void onDropRecorded(ChunkId chunk) {
@@ -290,7 +290,7 @@ final class LocalReplicas {
       keeper.forget(info, any -> hasEnded.test(any) && !state(any.id()).isPendingDeletion());
       return;
     }
-    context.getLog().warn("the dropped copy of {} is not erased: {}", chunk, failure.toString());
+    context.getLog().warn("Could not delete the dropped replica of {}: {}", chunk, failure.toString());
     context.scheduleOnce(ERASE_AGAIN, context.getSelf(), new Step(() -> deleteDropped(chunk)));
   }
 
@@ -336,7 +336,7 @@ final class LocalReplicas {
 
   private void renamed(ChunkId chunk, String name, Throwable failure) {
     if (failure != null) {
-      context.getLog().error("{} cannot be put aside: {}", chunk, failure.toString());
+      context.getLog().error("{} cannot be quarantined: {}", chunk, failure.toString());
       inventory.transition(chunk, ReplicaLifecycle.RUNNING);
       inventory.row(chunk).corruptRecoveries = 0;
       restart(chunk);
@@ -344,7 +344,7 @@ final class LocalReplicas {
     }
     inventory.transition(chunk, ReplicaLifecycle.ABSENT);
     health.quarantined();
-    context.getLog().error("The copy of {} is put aside as {}, its long values stay", chunk, name);
+    context.getLog().error("The replica of {} was quarantined as {}; its large values are retained", chunk, name);
     markLostIfCreated(chunk);
   }
 
@@ -360,7 +360,8 @@ final class LocalReplicas {
     context
         .getLog()
         .error(
-            "The files of the copy {} of {} are lost, unless the node ended while it created them",
+            "The files of replica {} of {} are lost, unless the node stopped while creating"
+            + " them",
             made.get(),
             chunk);
     inventory.transition(chunk, ReplicaLifecycle.RECORDING_LOSS);

@@ -29,7 +29,7 @@ public final class NewerReplicaSets {
   }
 
   /** Records that the replicas here were compared with those of all nodes that can be reached. */
-  public void areAllCompared() {
+  public void markAllCompared() {
     areAllCompared = true;
   }
 

@@ -38,7 +38,7 @@ record ReplicaClaims(
   /** How long a reply waits for its reservation to be persisted. */
   private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
 
-  void ask(FindReplica ask) {
+  void find(FindReplica ask) {
     ChunkId chunk = ask.chunk();
     boolean isLost = !replicas.has(chunk) && promiseStore.promises().createdFor(chunk).isPresent();
     if (!promiseStore.canPromise() || replicas.state(chunk).withholdsReplies()) {
@@ -153,7 +153,7 @@ record ReplicaClaims(
 
   private void forward(ClaimReplica command) {
     ChunkId chunk = command.claim().info().id();
-    promiseStore.promises().hasReplica(chunk);
+    promiseStore.promises().releaseReservation(chunk);
     replicas.tell(chunk, new Replica.Claim(command.claim(), command.replyTo()));
   }
 

@@ -218,7 +218,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(FindReplica.class, handler(claims::ask))
+        .onMessage(FindReplica.class, handler(claims::find))
         .onMessage(ClaimReplica.class, handler(claims::claim))
         .onMessage(DropReplica.class, handler(replicas::drop))
         .onMessage(ListReplicas.class, handler(list -> list.replyTo().tell(report.list(list))))

@@ -309,8 +309,8 @@ public final class ReplicaReader {
     if (read.replica().isEmpty() && !replica.canServeWithoutOwner()) {
       return ReadReply.failed(read.request(), ReadStatus.NO_REPLICA);
     }
-    long wanted = read.upTo() == 0 ? Long.MAX_VALUE : read.upTo();
-    long upTo = read.replica().isPresent() ? read.upTo() : Math.min(wanted, replica.committed());
+    long requested = read.upTo() == 0 ? Long.MAX_VALUE : read.upTo();
+    long upTo = read.replica().isPresent() ? read.upTo() : Math.min(requested, replica.committed());
     if (upTo > replica.log().last() || (isTable && !replica.table().isComplete())) {
       return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
     }

@@ -255,6 +255,6 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     owner.tell(new Reconcile(TABLE.id(), B, epoch(3), log(1, 3), LogPosition.ORIGIN, false));
     owner.tell(new Reconcile(TABLE.id(), A, epoch(3), log(3, 3), LogPosition.ORIGIN, false));
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> done.size() > 1);
-    assertThat(done).containsExactly("k0", "put aside A");
+    assertThat(done).containsExactly("k0", "quarantined A");
   }
 }

@@ -201,7 +201,7 @@ abstract class OwnerWithFakeReplicas {
                 } else if (message instanceof ReplicaHost.DropReplica drop) {
                   done.add("dropped " + nameOf(drop.replica()));
                 } else if (message instanceof ReplicaHost.QuarantineReplica aside) {
-                  done.add("put aside " + nameOf(aside.conflict().orElseThrow().replica()));
+                  done.add("quarantined " + nameOf(aside.conflict().orElseThrow().replica()));
                 }
                 return Behaviors.same();
               });

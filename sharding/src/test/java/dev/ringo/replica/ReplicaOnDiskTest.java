@@ -154,7 +154,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "1"));
     Path obstacle = directory.resolve("rdomain-" + CHUNK.id()).resolve("index");
     Files.createDirectories(obstacle.resolve("any"));
-    LoggingTestKit.warn("is not erased")
+    LoggingTestKit.warn("Could not delete the dropped replica")
         .expect(
             testKit.system(),
             () -> {

@@ -90,9 +90,9 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
   }
 
   @Override
-  protected final void send(long number, List<KeyRead<T>> some) {
-    List<byte[]> wanted = new ArrayList<>(some.size());
-    some.forEach(one -> wanted.add(one.key()));
+  protected final void send(long number, List<KeyRead<T>> reads) {
+    List<byte[]> wanted = new ArrayList<>(reads.size());
+    reads.forEach(one -> wanted.add(one.key()));
     ask(number, wanted);
   }
 

@@ -27,7 +27,7 @@ public final class RepairService {
     Membership.nodeOf(Cluster.get(system).selfMember().getRoles())
         .ifPresent(node -> StoreBean.register(system, node, replicas.after(Optional.empty())));
     Repairer repairer = new Repairer(system, replicas.ofDomains(), host);
-    BackgroundTask.repeat(system, "ringo-mender", POLL_INTERVAL, repairer::repair);
+    BackgroundTask.repeat(system, "ringo-repairer", POLL_INTERVAL, repairer::repair);
     Scrubber.start(system, replicas.ofDomains(), replicas.values(), scrub, host);
   }
 }

@@ -147,7 +147,7 @@ public final class Promises {
    * Drops the reservation of a chunk that has a replica here now, whose own epoch grants take
    * precedence.
    */
-  public void hasReplica(ChunkId chunk) {
+  public void releaseReservation(ChunkId chunk) {
     reservations.remove(chunk);
   }
 

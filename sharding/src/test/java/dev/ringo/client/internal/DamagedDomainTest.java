@@ -171,7 +171,7 @@ final class DamagedDomainTest {
         .untilAsserted(() -> await(quarantine.resolveOne(AWAIT_TIMEOUT)));
 
     await(cluster.client(0).delete(NAME, AWAIT_TIMEOUT));
-    Awaitility.await("both files to be put aside")
+    Awaitility.await("both files to be quarantined")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> Files.notExists(data) && Files.notExists(otherData));
     for (int i : List.of(member - 1, member)) {
