@@ -15,7 +15,7 @@ import java.io.Serializable;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The deciding classes are pure, so that the simulation runs the same code as the cluster. */
+/** The protocol classes are pure, so that the simulation runs the same code as the cluster. */
 @AnalyzeClasses(packages = "dev.ringo", importOptions = ImportOption.DoNotIncludeTests.class)
 class PureCoreTest {
 
@@ -24,7 +24,7 @@ class PureCoreTest {
   };
 
   @ArchTest
-  static final ArchRule itKnowsNeitherActorsNorTheRestOfTheProgram =
+  static final ArchRule itDependsOnNeitherAkkaNorOtherModules =
       noClasses()
           .that()
           .resideInAnyPackage(CORE)
@@ -57,7 +57,7 @@ class PureCoreTest {
           .dependOnClassesThat(equivalentTo(Random.class));
 
   @ArchTest
-  static final ArchRule itHasNoInputAndOutput =
+  static final ArchRule itPerformsNoIo =
       noClasses()
           .that()
           .resideInAnyPackage(CORE)

@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
  */
 public final class BlobRef {
 
-  /** Bytes of every block but the last one. */
+  /** The size of every block except the last. */
   public static final int BLOCK_BYTES = 256 * 1024;
 
   private static final int MD5_BYTES = 16;
   private static final int SHA256_BYTES = 32;
   private static final int MAX_BLOCK_BYTES = 1024 * 1024;
   private static final int MAX_BLOCKS = Integer.MAX_VALUE / (2 * Integer.BYTES);
-  private static final int BLOCKS_AT = Long.BYTES + Integer.BYTES;
+  private static final int BLOCK_CRCS_OFFSET = Long.BYTES + Integer.BYTES;
   private static final Pattern NAME = Pattern.compile("value-[0-9A-F]{1,16}-[0-9A-F]{1,8}");
 
   private final byte[] link;
@@ -44,7 +44,7 @@ public final class BlobRef {
    * that of its metadata frame.
    */
   public static BlobRef of(byte[] link, byte[] blocks) {
-    if (link.length <= MD5_BYTES || blocks.length < BLOCKS_AT) {
+    if (link.length <= MD5_BYTES || blocks.length < BLOCK_CRCS_OFFSET) {
       throw new DamagedEntryException(0, "invalid reference to a large value");
     }
     BlobRef value = new BlobRef(link, blocks);
@@ -54,8 +54,8 @@ public final class BlobRef {
             && value.blockBytes > 0
             && value.blockBytes <= MAX_BLOCK_BYTES
             && value.length <= (long) MAX_BLOCKS * value.blockBytes
-            && (blocks.length == value.sha256At()
-                || blocks.length == value.sha256At() + SHA256_BYTES);
+            && (blocks.length == value.sha256Offset()
+                || blocks.length == value.sha256Offset() + SHA256_BYTES);
     if (!valid) {
       throw new DamagedEntryException(0, "invalid reference to a large value");
     }
@@ -67,7 +67,7 @@ public final class BlobRef {
     byte[] link = Arrays.copyOf(md5, MD5_BYTES + name.length);
     System.arraycopy(name, 0, link, MD5_BYTES, name.length);
     ByteBuffer blocks =
-        ByteBuffer.allocate(BLOCKS_AT + Integer.BYTES * blockCrcs.length + SHA256_BYTES)
+        ByteBuffer.allocate(BLOCK_CRCS_OFFSET + Integer.BYTES * blockCrcs.length + SHA256_BYTES)
             .order(ByteOrder.LITTLE_ENDIAN)
             .putLong(length)
             .putInt(BLOCK_BYTES);
@@ -104,11 +104,11 @@ public final class BlobRef {
     return (int) ((length + blockBytes - 1) / blockBytes);
   }
 
-  private int sha256At() {
-    return BLOCKS_AT + Integer.BYTES * blockCount();
+  private int sha256Offset() {
+    return BLOCK_CRCS_OFFSET + Integer.BYTES * blockCount();
   }
 
-  /** Whether this describes the same bytes as another description, which must have a SHA-256. */
+  /** Whether this refers to the same content as another reference, which must have a SHA-256. */
   public boolean hasSameContentAs(BlobRef other) {
     return length == other.length
         && blockBytes == other.blockBytes
@@ -132,7 +132,7 @@ public final class BlobRef {
 
   public boolean matchesBlock(int block, byte[] bytes) {
     return bytes.length == lengthOf(block)
-        && Frame.crcOf(bytes) == blocks().getInt(BLOCKS_AT + Integer.BYTES * block);
+        && Frame.crcOf(bytes) == blocks().getInt(BLOCK_CRCS_OFFSET + Integer.BYTES * block);
   }
 
   /** Returns the value of the user's frame: the MD5 and the name. */

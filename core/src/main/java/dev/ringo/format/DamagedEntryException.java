@@ -5,7 +5,7 @@ public final class DamagedEntryException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  public DamagedEntryException(long offset, String what) {
-    super("damaged entry at byte " + offset + ": " + what);
+  public DamagedEntryException(long offset, String reason) {
+    super("damaged entry at byte " + offset + ": " + reason);
   }
 }

@@ -55,7 +55,7 @@ public final class EntryScan {
   /** Returns the bytes of the whole entry. Fails if one of its CRCs is wrong. */
   public byte[] toByteArray() {
     for (int at = start; at < end; ) {
-      at += Frame.at(bytes, at).checked().length();
+      at += Frame.at(bytes, at).verify().length();
     }
     return Arrays.copyOfRange(bytes, start, end);
   }
@@ -63,7 +63,7 @@ public final class EntryScan {
   /** Returns a hash of the user's key and value, whether the value is inline or a blob. */
   public int contentHash() {
     return blobRef()
-        .map(external -> Frame.contentHash(frame.keyCrc(), external.crc()))
+        .map(blob -> Frame.contentHash(frame.keyCrc(), blob.crc()))
         .orElseGet(frame::contentHash);
   }
 

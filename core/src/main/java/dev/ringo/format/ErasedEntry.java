@@ -17,9 +17,9 @@ public final class ErasedEntry {
 
   /** Returns the frame that replaces an entry with this hash and length. */
   public static byte[] of(byte[] hash, int length) {
-    EntryId firstOfHash = new EntryId(ByteBuffer.wrap(hash).getLong());
-    byte[] rest = Arrays.copyOfRange(hash, Long.BYTES, Long.BYTES + length - Frame.OVERHEAD);
-    return Frame.encode(firstOfHash, Frame.SKIP | Frame.ERASED, new byte[0], rest);
+    EntryId hashPrefix = new EntryId(ByteBuffer.wrap(hash).getLong());
+    byte[] hashSuffix = Arrays.copyOfRange(hash, Long.BYTES, Long.BYTES + length - Frame.OVERHEAD);
+    return Frame.encode(hashPrefix, Frame.SKIP | Frame.ERASED, new byte[0], hashSuffix);
   }
 
   /**

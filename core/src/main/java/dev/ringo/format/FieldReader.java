@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** A reader of what a {@link FieldWriter} wrote; {@link BufferUnderflowException} at the end. */
+/**
+ * Reads what a {@link FieldWriter} wrote. Reading past the end throws {@link
+ * BufferUnderflowException}.
+ */
 public class FieldReader {
 
   /** Thrown when a length is negative or exceeds the bytes left. */
@@ -46,12 +49,12 @@ public class FieldReader {
     return buffer.getLong();
   }
 
-  /** Reads a length, or a number of items of a byte or more; at most the bytes left. */
+  /** Reads a length, or a count of non-empty items. Fails if it exceeds the remaining bytes. */
   public final int length() {
-    return checked(buffer.getInt());
+    return checkLength(buffer.getInt());
   }
 
-  private int checked(int length) {
+  private int checkLength(int length) {
     if (length < 0 || length > buffer.remaining()) {
       throw new WrongLengthException(length + " where " + buffer.remaining() + " bytes are left");
     }
@@ -68,7 +71,7 @@ public class FieldReader {
   }
 
   public final byte[] take(int length) {
-    byte[] taken = new byte[checked(length)];
+    byte[] taken = new byte[checkLength(length)];
     buffer.get(taken);
     return taken;
   }

@@ -67,7 +67,7 @@ public final class Frame {
   /** With {@link #METADATA}: the length and the CRCs of a blob. */
   public static final int BLOCKS = 1024;
 
-  /** Bytes that a frame has besides key and value. */
+  /** The size of a frame in bytes, excluding its key and value. */
   public static final int OVERHEAD = 40;
 
   /** Length of the magic number that every frame begins with. */
@@ -77,9 +77,9 @@ public final class Frame {
 
   static final int MAGIC_HEAD = 0x47da66b5;
   static final int MAGIC_TAIL = 0xacc50f5d;
-  static final int HEAD_AT = 8;
-  static final int HEAD_BYTES = 28;
-  public static final int BODY_AT = HEAD_AT + HEAD_BYTES;
+  static final int HEADER_OFFSET = 8;
+  static final int HEADER_BYTES = 28;
+  public static final int BODY_OFFSET = HEADER_OFFSET + HEADER_BYTES;
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -107,17 +107,17 @@ public final class Frame {
 
   /** Returns the bytes of a frame before its value. */
   public static byte[] beforeValue(EntryId id, int flags, byte[] key, int valueLength, int crc) {
-    byte[] before = new byte[BODY_AT + key.length];
+    byte[] before = new byte[BODY_OFFSET + key.length];
     INT.set(before, 0, MAGIC_HEAD);
-    INT.set(before, HEAD_AT, (int) id.seconds());
-    INT.set(before, HEAD_AT + 4, id.random());
-    INT.set(before, HEAD_AT + 8, flags);
-    INT.set(before, HEAD_AT + 12, crc(key, 0, key.length));
-    INT.set(before, HEAD_AT + 16, key.length);
-    INT.set(before, HEAD_AT + 20, crc);
-    INT.set(before, HEAD_AT + 24, valueLength);
-    INT.set(before, 4, crc(before, HEAD_AT, HEAD_BYTES));
-    System.arraycopy(key, 0, before, BODY_AT, key.length);
+    INT.set(before, HEADER_OFFSET, (int) id.seconds());
+    INT.set(before, HEADER_OFFSET + 4, id.random());
+    INT.set(before, HEADER_OFFSET + 8, flags);
+    INT.set(before, HEADER_OFFSET + 12, crc(key, 0, key.length));
+    INT.set(before, HEADER_OFFSET + 16, key.length);
+    INT.set(before, HEADER_OFFSET + 20, crc);
+    INT.set(before, HEADER_OFFSET + 24, valueLength);
+    INT.set(before, 4, crc(before, HEADER_OFFSET, HEADER_BYTES));
+    System.arraycopy(key, 0, before, BODY_OFFSET, key.length);
     return before;
   }
 
@@ -137,7 +137,7 @@ public final class Frame {
     if (frame.word(0) != MAGIC_HEAD) {
       throw new DamagedEntryException(offset, "no magic head");
     }
-    if (frame.word(4) != crc(bytes, offset + HEAD_AT, HEAD_BYTES)) {
+    if (frame.word(4) != crc(bytes, offset + HEADER_OFFSET, HEADER_BYTES)) {
       throw new DamagedEntryException(offset, "header CRC mismatch");
     }
     long length = (long) OVERHEAD + frame.keyLength() + frame.valueLength();
@@ -153,7 +153,7 @@ public final class Frame {
   /** Returns the length of the frame at an offset; -1 if there is no valid header. */
   public static long lengthAt(byte[] bytes, int offset) {
     Frame frame = new Frame(bytes, offset);
-    return frame.hasValidHead() && frame.keyLength() >= 0 && frame.valueLength() >= 0
+    return frame.hasValidHeader() && frame.keyLength() >= 0 && frame.valueLength() >= 0
         ? (long) OVERHEAD + frame.keyLength() + frame.valueLength()
         : -1;
   }
@@ -171,20 +171,20 @@ public final class Frame {
   /** Whether the bytes at an offset look like a frame's header whose magic number may be wrong. */
   static boolean mayBeginAt(byte[] bytes, int offset) {
     Frame frame = new Frame(bytes, offset);
-    return frame.word(0) == MAGIC_HEAD || frame.hasHeadCrc();
+    return frame.word(0) == MAGIC_HEAD || frame.hasValidHeaderCrc();
   }
 
-  private boolean hasHeadCrc() {
-    return word(4) == crc(bytes, offset + HEAD_AT, HEAD_BYTES);
+  private boolean hasValidHeaderCrc() {
+    return word(4) == crc(bytes, offset + HEADER_OFFSET, HEADER_BYTES);
   }
 
-  private boolean hasValidHead() {
-    return word(0) == MAGIC_HEAD && hasHeadCrc();
+  private boolean hasValidHeader() {
+    return word(0) == MAGIC_HEAD && hasValidHeaderCrc();
   }
 
   public boolean isIntact() {
-    return crc(bytes, offset + BODY_AT, keyLength()) == keyCrc()
-        && crc(bytes, offset + BODY_AT + keyLength(), valueLength()) == valueCrc();
+    return crc(bytes, offset + BODY_OFFSET, keyLength()) == keyCrc()
+        && crc(bytes, offset + BODY_OFFSET + keyLength(), valueLength()) == valueCrc();
   }
 
   static int crc(byte[] bytes, int from, int length) {
@@ -198,15 +198,15 @@ public final class Frame {
   }
 
   public int valueCrc() {
-    return word(HEAD_AT + 20);
+    return word(HEADER_OFFSET + 20);
   }
 
   public int keyLength() {
-    return word(HEAD_AT + 16);
+    return word(HEADER_OFFSET + 16);
   }
 
   public int valueLength() {
-    return word(HEAD_AT + 24);
+    return word(HEADER_OFFSET + 24);
   }
 
   public int length() {
@@ -214,11 +214,11 @@ public final class Frame {
   }
 
   public EntryId id() {
-    return EntryId.of(word(HEAD_AT), word(HEAD_AT + 4));
+    return EntryId.of(word(HEADER_OFFSET), word(HEADER_OFFSET + 4));
   }
 
   public boolean has(int flag) {
-    return (word(HEAD_AT + 8) & flag) != 0;
+    return (word(HEADER_OFFSET + 8) & flag) != 0;
   }
 
   /** Whether this frame ends an entry; if not, the entry continues with the next frame. */
@@ -228,7 +228,7 @@ public final class Frame {
 
   /** Returns the CRC-32 of the key, which also serves as its hash. */
   public int keyCrc() {
-    return word(HEAD_AT + 12);
+    return word(HEADER_OFFSET + 12);
   }
 
   /** Returns a hash of key and value, which tells apart entries that got the same id by chance. */
@@ -245,37 +245,37 @@ public final class Frame {
   }
 
   public boolean hasKey(byte[] key) {
-    int from = offset + BODY_AT;
+    int from = offset + BODY_OFFSET;
     return keyLength() == key.length
         && Arrays.equals(bytes, from, from + key.length, key, 0, key.length);
   }
 
   /** Returns the key. Fails if its CRC is wrong. */
   public byte[] key() {
-    return body(BODY_AT, keyLength(), keyCrc(), "key");
+    return body(BODY_OFFSET, keyLength(), keyCrc(), "key");
   }
 
   /** Returns the value. Fails if its CRC is wrong. */
   public byte[] value() {
-    return body(BODY_AT + keyLength(), valueLength(), valueCrc(), "value");
+    return body(BODY_OFFSET + keyLength(), valueLength(), valueCrc(), "value");
   }
 
   /** Returns the bytes of the whole frame. Fails if the CRC of key or value is wrong. */
   public byte[] toByteArray() {
-    return Arrays.copyOfRange(bytes, offset, offset + checked().length());
+    return Arrays.copyOfRange(bytes, offset, offset + verify().length());
   }
 
   /** Returns this frame. Fails if the CRC of key or value is wrong. */
-  Frame checked() {
+  Frame verify() {
     if (!isIntact()) {
       throw new DamagedEntryException(offset, "key or value CRC mismatch");
     }
     return this;
   }
 
-  private byte[] body(int at, int length, int expectedCrc, String what) {
+  private byte[] body(int at, int length, int expectedCrc, String part) {
     if (crc(bytes, offset + at, length) != expectedCrc) {
-      throw new DamagedEntryException(offset, "CRC mismatch in the " + what);
+      throw new DamagedEntryException(offset, "CRC mismatch in the " + part);
     }
     return Arrays.copyOfRange(bytes, offset + at, offset + at + length);
   }

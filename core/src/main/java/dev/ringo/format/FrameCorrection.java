@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Single-byte error correction for frames: a CRC shows which byte it is, and its value. Only for
- * frames that are not user data, because other replicas have different ones.
+ * Single-byte error correction for frames: the CRC identifies the wrong byte and its correct value.
+ * Only for frames that are not user data, because other replicas have different ones.
  *
  * <p>Worse damage may look like one wrong byte by chance: with a probability of 2^-32 for each byte
  * and each value of it, so once in some 70,000 frames of 250 bytes. So this is only for data that
@@ -18,9 +18,9 @@ public final class FrameCorrection {
   /** Longer frames have too many candidate corrections. */
   public static final int MAX_BYTES = 64 * 1024;
 
-  private static final int KEY_CRC_AT = Frame.HEAD_AT + 12;
-  private static final int KEY_LENGTH_AT = Frame.HEAD_AT + 16;
-  private static final int VALUE_CRC_AT = Frame.HEAD_AT + 20;
+  private static final int KEY_CRC_OFFSET = Frame.HEADER_OFFSET + 12;
+  private static final int KEY_LENGTH_OFFSET = Frame.HEADER_OFFSET + 16;
+  private static final int VALUE_CRC_OFFSET = Frame.HEADER_OFFSET + 20;
   private static final int[] TABLE = new int[256];
 
   /** The index of the table's word with this highest byte, which no other word has. */
@@ -45,7 +45,7 @@ public final class FrameCorrection {
     if (bytes.length >= Frame.OVERHEAD) {
       long length = Frame.lengthAt(bytes, 0);
       if (length < 0) {
-        correctHead(bytes.clone(), candidates);
+        correctHeader(bytes.clone(), candidates);
       } else if (length <= Math.min(bytes.length, MAX_BYTES)) {
         correctBody(bytes.clone(), (int) length - Frame.MAGIC_BYTES, candidates);
       }
@@ -67,8 +67,8 @@ public final class FrameCorrection {
   }
 
   /** Tries all values of each byte. */
-  private static void correctHead(byte[] frame, List<byte[]> candidates) {
-    for (int at = 0; at < Frame.BODY_AT; at++) {
+  private static void correctHeader(byte[] frame, List<byte[]> candidates) {
+    for (int at = 0; at < Frame.BODY_OFFSET; at++) {
       // After 256 steps, the byte has its old value again.
       for (int value = 0; value < 256; value++) {
         frame[at]++;
@@ -86,9 +86,9 @@ public final class FrameCorrection {
       addIfIntact(candidates, frame);
       return;
     }
-    int valueAt = Frame.BODY_AT + word(frame, KEY_LENGTH_AT);
-    correct(frame, Frame.BODY_AT, valueAt, KEY_CRC_AT, candidates);
-    correct(frame, valueAt, tailAt, VALUE_CRC_AT, candidates);
+    int valueAt = Frame.BODY_OFFSET + word(frame, KEY_LENGTH_OFFSET);
+    correct(frame, Frame.BODY_OFFSET, valueAt, KEY_CRC_OFFSET, candidates);
+    correct(frame, valueAt, tailAt, VALUE_CRC_OFFSET, candidates);
   }
 
   /**

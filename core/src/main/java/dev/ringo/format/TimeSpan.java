@@ -9,7 +9,7 @@ public record TimeSpan(long since, long until) {
 
   public static final TimeSpan ALWAYS = new TimeSpan(0, Long.MAX_VALUE);
 
-  public boolean has(EntryId entry) {
+  public boolean contains(EntryId entry) {
     return entry.seconds() >= since && entry.seconds() < until;
   }
 }

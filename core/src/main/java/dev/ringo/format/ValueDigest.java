@@ -10,7 +10,7 @@ public final class ValueDigest {
 
   private final MessageDigest md5 = Digests.md5();
   private final MessageDigest sha256 = Digests.sha256();
-  private final CRC32 whole = new CRC32();
+  private final CRC32 valueCrc = new CRC32();
   private final CRC32 block = new CRC32();
   private int[] crcs = new int[16];
   private int blocks;
@@ -21,12 +21,12 @@ public final class ValueDigest {
   public void add(ByteBuffer bytes) {
     md5.update(bytes.duplicate());
     sha256.update(bytes.duplicate());
-    whole.update(bytes.duplicate());
-    ByteBuffer rest = bytes.duplicate();
-    while (rest.hasRemaining()) {
-      int part = Math.min(rest.remaining(), BlobRef.BLOCK_BYTES - inBlock);
-      block.update(rest.slice(rest.position(), part));
-      rest.position(rest.position() + part);
+    valueCrc.update(bytes.duplicate());
+    ByteBuffer remaining = bytes.duplicate();
+    while (remaining.hasRemaining()) {
+      int part = Math.min(remaining.remaining(), BlobRef.BLOCK_BYTES - inBlock);
+      block.update(remaining.slice(remaining.position(), part));
+      remaining.position(remaining.position() + part);
       inBlock += part;
       length += part;
       if (inBlock == BlobRef.BLOCK_BYTES) {
@@ -57,7 +57,7 @@ public final class ValueDigest {
         id,
         md5.digest(),
         sha256.digest(),
-        (int) whole.getValue(),
+        (int) valueCrc.getValue(),
         length,
         Arrays.copyOf(crcs, blocks));
   }

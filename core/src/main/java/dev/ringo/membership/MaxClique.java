@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public final class MaxClique {
 
-  /** The search limit: some hundred milliseconds with a hundred members. */
+  /** The search limit: a few hundred milliseconds with a hundred members. */
   static final int MAX_STEPS = 20_000;
 
   /** A pair of members in which one cannot reach the other. */
@@ -54,20 +54,20 @@ public final class MaxClique {
     members.addAll(others);
     Map<M, Integer> indexes = new HashMap<>();
     members.forEach(member -> indexes.put(member, indexes.size()));
-    BitSet[] apart = new BitSet[members.size()];
-    for (int i = 0; i < apart.length; i++) {
-      apart[i] = new BitSet();
+    BitSet[] disconnected = new BitSet[members.size()];
+    for (int i = 0; i < disconnected.length; i++) {
+      disconnected[i] = new BitSet();
     }
     for (BrokenLink<M> link : brokenLinks) {
       Integer one = indexes.get(link.one());
       Integer other = indexes.get(link.other());
       if (one != null && other != null && !one.equals(other)) {
-        apart[one].set(other);
-        apart[other].set(one);
+        disconnected[one].set(other);
+        disconnected[other].set(one);
       }
     }
     Set<M> largest = new LinkedHashSet<>();
-    new MaxClique(weights(stores.size(), others.size()), apart)
+    new MaxClique(weights(stores.size(), others.size()), disconnected)
         .find().stream().forEach(index -> largest.add(members.get(index)));
     return largest;
   }
@@ -96,26 +96,26 @@ public final class MaxClique {
    * fit.
    */
   private BitSet greedy() {
-    BitSet kept = new BitSet();
-    kept.set(0, weights.length);
-    for (int worst = worst(kept); worst >= 0; worst = worst(kept)) {
-      kept.clear(worst);
+    BitSet clique = new BitSet();
+    clique.set(0, weights.length);
+    for (int worst = worst(clique); worst >= 0; worst = worst(clique)) {
+      clique.clear(worst);
     }
     for (int i = 0; i < weights.length; i++) {
-      if (!brokenLinks[i].intersects(kept)) {
-        kept.set(i);
+      if (!brokenLinks[i].intersects(clique)) {
+        clique.set(i);
       }
     }
-    return kept;
+    return clique;
   }
 
   /** Returns the member that costs the most to keep, or -1 if no broken link is left. */
-  private int worst(BitSet kept) {
+  private int worst(BitSet clique) {
     int worst = -1;
     int max = Integer.MIN_VALUE;
-    for (int i = kept.nextSetBit(0); i >= 0; i = kept.nextSetBit(i + 1)) {
-      if (brokenLinks[i].intersects(kept)) {
-        int cost = weight(common(brokenLinks[i], kept)) - weights[i];
+    for (int i = clique.nextSetBit(0); i >= 0; i = clique.nextSetBit(i + 1)) {
+      if (brokenLinks[i].intersects(clique)) {
+        int cost = weight(common(brokenLinks[i], clique)) - weights[i];
         if (cost >= max) {
           worst = i;
           max = cost;
@@ -125,22 +125,22 @@ public final class MaxClique {
     return worst;
   }
 
-  /** Tries all ways to add members of {@code open}, which all reach the chosen ones. */
-  private void search(BitSet chosen, BitSet open) {
-    if (++steps > MAX_STEPS || weight(chosen) + upperBound(open) <= bestWeight) {
+  /** Tries all ways to add members of {@code candidates}, which all reach the chosen ones. */
+  private void search(BitSet chosen, BitSet candidates) {
+    if (++steps > MAX_STEPS || weight(chosen) + upperBound(candidates) <= bestWeight) {
       return;
     }
-    int next = open.nextSetBit(0);
-    while (next >= 0 && !brokenLinks[next].intersects(open)) {
-      next = open.nextSetBit(next + 1);
+    int next = candidates.nextSetBit(0);
+    while (next >= 0 && !brokenLinks[next].intersects(candidates)) {
+      next = candidates.nextSetBit(next + 1);
     }
     if (next < 0) {
       best = (BitSet) chosen.clone();
-      best.or(open);
+      best.or(candidates);
       bestWeight = weight(best);
       return;
     }
-    BitSet without = (BitSet) open.clone();
+    BitSet without = (BitSet) candidates.clone();
     without.clear(next);
     BitSet with = (BitSet) without.clone();
     with.andNot(brokenLinks[next]);
@@ -154,9 +154,9 @@ public final class MaxClique {
    * Returns an upper bound on the weight that can be kept: each broken link excludes one of its two
    * members.
    */
-  private int upperBound(BitSet open) {
-    int max = weight(open);
-    BitSet single = (BitSet) open.clone();
+  private int upperBound(BitSet candidates) {
+    int max = weight(candidates);
+    BitSet single = (BitSet) candidates.clone();
     for (int i = single.nextSetBit(0); i >= 0; i = single.nextSetBit(i + 1)) {
       int other = common(brokenLinks[i], single).nextSetBit(i + 1);
       if (other >= 0) {

@@ -68,15 +68,15 @@ public record MembershipView(
             .filter(one -> !roster.removed().contains(one.uid()) && !dead.contains(one.uid()))
             .sorted(ORDER)
             .toList();
-    Set<Long> kept = kept(live);
-    if (!kept.contains(self)) {
+    Set<Long> survivors = survivors(live);
+    if (!survivors.contains(self)) {
       return Optional.empty();
     }
     Set<Long> removed = new HashSet<>();
     TreeSet<Voter> voters = new TreeSet<>(awaited);
     voters.retainAll(roster.voters());
     for (Participant member : members) {
-      if (kept.contains(member.uid())) {
+      if (survivors.contains(member.uid())) {
         if (member.shouldVote(roster)) {
           voters.add(member.voter().orElseThrow());
         }
@@ -89,7 +89,7 @@ public record MembershipView(
         : Optional.of(new Change(voters, removed));
   }
 
-  private Set<Long> kept(List<Participant> live) {
+  private Set<Long> survivors(List<Participant> live) {
     List<Long> stores = new ArrayList<>();
     List<Long> others = new ArrayList<>();
     live.forEach(one -> (one.voter().isPresent() ? stores : others).add(one.uid()));

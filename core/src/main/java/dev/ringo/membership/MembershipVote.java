@@ -57,11 +57,11 @@ public class MembershipVote {
 
     public static final State NEW = new State(Roster.NONE, Optional.empty(), Optional.empty());
 
-    private State promising(Ballot ballot) {
+    private State withPromise(Ballot ballot) {
       return new State(roster, Optional.of(ballot), vote);
     }
 
-    private State voting(Vote newVote) {
+    private State withVote(Vote newVote) {
       return new State(roster, Optional.of(newVote.ballot()), Optional.of(newVote));
     }
   }
@@ -93,7 +93,7 @@ public class MembershipVote {
   /** An attempt of this store. */
   private static final class Attempt {
     final Ballot ballot;
-    final Change wanted;
+    final Change desired;
     final Set<Voter> needed;
     final Set<Voter> lost;
     final Map<Voter, Optional<Vote>> promises = new HashMap<>();
@@ -101,28 +101,28 @@ public class MembershipVote {
     Optional<Change> proposed = Optional.empty();
     int repeats;
 
-    Attempt(Ballot ballot, Change wanted, Set<Voter> needed, Set<Voter> lost) {
+    Attempt(Ballot ballot, Change desired, Set<Voter> needed, Set<Voter> lost) {
       this.ballot = ballot;
-      this.wanted = wanted;
+      this.desired = desired;
       this.needed = Set.copyOf(needed);
       this.lost = Set.copyOf(lost);
     }
 
     boolean isFor(Change change, Set<Voter> nowNeeded, Set<Voter> nowLost) {
-      return wanted.equals(change) && needed.equals(nowNeeded) && lost.equals(nowLost);
+      return desired.equals(change) && needed.equals(nowNeeded) && lost.equals(nowLost);
     }
 
-    /** Returns the change that may have been decided already, otherwise the wanted one. */
+    /** Returns the change that may have been decided already, otherwise the desired one. */
     Change changeToPropose() {
       return promises.values().stream()
           .flatMap(Optional::stream)
           .max(Comparator.comparing(Vote::ballot))
           .map(Vote::change)
-          .orElse(wanted);
+          .orElse(desired);
     }
   }
 
-  /** The limit of {@link #repeatLimit}. */
+  /** The upper bound of {@link #repeatLimit}. */
   private static final int MAX_REPEATS = 32;
 
   private final Voter self;
@@ -185,8 +185,8 @@ public class MembershipVote {
    * @param lost stores whose processes are proven dead, or that an operator has forgotten
    * @return the messages to send
    */
-  public List<Outgoing> propose(Change wanted, Set<Voter> needed, Set<Voter> lost) {
-    if (attempt.filter(one -> one.isFor(wanted, needed, lost)).isEmpty()) {
+  public List<Outgoing> propose(Change desired, Set<Voter> needed, Set<Voter> lost) {
+    if (attempt.filter(one -> one.isFor(desired, needed, lost)).isEmpty()) {
       setRepeatLimit(1);
     } else if (++attempt.get().repeats < repeatLimit) {
       return List.of();
@@ -194,7 +194,7 @@ public class MembershipVote {
       setRepeatLimit(Math.min(2 * repeatLimit, MAX_REPEATS));
     }
     Ballot ballot = new Ballot(++highestRound, self);
-    attempt = Optional.of(new Attempt(ballot, wanted, needed, lost));
+    attempt = Optional.of(new Attempt(ballot, desired, needed, lost));
     return toVoters(new Prepare(self, roster(), ballot));
   }
 
@@ -259,7 +259,7 @@ public class MembershipVote {
     } else if (isTooLow(prepare.ballot())) {
       return refuse(prepare);
     }
-    state = state.promising(prepare.ballot());
+    state = state.withPromise(prepare.ballot());
     highestRound = Math.max(highestRound, prepare.ballot().round());
     return List.of(
         new Outgoing(prepare.from(), new Promise(self, roster(), prepare.ballot(), state.vote())));
@@ -271,8 +271,8 @@ public class MembershipVote {
       return List.of();
     }
     own.promises.put(promise.from(), promise.vote());
-    boolean isFree = own.promises.values().stream().allMatch(Optional::isEmpty);
-    boolean hasRequiredVoters = !isFree || own.promises.keySet().containsAll(own.needed);
+    boolean hasNoPriorVote = own.promises.values().stream().allMatch(Optional::isEmpty);
+    boolean hasRequiredVoters = !hasNoPriorVote || own.promises.keySet().containsAll(own.needed);
     if (!hasRequiredVoters || !roster().isDecidedBy(own.promises.keySet(), own.lost)) {
       return List.of();
     }
@@ -286,7 +286,7 @@ public class MembershipVote {
     } else if (isTooLow(propose.vote().ballot())) {
       return refuse(propose);
     }
-    state = state.voting(propose.vote());
+    state = state.withVote(propose.vote());
     return List.of(
         new Outgoing(propose.from(), new Voted(self, roster(), propose.vote().ballot())));
   }
@@ -300,17 +300,17 @@ public class MembershipVote {
     if (!roster().isDecidedBy(own.votes, own.lost)) {
       return List.of();
     }
-    return decided(own.proposed.get());
+    return decide(own.proposed.get());
   }
 
   /** Applies a decided change, and returns the messages to the voters before and after it. */
-  protected final List<Outgoing> decided(Change change) {
-    Set<Voter> concerned = new TreeSet<>(roster().voters());
+  protected final List<Outgoing> decide(Change change) {
+    Set<Voter> recipients = new TreeSet<>(roster().voters());
     adopt(roster().after(change));
-    concerned.addAll(roster().voters());
-    concerned.remove(self);
-    Message news = new Decided(self, roster());
-    return concerned.stream().map(voter -> new Outgoing(voter, news)).toList();
+    recipients.addAll(roster().voters());
+    recipients.remove(self);
+    Message announcement = new Decided(self, roster());
+    return recipients.stream().map(voter -> new Outgoing(voter, announcement)).toList();
   }
 
   private List<Outgoing> toVoters(Message message) {

@@ -20,7 +20,7 @@ public final class MerkleTree {
     byte[] over(long from, long to);
   }
 
-  /** The roots of a shorter and a longer list, as a proof of consistency leads to them. */
+  /** The roots of the shorter and the longer list, as computed from a consistency proof. */
   private record Roots(byte[] earlier, byte[] later) {}
 
   private MerkleTree() {}

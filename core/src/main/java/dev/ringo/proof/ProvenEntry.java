@@ -47,14 +47,14 @@ public record ProvenEntry(
   public Optional<Frame> check(InputStream value, ChunkRoot chunk) throws IOException {
     byte[] known = Hex.bytes("entry", entry);
     try {
-      byte[] whole = isComplete(known) ? known : completed(known, value);
+      byte[] whole = isComplete(known) ? known : withValue(known, value);
       EntryScan scan = new EntryScan(whole, 0);
       scan.next();
       int valueAt = whole.length - scan.frame().valueLength() - Frame.MAGIC_BYTES;
       boolean isValid =
           scan.end() == whole.length
               && scan.frame().isIntact()
-              // The frame of an erased entry names the entry's hash, and a forged one any hash.
+              // An erased frame only states its hash, so a forged one could claim any hash.
               && !Frame.at(whole, 0).has(Frame.ERASED)
               && (scan.isBlob()
                   ? whole == known && hasDigests(scan, value)
@@ -75,12 +75,12 @@ public record ProvenEntry(
     }
   }
 
-  private static byte[] completed(byte[] head, InputStream value) throws IOException {
-    byte[] rest = value.readNBytes(Integer.MAX_VALUE / 2);
+  private static byte[] withValue(byte[] head, InputStream value) throws IOException {
+    byte[] valueBytes = value.readNBytes(Integer.MAX_VALUE / 2);
     byte[] end = Frame.afterValue();
-    return ByteBuffer.allocate(head.length + rest.length + end.length)
+    return ByteBuffer.allocate(head.length + valueBytes.length + end.length)
         .put(head)
-        .put(rest)
+        .put(valueBytes)
         .put(end)
         .array();
   }

@@ -19,16 +19,16 @@ public final class Appender {
 
   /** The state of the chunk that puts depend on. */
   public interface Chunk {
-    /** Returns the newest entries of the log. */
+    /** Returns the deduplication window over the newest entries of the log. */
     DeduplicationWindow deduplicationWindow();
 
-    /** Returns {@link PutStatus#STORED} if so many bytes fit, else the reason to refuse them. */
+    /** Returns {@link PutStatus#STORED} if this many bytes fit, else the reason to refuse them. */
     PutStatus admission(int bytes);
 
     /** Counts appended bytes, including those of large values. */
-    void appended(long bytes);
+    void onAppended(long bytes);
 
-    /** Returns the seconds of a monotonic clock. */
+    /** Returns the time of a monotonic clock, in seconds. */
     long now();
 
     /** Returns the number of idempotency keys that the node keeps for other chunks. */
@@ -36,10 +36,7 @@ public final class Appender {
       return 0;
     }
 
-    /**
-     * Returns the newest second in the ids of erased entries with this entry's key; -1 if there are
-     * none.
-     */
+    /** Returns the epoch second up to which this entry's key is erased; -1 if it is not erased. */
     default long erasedUpTo(Frame entry) {
       return -1;
     }
@@ -69,10 +66,10 @@ public final class Appender {
    *
    * @param statuses of the entries in their order
    * @param ids under which the entries are stored
-   * @param reached the highest index of these entries in the log; 0 if none is there
+   * @param maxIndex the highest index of these entries in the log; 0 if none is there
    * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
    */
-  public record Outcome(PutStatus[] statuses, long[] ids, long reached, long horizonSeconds) {}
+  public record Outcome(PutStatus[] statuses, long[] ids, long maxIndex, long horizonSeconds) {}
 
   private final Ownership ownership;
   private final Chunk chunk;
@@ -103,14 +100,14 @@ public final class Appender {
     EntryId storedAs;
 
     /** Whether the entry is omitted: an earlier chunk has it, or it was erased. */
-    boolean isElsewhere;
+    boolean isOmitted;
 
     final long erasedUpTo;
 
-    /** Whether the entry is that of a replica that came back, and so was acknowledged. */
+    /** Whether the entry is merged from a divergent log, and so was already acknowledged. */
     final boolean isMerged;
 
-    /** Whether the log has the entry, though it is not among the known ones. */
+    /** Whether the entry is in the log but outside the deduplication window. */
     boolean isFound;
 
     Item(EntryScan scan, long erasedUpTo, boolean isMerged) {
@@ -155,7 +152,7 @@ public final class Appender {
     long now = chunk.now();
     long next = ownership.log().last() + 1;
     PutStatus admission = admission(entries.length);
-    long reached = 0;
+    long maxIndex = 0;
     long horizon = chunk.deduplicationWindow().horizonSeconds();
     PutStatus[] statuses = new PutStatus[items.size()];
     long[] ids = new long[items.size()];
@@ -170,17 +167,17 @@ public final class Appender {
         item.status = PutStatus.ID_TAKEN_BY_IDENTICAL;
         item.index = 0;
       }
-      if (item.status == PutStatus.STORED && item.index == 0 && !item.isElsewhere) {
+      if (item.status == PutStatus.STORED && item.index == 0 && !item.isOmitted) {
         item.isNew = true;
         item.index = next++;
         remember(item, now);
       }
-      reached = Math.max(reached, item.index);
+      maxIndex = Math.max(maxIndex, item.index);
       statuses[i] = item.status;
       ids[i] = item.storedAs.value();
     }
-    appended(WrittenEntry.append(ownership, entries, items));
-    return new Outcome(statuses, ids, reached, horizon);
+    onAppended(WrittenEntry.append(ownership, entries, items));
+    return new Outcome(statuses, ids, maxIndex, horizon);
   }
 
   /**
@@ -202,7 +199,7 @@ public final class Appender {
     }
     if (count > 0) {
       ownership.append(missing, count);
-      appended(missing);
+      onAppended(missing);
     }
     return true;
   }
@@ -246,13 +243,13 @@ public final class Appender {
         // A writer whose clock is slow put the entry after the erasure.
         item.status = PutStatus.FORGOTTEN;
       } else {
-        item.isElsewhere = true;
+        item.isOmitted = true;
       }
     } else if (withKey.filter(item::isDuplicateOf).isPresent()) {
       item.index = withKey.get().index();
       item.storedAs = withKey.get().id();
     } else if (before.filter(item::isDuplicateOf).isPresent()) {
-      item.isElsewhere = true;
+      item.isOmitted = true;
       item.storedAs = before.get().id();
     } else if (checksEarlierChunks && (withKey.isPresent() || before.isPresent())) {
       item.status = PutStatus.IDEMPOTENCY_KEY_REUSED;
@@ -334,9 +331,9 @@ public final class Appender {
     item.key.ifPresent(key -> chunk.deduplicationWindow().addKey(key, entry, now));
   }
 
-  private void appended(byte[] entries) {
+  private void onAppended(byte[] entries) {
     if (entries.length > 0) {
-      chunk.appended(entries.length + blobBytes(entries));
+      chunk.onAppended(entries.length + blobBytes(entries));
     }
   }
 

@@ -55,31 +55,31 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   }
 
   static Batch seal(LogPosition at) {
-    return mark(Kind.SEAL, Frame.SEAL, at);
+    return controlRecord(Kind.SEAL, Frame.SEAL, at);
   }
 
   static Batch next(LogPosition at) {
-    return mark(Kind.NEXT, Frame.NEXT, at);
+    return controlRecord(Kind.NEXT, Frame.NEXT, at);
   }
 
-  private static Batch mark(Kind kind, int flag, LogPosition at) {
+  private static Batch controlRecord(Kind kind, int flag, LogPosition at) {
     byte[] frame = Frame.control(flag, new byte[0]);
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
   }
 
   private static Batch encodeReplicaSet(Kind kind, int flag, ReplicaSetAt replicaSet) {
     List<ReplicaId> members = replicaSet.replicas().members();
-    ByteBuffer list = ByteBuffer.allocate((3 + members.size() * 4) * Long.BYTES);
-    list.putLong(replicaSet.forced().epoch().number());
-    list.putLong(replicaSet.forced().epoch().claimant());
-    list.putLong(replicaSet.forced().index());
+    ByteBuffer buffer = ByteBuffer.allocate((3 + members.size() * 4) * Long.BYTES);
+    buffer.putLong(replicaSet.forced().epoch().number());
+    buffer.putLong(replicaSet.forced().epoch().claimant());
+    buffer.putLong(replicaSet.forced().index());
     for (ReplicaId member : members) {
-      list.putLong(member.node().position().high());
-      list.putLong(member.node().position().low());
-      list.putLong(member.store());
-      list.putLong(member.copy());
+      buffer.putLong(member.node().position().high());
+      buffer.putLong(member.node().position().low());
+      buffer.putLong(member.store());
+      buffer.putLong(member.copy());
     }
-    byte[] frame = Frame.control(flag, list.array());
+    byte[] frame = Frame.control(flag, buffer.array());
     LogPosition at = replicaSet.position();
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
   }
@@ -88,13 +88,13 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
    * Returns the replica set in a batch of kind {@link Kind#BARRIER} or {@link Kind#REPLICA_SET}.
    */
   ReplicaSetAt replicaSet() {
-    ByteBuffer list = ByteBuffer.wrap(Frame.at(bytes, 0).value());
-    Epoch forcedBy = new Epoch(list.getLong(), list.getLong());
-    LogPosition forced = new LogPosition(forcedBy, list.getLong());
+    ByteBuffer buffer = ByteBuffer.wrap(Frame.at(bytes, 0).value());
+    Epoch forcedBy = new Epoch(buffer.getLong(), buffer.getLong());
+    LogPosition forced = new LogPosition(forcedBy, buffer.getLong());
     List<ReplicaId> members = new ArrayList<>();
-    while (list.hasRemaining()) {
-      NodeId node = new NodeId(new RingPosition(list.getLong(), list.getLong()));
-      members.add(new ReplicaId(node, list.getLong(), list.getLong()));
+    while (buffer.hasRemaining()) {
+      NodeId node = new NodeId(new RingPosition(buffer.getLong(), buffer.getLong()));
+      members.add(new ReplicaId(node, buffer.getLong(), buffer.getLong()));
     }
     return new ReplicaSetAt(new LogPosition(epoch, first), new ReplicaSet(members), forced);
   }

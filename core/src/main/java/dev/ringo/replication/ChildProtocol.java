@@ -76,21 +76,21 @@ public final class ChildProtocol {
   public record ClaimGranted(Granted grant) implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
-      ownership.granted(sender.replica(), grant);
+      ownership.onGranted(sender.replica(), grant);
     }
   }
 
   public record ReplicaLost() implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
-      ownership.gone(sender.replica());
+      ownership.markGone(sender.replica());
     }
   }
 
   public record Fenced(Epoch by) implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
-      ownership.refused(by);
+      ownership.onRefused(by);
     }
   }
 
@@ -98,14 +98,14 @@ public final class ChildProtocol {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
       sender.onMatched(index, full);
-      ownership.matched(sender.replica(), index, full);
+      ownership.onMatched(sender.replica(), index, full);
     }
   }
 
   public record RoundConfirmed(long round) implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
-      ownership.confirmed(sender.replica(), round);
+      ownership.onConfirmed(sender.replica(), round);
     }
   }
 
@@ -138,7 +138,7 @@ public final class ChildProtocol {
 
     default void onFetchReply(List<Batch> batches) {
       report(new EntriesFetched(batches.stream().mapToLong(batch -> batch.bytes().length).sum()));
-      replicator().fetched(batches);
+      replicator().onFetched(batches);
     }
 
     @Override

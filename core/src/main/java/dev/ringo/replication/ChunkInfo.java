@@ -25,7 +25,7 @@ public record ChunkInfo(
   /** The maximum replication factor, other than {@link #ALL}. */
   public static final int MAX_REPLICAS = 100;
 
-  /** A replica on every node: this is more than any cluster has nodes. */
+  /** A replica on every node. The value exceeds any cluster size. */
   public static final int ALL = 0xffff;
 
   /** Creates the properties of a domain's chunk. */
@@ -62,7 +62,7 @@ public record ChunkInfo(
   /**
    * Returns a lower bound on the number of chunks. A table has all its partitions from the start.
    */
-  public long chunksAtLeast() {
+  public long minChunkCount() {
     return isTable() ? partitions : number + 1;
   }
 

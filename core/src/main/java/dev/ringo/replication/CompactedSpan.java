@@ -10,9 +10,9 @@ import java.util.List;
  * The entries that survive compaction in a span of a table's log: a batch of kind {@link
  * Batch.Kind#COMPACTED}.
  *
- * @param completeFrom index from which on the live map equals that of an uncompacted log: omitted
+ * @param completeFrom the index from which the live map equals that of an uncompacted log: omitted
  *     entries were overwritten or deleted by then
- * @param newestSecond the newest second in the ids of all entries up to there, also omitted ones
+ * @param newestSecond the maximum timestamp of all entries up to that index, including omitted ones
  * @param entries the remaining entries, in the order of their indexes
  */
 public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry> entries) {
@@ -20,7 +20,7 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
   /** An entry, as complete frames, and its index. */
   public record LiveEntry(long index, byte[] entry) {}
 
-  private static final int HEAD_BYTES = 2 * Long.BYTES;
+  private static final int HEADER_BYTES = 2 * Long.BYTES;
 
   public CompactedSpan {
     entries = List.copyOf(entries);
@@ -33,7 +33,7 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
 
   /** Returns the batch that spans the indexes from {@code first} to {@code last}, both included. */
   public Batch batch(Epoch epoch, long first, long last) {
-    int bytes = HEAD_BYTES + entries.stream().mapToInt(live -> bytesOf(live.entry())).sum();
+    int bytes = HEADER_BYTES + entries.stream().mapToInt(live -> bytesOf(live.entry())).sum();
     ByteBuffer value = ByteBuffer.allocate(bytes).putLong(completeFrom).putLong(newestSecond);
     entries.forEach(live -> value.putLong(live.index()).put(live.entry()));
     byte[] frame = Frame.control(Frame.COMPACTED, value.array());

@@ -56,12 +56,12 @@ public class ConfirmedRead {
     this.isTable = isTable;
   }
 
-  public void onReply(ReadBasis by) {
-    basis = Optional.of(by);
-    confirmed(by.replica(), by.epoch());
+  public void onReply(ReadBasis readBasis) {
+    basis = Optional.of(readBasis);
+    onConfirmed(readBasis.replica(), readBasis.epoch());
   }
 
-  public void confirmed(ReplicaId replica, Epoch promised) {
+  public void onConfirmed(ReplicaId replica, Epoch promised) {
     following.put(replica, promised);
   }
 
@@ -69,16 +69,16 @@ public class ConfirmedRead {
     return basis.map(this::state).orElse(State.WAITING);
   }
 
-  private State state(ReadBasis by) {
+  private State state(ReadBasis readBasis) {
     Set<ReplicaId> agreeing = new HashSet<>();
-    for (Map.Entry<ReplicaId, Epoch> answer : following.entrySet()) {
-      if (answer.getValue().equals(by.epoch())) {
-        agreeing.add(answer.getKey());
-      } else if (answer.getValue().compareTo(by.epoch()) > 0) {
+    for (Map.Entry<ReplicaId, Epoch> reply : following.entrySet()) {
+      if (reply.getValue().equals(readBasis.epoch())) {
+        agreeing.add(reply.getKey());
+      } else if (reply.getValue().compareTo(readBasis.epoch()) > 0) {
         return State.SUPERSEDED;
       }
     }
-    return isQuorum(by.replicas(), agreeing) ? State.CONFIRMED : State.WAITING;
+    return isQuorum(readBasis.replicas(), agreeing) ? State.CONFIRMED : State.WAITING;
   }
 
   /** Whether the replicas that follow the epoch are enough to confirm the read. */
@@ -88,13 +88,14 @@ public class ConfirmedRead {
 
   /** Whether a replica answered that it follows the epoch of the read basis. */
   public boolean isFollowing(ReplicaId replica) {
-    return basis.filter(by -> by.epoch().equals(following.get(replica))).isPresent();
+    return basis.filter(readBasis -> readBasis.epoch().equals(following.get(replica))).isPresent();
   }
 
   /** Whether a replica follows an older epoch, so that its reply does not count. */
   public boolean isBehind(ReplicaId replica) {
     Epoch promised = following.get(replica);
-    return promised != null && basis.filter(by -> promised.compareTo(by.epoch()) < 0).isPresent();
+    return promised != null
+        && basis.filter(readBasis -> promised.compareTo(readBasis.epoch()) < 0).isPresent();
   }
 
   public Optional<ReadBasis> basis() {

@@ -68,9 +68,9 @@ public final class DeduplicationWindow {
   private long keysUnknownUntil = Long.MIN_VALUE;
 
   /**
-   * Creates an empty index.
+   * Creates an empty window.
    *
-   * @param horizonSeconds the newest second in the ids of all earlier entries, which are not added
+   * @param horizonSeconds the maximum timestamp of all earlier entries, which are not added
    */
   public DeduplicationWindow(Limits limits, long horizonSeconds) {
     this.limits = limits;
@@ -104,7 +104,7 @@ public final class DeduplicationWindow {
     return horizonSeconds;
   }
 
-  /** Adds an entry. Indexes must rise, from 1. */
+  /** Adds an entry. Indexes start at 1 and must increase. */
   public void add(EntryId id, int contentHash, long index) {
     last = index;
     entries.put(id.value(), (long) contentHash << Integer.SIZE | (index & LOW));
@@ -131,9 +131,9 @@ public final class DeduplicationWindow {
   }
 
   /**
-   * Takes into account that the log has unreadable entries.
+   * Records that the log has unreadable entries.
    *
-   * @param newestSecond the newest second that their ids may have
+   * @param newestSecond an upper bound on their timestamps
    */
   public void markIncomplete(long newestSecond, long nowSeconds) {
     raiseHorizon(newestSecond);

@@ -30,7 +30,7 @@ public final class DivergentLogMerge {
     boolean canDeduplicate(ReplicaId returned);
 
     /**
-     * Requests a replica's entries between two indexes; {@link #fetched} receives the reply.
+     * Requests a replica's entries between two indexes; {@link #onFetched} receives the reply.
      * Returns false if the replica's node is unknown now.
      */
     boolean fetch(long request, ReplicaId replica, long from, long to);
@@ -47,7 +47,7 @@ public final class DivergentLogMerge {
      * Copies blobs from a returned replica's node to a majority of a chunk's replicas. {@link
      * #onBlobsTransferred} receives the reply, which always arrives.
      */
-    void transferBlobs(long request, long chunk, ReplicaId from, List<BlobRef> values);
+    void transferBlobs(long request, long chunk, ReplicaId from, List<BlobRef> blobs);
   }
 
   /**
@@ -97,12 +97,12 @@ public final class DivergentLogMerge {
 
   private Move move;
 
-  /** The number of the last request. */
+  /** The id of the last request. */
   private long request;
 
   private boolean isAwaited;
 
-  /** The time when the open request expires; other replicas wait until then too. */
+  /** The time when the in-flight request times out; other replicas wait until then too. */
   private long busyUntil;
 
   /** The outcomes of replicas, kept until their nodes report again. */
@@ -220,8 +220,8 @@ public final class DivergentLogMerge {
   }
 
   /** Whether this is the first reply to the last request, and can be used. */
-  private boolean accepts(long number) {
-    if (number != request) {
+  private boolean accepts(long requestId) {
+    if (requestId != request) {
       return false;
     }
     request++;
@@ -239,8 +239,8 @@ public final class DivergentLogMerge {
   }
 
   /** Handles a page of the replica's log, and stores the entries that are missing. */
-  public void fetched(long number, List<Batch> batches) {
-    if (!accepts(number)) {
+  public void onFetched(long requestId, List<Batch> batches) {
+    if (!accepts(requestId)) {
       return;
     }
     for (Batch batch : batches) {
@@ -248,9 +248,9 @@ public final class DivergentLogMerge {
         return;
       }
       if (batch.kind() == Batch.Kind.DATA) {
-        Entries missing = Entries.in(appender.missing(batch.bytes()));
+        Entries missing = Entries.split(appender.missing(batch.bytes()));
         if (!missing.isEmpty()) {
-          // Entries that a sealed chunk lacks go to the next ones, which know their own entries.
+          // Entries missing from a sealed chunk go to later chunks, which deduplicate them.
           long to = ownership.isSealed() ? effects.chunkAfter(info.number()) : info.number();
           send(new Move(to, batch.last(), missing));
           return;
@@ -270,41 +270,42 @@ public final class DivergentLogMerge {
   /** Transfers blobs first: an entry whose blob is unavailable would block all later entries. */
   private void send(Move newMove) {
     move = newMove;
-    List<BlobRef> values = move.entries().values();
-    if (values.isEmpty()) {
+    List<BlobRef> blobs = move.entries().blobs();
+    if (blobs.isEmpty()) {
       putEntries();
     } else {
-      effects.transferBlobs(beginRequest(NO_TIMEOUT), move.chunk(), replica, values);
+      effects.transferBlobs(beginRequest(NO_TIMEOUT), move.chunk(), replica, blobs);
     }
   }
 
   /**
    * Puts the entries whose blobs have been transferred.
    *
-   * @param left names of blobs that could not be transferred, whose entries are skipped for now
+   * @param remaining names of blobs that could not be transferred, whose entries are skipped for
+   *     now
    */
-  public void onBlobsTransferred(long number, Set<String> left) {
-    if (accepts(number)) {
-      hasSkipped |= !left.isEmpty();
-      move = new Move(move.chunk(), move.through(), move.entries().without(left));
+  public void onBlobsTransferred(long requestId, Set<String> remaining) {
+    if (accepts(requestId)) {
+      hasSkipped |= !remaining.isEmpty();
+      move = new Move(move.chunk(), move.through(), move.entries().without(remaining));
       putEntries();
     }
   }
 
   private void putEntries() {
     if (move.entries().isEmpty()) {
-      sent();
+      onSent();
     } else if (move.chunk() > info.number()) {
       effects.put(beginRequest(requestTimeout), move.chunk(), move.entries().bytes());
     } else if (ownership.isSealed()) {
       // Sealed meanwhile: the page is read again, for the next chunk.
       fetch();
     } else if (appender.merge(move.entries().bytes())) {
-      sent();
+      onSent();
     }
   }
 
-  private void sent() {
+  private void onSent() {
     markMerged(move.through());
     fetch();
   }
@@ -315,24 +316,24 @@ public final class DivergentLogMerge {
    *
    * @param statuses of the entries, or one for all
    */
-  public void onPutReply(long number, PutStatus[] statuses) {
-    if (!accepts(number)) {
+  public void onPutReply(long requestId, PutStatus[] statuses) {
+    if (!accepts(requestId)) {
       return;
     }
-    List<byte[]> left = new ArrayList<>();
+    List<byte[]> remaining = new ArrayList<>();
     List<byte[]> put = move.entries().each();
     for (int i = 0; i < put.size(); i++) {
       PutStatus status = statuses[statuses.length == 1 ? 0 : i];
       if (status == PutStatus.SEALED) {
-        left.add(put.get(i));
+        remaining.add(put.get(i));
       } else if (status != PutStatus.STORED) {
         return;
       }
     }
-    if (left.isEmpty()) {
-      sent();
+    if (remaining.isEmpty()) {
+      onSent();
     } else {
-      send(new Move(effects.chunkAfter(move.chunk()), move.through(), new Entries(left)));
+      send(new Move(effects.chunkAfter(move.chunk()), move.through(), new Entries(remaining)));
     }
   }
 }

@@ -117,19 +117,19 @@ final class Election {
    * Elects the newest log of a majority or, in a forced recovery, of all replicas that are left.
    *
    * @param epoch of the claimant
-   * @param asked replicas that were claimed
+   * @param claimed replicas that were claimed
    */
-  Optional<Elected> elect(Epoch epoch, Set<ReplicaId> asked, Set<ReplicaId> gone) {
+  Optional<Elected> elect(Epoch epoch, Set<ReplicaId> claimed, Set<ReplicaId> gone) {
     Optional<Grant> reference = reference();
     return reference.isPresent() || !mayForce(gone)
-        ? reference.map(newest -> elected(epoch, newest, false))
-        : survivor(asked, gone).map(newest -> elected(epoch, newest, true));
+        ? reference.map(newest -> electionResult(epoch, newest, false))
+        : survivor(claimed, gone).map(newest -> electionResult(epoch, newest, true));
   }
 
   /**
    * Restates the replica set, so that every log that may be a reference holds its own replica set.
    */
-  private Elected elected(Epoch epoch, Grant newest, boolean isForced) {
+  private Elected electionResult(Epoch epoch, Grant newest, boolean isForced) {
     LogPosition barrier = new LogPosition(epoch, newest.granted().log().last() + 1);
     ReplicaSetAt before = newest.granted().replicaSet();
     return new Elected(
@@ -140,11 +140,11 @@ final class Election {
   }
 
   /** Whether only a forced recovery can help, and this claim may not do one. */
-  boolean needsForce(Set<ReplicaId> asked, Set<ReplicaId> gone) {
+  boolean needsForce(Set<ReplicaId> claimed, Set<ReplicaId> gone) {
     return !info.isTable()
         && !mayForce(gone)
         && reference().isEmpty()
-        && survivor(asked, gone).isPresent();
+        && survivor(claimed, gone).isPresent();
   }
 
   /**
@@ -170,11 +170,11 @@ final class Election {
    * Returns the newest log, if all replicas that did not grant are gone: no majority may ever form.
    * The log has all committed entries, as long as a replica that held them is left.
    */
-  private Optional<Grant> survivor(Set<ReplicaId> asked, Set<ReplicaId> gone) {
+  private Optional<Grant> survivor(Set<ReplicaId> claimed, Set<ReplicaId> gone) {
     return newest()
         .filter(
             newest ->
-                allGrantedOrGone(asked, gone)
+                allGrantedOrGone(claimed, gone)
                     && allGrantedOrGone(newest.replicaSet().members(), gone));
   }
 

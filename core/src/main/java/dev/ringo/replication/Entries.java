@@ -16,7 +16,7 @@ import java.util.Set;
  */
 record Entries(List<byte[]> each) {
 
-  static Entries in(byte[] batch) {
+  static Entries split(byte[] batch) {
     List<byte[]> each = new ArrayList<>();
     for (EntryScan scan = new EntryScan(batch, 0); scan.next(); ) {
       each.add(Arrays.copyOfRange(batch, scan.start(), scan.end()));
@@ -35,19 +35,19 @@ record Entries(List<byte[]> each) {
   }
 
   /** Returns the entries' blob references. */
-  List<BlobRef> values() {
-    return each.stream().flatMap(entry -> valueOf(entry).stream()).toList();
+  List<BlobRef> blobs() {
+    return each.stream().flatMap(entry -> blobOf(entry).stream()).toList();
   }
 
-  /** Returns the entries that do not refer to these values. */
-  Entries without(Set<String> values) {
+  /** Returns the entries that do not refer to these blobs. */
+  Entries without(Set<String> blobs) {
     return new Entries(
         each.stream()
-            .filter(entry -> valueOf(entry).filter(v -> values.contains(v.name())).isEmpty())
+            .filter(entry -> blobOf(entry).filter(v -> blobs.contains(v.name())).isEmpty())
             .toList());
   }
 
-  private static Optional<BlobRef> valueOf(byte[] entry) {
+  private static Optional<BlobRef> blobOf(byte[] entry) {
     EntryScan scan = new EntryScan(entry, 0);
     return scan.next() ? scan.blobRef() : Optional.empty();
   }

@@ -46,7 +46,7 @@ public record EpochRuns(List<Run> runs, long last) {
     return next < runs.size() ? runs.get(next).first() - 1 : last;
   }
 
-  /** Whether the log holds this very entry, or the position is the origin. */
+  /** Whether the log contains the entry at this position, or the position is the origin. */
   public boolean holds(LogPosition position) {
     return position.index() <= last && epochAt(position.index()).equals(position.epoch());
   }

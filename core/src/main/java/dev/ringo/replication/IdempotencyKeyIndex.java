@@ -61,7 +61,7 @@ public final class IdempotencyKeyIndex {
   }
 
   private int bucket(long high) {
-    // The key is a part of a SHA-256, which spreads well.
+    // The key is part of a SHA-256, so it is uniformly distributed.
     return Math.floorMod(high, newest.length);
   }
 
@@ -99,14 +99,15 @@ public final class IdempotencyKeyIndex {
   }
 
   /**
-   * Adds a key with an entry, also if it has another entry already.
+   * Adds a key with an entry, even if the key already has another entry.
    *
-   * @param since the latest second when it may have been put
-   * @param likelySince the second when it was put, if the clocks of writers and owners are right
+   * @param since the latest second at which it may have been put
+   * @param likelySince the second at which it was put, if the clocks of writers and owners are
+   *     accurate
    */
   public void add(IdempotencyKey key, Known entry, long since, long likelySince) {
     if (size() == older.length) {
-      // To double the size would waste memory.
+      // Doubling the size would waste memory.
       resize(older.length + older.length / 4 + MIN_CAPACITY, older.length);
     }
     int at = at(next);
@@ -118,17 +119,17 @@ public final class IdempotencyKeyIndex {
     link(next++);
   }
 
-  /** Whether the oldest key was put more than so many seconds ago. */
+  /** Whether the oldest key was put more than {@code seconds} ago. */
   boolean isOldestExpired(long seconds, long now) {
     return size() > 0 && (int) now - (int) (fields[at(first) + 4] >>> Integer.SIZE) > seconds;
   }
 
-  /** Whether the oldest key was probably put more than so many seconds ago. */
+  /** Whether the oldest key was probably put more than {@code seconds} ago. */
   boolean isOldestLikelyExpired(long seconds, long now) {
     return size() > 0 && isLikelyExpired(first, seconds, now);
   }
 
-  /** Whether all keys were probably put more than so many seconds ago. */
+  /** Whether all keys were probably put more than {@code seconds} ago. */
   boolean areLikelyExpired(long seconds, long now) {
     return size() == 0 || isLikelyExpired(next - 1, seconds, now);
   }

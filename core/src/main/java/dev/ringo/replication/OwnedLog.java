@@ -3,7 +3,8 @@ package dev.ringo.replication;
 /**
  * The state of an owner's log, as published for readers.
  *
- * @param commit index up to which the log is committed, which includes all acknowledged entries
+ * @param committed the index up to which the log is committed, which includes all acknowledged
+ *     entries
  * @param replicas the replicas that must still follow the epoch: of a table, a majority of this
  *     set, which is the current or the previous one; of a domain, all of them
  */

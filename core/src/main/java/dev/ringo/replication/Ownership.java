@@ -49,7 +49,8 @@ public class Ownership extends OwnershipState {
     void close(ReplicaId replica);
 
     /**
-     * Erases a replica that is no longer in any replica set and holds nothing that the others lack.
+     * Deletes a replica that is no longer in any replica set and holds nothing that the others
+     * lack.
      */
     void drop(ReplicaId replica);
 
@@ -63,22 +64,22 @@ public class Ownership extends OwnershipState {
     void confirm(long round);
 
     /** Reports that the barrier is committed, so that the ownership serves. */
-    void serving();
+    void onServing();
 
     /** Publishes the state of the log for readers, before any new entry in it is acknowledged. */
     void publish(OwnedLog log);
 
     /** Reports the index up to which the log is committed, and the index that all replicas hold. */
-    void committed(long committed, long byAll);
+    void committed(long committed, long fullyReplicatedIndex);
 
     /** Reports that reads of this round and earlier ones may be answered. */
-    void confirmed(long round);
+    void onConfirmed(long round);
 
     /**
      * Reports the end of the ownership: an owner with a higher epoch has the chunk or, if {@code
      * by} is this epoch, the owner has resigned and the chunk must be claimed again.
      */
-    void lost(Epoch by);
+    void onLost(Epoch by);
   }
 
   private final ChunkInfo info;
@@ -134,17 +135,17 @@ public class Ownership extends OwnershipState {
     effects.offer(batch);
   }
 
-  public void granted(ReplicaId replica, Granted grant) {
+  public void onGranted(ReplicaId replica, Granted grant) {
     if (phase == Phase.CLAIMING) {
       election.add(replica, grant);
       if (!elect()) {
         ReplicaSetAt newest = election.newestReplicaSet();
         open(newest.replicas().members(), newest);
       }
-    } else if (phase != Phase.LOST && quorum.isWanted(replica)) {
+    } else if (phase != Phase.LOST && quorum.isRequiredOrLearner(replica)) {
       election.add(replica, grant);
       if (hasDiverged(replica)) {
-        gone(replica);
+        markGone(replica);
       } else {
         effects.begin(replica, log());
       }
@@ -160,7 +161,7 @@ public class Ownership extends OwnershipState {
    * Records that a replica is lost permanently: it will never grant or hold anything again. If no
    * majority is left, a forced recovery continues from the remaining replicas.
    */
-  public void gone(ReplicaId replica) {
+  public void markGone(ReplicaId replica) {
     if (!quorum.gone.add(replica) || phase == Phase.LOST) {
       return;
     }
@@ -176,7 +177,7 @@ public class Ownership extends OwnershipState {
   /** Ends this ownership voluntarily, so that the chunk can be claimed in a new epoch. */
   void resign() {
     phase = Phase.LOST;
-    effects.lost(epoch);
+    effects.onLost(epoch);
   }
 
   private boolean elect() {
@@ -235,15 +236,15 @@ public class Ownership extends OwnershipState {
       return false;
     }
     // The replica may have granted a higher epoch to a claimant that failed.
-    refused(promised);
+    onRefused(promised);
     return phase == Phase.SERVING && (isContained(log, forced) || isMerged.getAsBoolean());
   }
 
   /** Ends the ownership if a replica follows a higher epoch. */
-  public void refused(Epoch promised) {
+  public void onRefused(Epoch promised) {
     if (phase != Phase.LOST && promised.compareTo(epoch) > 0) {
       phase = Phase.LOST;
-      effects.lost(promised);
+      effects.onLost(promised);
     }
   }
 
@@ -251,7 +252,7 @@ public class Ownership extends OwnershipState {
     return phase == Phase.RECOVERING || phase == Phase.SERVING;
   }
 
-  public void matched(ReplicaId replica, long index, boolean isFull) {
+  public void onMatched(ReplicaId replica, long index, boolean isFull) {
     if (hasLog() && quorum.tracked.contains(replica)) {
       if (quorum.matched(replica, index, isFull)) {
         publish();
@@ -292,17 +293,17 @@ public class Ownership extends OwnershipState {
   }
 
   private void commit() {
-    if (!commitReached()) {
+    if (!advanceCommit()) {
       return;
     }
     if (phase == Phase.RECOVERING && isBarrierCommitted()) {
       phase = Phase.SERVING;
-      effects.serving();
+      effects.onServing();
     }
     publish();
-    effects.committed(committed(), byAll());
+    effects.committed(committed(), fullyReplicatedIndex());
     if (isReplicaSetCommitted()) {
-      quorum.unwanted().forEach(this::close);
+      quorum.obsolete().forEach(this::close);
     }
   }
 
@@ -311,7 +312,7 @@ public class Ownership extends OwnershipState {
     if (phase == Phase.SERVING && !quorum.tracked.contains(replica)) {
       quorum.addLearner(replica, committed());
       open(List.of(replica), replicaSetAt());
-      effects.committed(committed(), byAll());
+      effects.committed(committed(), fullyReplicatedIndex());
     }
   }
 
@@ -400,7 +401,7 @@ public class Ownership extends OwnershipState {
   }
 
   /** Handles a replica's confirmation that it still followed this epoch after a round began. */
-  public void confirmed(ReplicaId replica, long round) {
+  public void onConfirmed(ReplicaId replica, long round) {
     if (phase != Phase.LOST && quorum.tracked.contains(replica)) {
       rounds.onReply(replica, round);
     }

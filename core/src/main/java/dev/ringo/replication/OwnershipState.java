@@ -25,7 +25,7 @@ abstract class OwnershipState {
   private long barrier = Long.MAX_VALUE;
 
   private long committed;
-  private long byAll;
+  private long fullyReplicatedIndex;
 
   /** Batches of user entries that are not committed yet. */
   private final Deque<Batch> uncommitted = new ArrayDeque<>();
@@ -43,9 +43,9 @@ abstract class OwnershipState {
   }
 
   /** Adopts the log of the elected replica; the next entry is the barrier. */
-  final void adoptLog(EpochRuns reference, ChunkEnd itsEnd) {
+  final void adoptLog(EpochRuns reference, ChunkEnd referenceEnd) {
     log = reference;
-    end = itsEnd;
+    end = referenceEnd;
     barrier = reference.last() + 1;
   }
 
@@ -66,24 +66,24 @@ abstract class OwnershipState {
    * Commits the entries that enough replicas have. Replicas are counted only for entries of this
    * epoch; earlier entries are committed with them.
    *
-   * @return whether the commit index, or the index that all replicas hold, has risen
+   * @return whether the commit index, or the index that all replicas hold, has advanced
    */
-  final boolean commitReached() {
+  final boolean advanceCommit() {
     long reached = quorum.settled(quorum::matchOf);
     for (ReplicaId learner : quorum.awaited) {
       reached = Math.min(reached, matchOf(learner));
     }
     long all = replicas().reachedByAll(quorum::matchOf);
-    boolean isMore = reached >= barrier && reached > committed;
-    if (isMore) {
+    boolean commitsMore = reached >= barrier && reached > committed;
+    if (commitsMore) {
       committed = reached;
       quorum.committed(committed);
       while (!uncommitted.isEmpty() && uncommitted.getFirst().last() <= committed) {
         uncommittedBytes -= uncommitted.removeFirst().bytes().length;
       }
     }
-    boolean hasAdvanced = isMore || all > byAll;
-    byAll = Math.max(byAll, all);
+    boolean hasAdvanced = commitsMore || all > fullyReplicatedIndex;
+    fullyReplicatedIndex = Math.max(fullyReplicatedIndex, all);
     return hasAdvanced;
   }
 
@@ -110,8 +110,8 @@ abstract class OwnershipState {
   }
 
   /** Returns the index up to which all current replicas hold the log. */
-  public long byAll() {
-    return byAll;
+  public long fullyReplicatedIndex() {
+    return fullyReplicatedIndex;
   }
 
   /**
@@ -204,8 +204,9 @@ abstract class OwnershipState {
   }
 
   /**
-   * Whether the ownership needs no attention until something changes: it serves, and every replica
-   * counts and holds the whole log. An excused replica needs attention, as its excuse must end.
+   * Whether the ownership is idle until something changes: it is serving, and every replica is in
+   * sync and has the whole log. An excused replica prevents this, because it has yet to be
+   * readmitted.
    */
   public boolean isSettled() {
     return phase == Phase.SERVING

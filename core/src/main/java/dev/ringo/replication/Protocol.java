@@ -9,11 +9,11 @@ public final class Protocol {
   private Protocol() {}
 
   /**
-   * A request for the right to append to a replica. A replica without a log takes {@code
+   * A request for permission to append to a replica. A replica without a log takes {@code
    * replicaSet}, the claimant's replica set, and {@code info} as its own.
    *
    * @param replica the only replica that may grant this claim
-   * @param round rises with each restart of the replica; the reply echoes it
+   * @param round increases with each restart of the replica; the reply echoes it
    */
   public record Claim(
       ReplicaId replica, Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet, int round) {
@@ -36,7 +36,7 @@ public final class Protocol {
    * @param round of the claim that this answers
    * @param log the epoch history of the replica's log
    * @param replicaSet the newest replica set in that log
-   * @param commit index up to which the replica knows its log to be committed
+   * @param committed the index up to which the replica knows its log to be committed
    * @param end the control records in that log that end the chunk
    */
   @CodecTag(0)
@@ -94,7 +94,7 @@ public final class Protocol {
   /**
    * The replica has persisted the owner's log up to {@code index}.
    *
-   * @param commit index up to which the replica knows its log to be committed
+   * @param committed the index up to which the replica knows its log to be committed
    * @param full whether the replica's store is at its limit: the owner should accept no more puts
    */
   @CodecTag(0)

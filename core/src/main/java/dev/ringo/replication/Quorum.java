@@ -101,15 +101,15 @@ public class Quorum {
     return required;
   }
 
-  final boolean isWanted(ReplicaId replica) {
+  final boolean isRequiredOrLearner(ReplicaId replica) {
     return required.contains(replica) || learners.contains(replica);
   }
 
   /** Returns the tracked replicas that are neither required nor learners. */
-  final List<ReplicaId> unwanted() {
-    List<ReplicaId> unwanted = new ArrayList<>(tracked);
-    unwanted.removeIf(this::isWanted);
-    return unwanted;
+  final List<ReplicaId> obsolete() {
+    List<ReplicaId> obsolete = new ArrayList<>(tracked);
+    obsolete.removeIf(this::isRequiredOrLearner);
+    return obsolete;
   }
 
   /** Adds a learner. */
@@ -221,17 +221,19 @@ public class Quorum {
 
   /** See {@link Ownership#excuse}. */
   final Set<ReplicaId> excuse(
-      Set<ReplicaId> away, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeExcluded) {
-    unreachable = Set.copyOf(away);
+      Set<ReplicaId> nowUnreachable, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeExcluded) {
+    unreachable = Set.copyOf(nowUnreachable);
     ReplicaSet replicaSet = current.replicas();
     long inSync =
-        replicaSet.members().stream().filter(c -> !away.contains(c) && !slow.contains(c)).count();
-    Set<ReplicaId> out = new TreeSet<>(away);
+        replicaSet.members().stream()
+            .filter(c -> !nowUnreachable.contains(c) && !slow.contains(c))
+            .count();
+    Set<ReplicaId> nowExcused = new TreeSet<>(nowUnreachable);
     if (inSync >= replicaSet.majority()) {
-      out.addAll(slow);
+      nowExcused.addAll(slow);
     }
-    out.removeIf(mayBeExcluded.negate());
-    excused = Set.copyOf(out);
+    nowExcused.removeIf(mayBeExcluded.negate());
+    excused = Set.copyOf(nowExcused);
     return excused;
   }
 
@@ -246,8 +248,8 @@ public class Quorum {
   }
 
   /**
-   * Returns the number that enough replicas have reached. An unreachable replica does not count for
-   * the majority, whatever it answered before: it may be lost.
+   * Returns the highest index or round that enough replicas have reached. An unreachable replica
+   * does not count for the majority, whatever it answered before: it may be lost.
    */
   final long settled(ToLongFunction<ReplicaId> reached) {
     long byAll =

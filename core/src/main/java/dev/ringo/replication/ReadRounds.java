@@ -15,7 +15,7 @@ final class ReadRounds {
   /** The last round begun, the round that the newest read waits for, and the last one confirmed. */
   private long begun;
 
-  private long wanted;
+  private long requested;
   private long confirmed;
 
   /** The newest round that each replica answered. */
@@ -29,13 +29,13 @@ final class ReadRounds {
   /** Returns the round that a read which arrives now waits for. */
   long join() {
     long round = begun + 1;
-    wanted = round;
+    requested = round;
     beginIfDue();
     return round;
   }
 
   private void beginIfDue() {
-    if (confirmed == begun && wanted > begun) {
+    if (confirmed == begun && requested > begun) {
       begun++;
       effects.confirm(begun);
     }
@@ -55,7 +55,7 @@ final class ReadRounds {
     long reached = quorum.settled(replica -> replies.getOrDefault(replica, 0L));
     if (reached > confirmed) {
       confirmed = reached;
-      effects.confirmed(reached);
+      effects.onConfirmed(reached);
       beginIfDue();
     }
   }

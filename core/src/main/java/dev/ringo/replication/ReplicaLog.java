@@ -91,7 +91,7 @@ public class ReplicaLog {
   private Epoch promised = Epoch.NONE;
   private EpochRuns log = EpochRuns.EMPTY;
   private long committed;
-  private long ownersCommitted;
+  private long ownerCommitIndex;
   private long heldByAll;
   private ChunkEnd end = ChunkEnd.NONE;
   private boolean closed;
@@ -129,7 +129,7 @@ public class ReplicaLog {
   }
 
   /**
-   * Whether an owner of this epoch may erase the replica, which is no longer in any replica set.
+   * Whether an owner of this epoch may delete the replica, which is no longer in any replica set.
    */
   public boolean mayBeDroppedBy(Epoch epoch) {
     return exists() && epoch.compareTo(promised) >= 0;
@@ -166,8 +166,8 @@ public class ReplicaLog {
   }
 
   /** Returns the owner's commit index, as last received. Not persisted. */
-  public long ownersCommitted() {
-    return ownersCommitted;
+  public long ownerCommitIndex() {
+    return ownerCommitIndex;
   }
 
   /**
@@ -191,7 +191,7 @@ public class ReplicaLog {
   /**
    * Returns the event that closes this replica; empty if the replica is closed, or may not be yet.
    */
-  public Optional<Event> closing() {
+  public Optional<Event> closeEvent() {
     return !closed && end.isClosedBy(committed) ? Optional.of(new Closed(end)) : Optional.empty();
   }
 
@@ -233,11 +233,11 @@ public class ReplicaLog {
     if (fresh.isEmpty()) {
       return Optional.empty();
     }
-    long kept = Math.max(committed, replicaSet().forcedIn(log).index());
-    if (keep < kept) {
+    long protectedIndex = Math.max(committed, replicaSet().forcedIn(log).index());
+    if (keep < protectedIndex) {
       throw new IllegalStateException(
           "an append would truncate entries that may be acknowledged, up to "
-              + kept
+              + protectedIndex
               + ": "
               + append);
     }
@@ -256,7 +256,7 @@ public class ReplicaLog {
     if (!follows(append)) {
       return new AppendRefused(append.epoch(), promised);
     }
-    ownersCommitted = append.committed();
+    ownerCommitIndex = append.committed();
     heldByAll = Math.max(heldByAll, append.heldByAll());
     if (!log.holds(append.end())) {
       return new Mismatch(append.epoch(), log);
@@ -267,9 +267,9 @@ public class ReplicaLog {
   }
 
   /** Records the owner's commit index from an append that was rejected for lack of capacity. */
-  public void refused(Append append) {
+  public void onRefused(Append append) {
     if (follows(append)) {
-      ownersCommitted = append.committed();
+      ownerCommitIndex = append.committed();
     }
   }
 

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  *
  * @param replicas the current replica set
  * @param learners the learners, and the index up to which each holds the log
- * @param commit index up to which the log is committed
- * @param wanted the nodes that the ring assigns to the replicas, the best first
+ * @param committed the index up to which the log is committed
+ * @param placement the nodes that the ring assigns to the replicas, in order of preference
  * @param stores store ids of the member nodes: a replica is lost if its node has another one, or
  *     none
  * @param gone replicas that are lost although their nodes still have the same stores
@@ -35,7 +35,7 @@ public record ReplicaPlan(
     ReplicaSet replicas,
     Map<ReplicaId, Long> learners,
     long committed,
-    List<NodeId> wanted,
+    List<NodeId> placement,
     Map<NodeId, Long> stores,
     Set<ReplicaId> gone,
     Set<ReplicaId> waitedFor) {
@@ -52,13 +52,13 @@ public record ReplicaPlan(
 
   public ReplicaPlan {
     learners = Map.copyOf(learners);
-    wanted = List.copyOf(wanted);
+    placement = List.copyOf(placement);
     stores = Map.copyOf(stores);
     gone = Set.copyOf(gone);
     waitedFor = Set.copyOf(waitedFor);
   }
 
-  /** Returns the next step; empty if nothing is to do, or a learner must catch up first. */
+  /** Returns the next step; empty if there is nothing to do, or a learner must catch up first. */
   public Optional<Step> next() {
     return dropLearner()
         .or(() -> removeLost().filter(this::canBeCommitted))
@@ -86,15 +86,16 @@ public record ReplicaPlan(
   }
 
   /**
-   * Returns the wanted nodes, less one without a replica for each lost replica that may come back.
+   * Returns the assigned nodes. For each lost replica that may return, one node without a replica
+   * is omitted.
    */
   private List<NodeId> targets() {
-    long kept = replicas.members().stream().filter(waitedFor::contains).count();
-    List<NodeId> targets = new ArrayList<>(wanted);
-    for (int i = wanted.size() - 1; i >= 0 && kept > 0; i--) {
-      if (!hasReplica(wanted.get(i))) {
+    long awaitedCount = replicas.members().stream().filter(waitedFor::contains).count();
+    List<NodeId> targets = new ArrayList<>(placement);
+    for (int i = placement.size() - 1; i >= 0 && awaitedCount > 0; i--) {
+      if (!hasReplica(placement.get(i))) {
         targets.remove(i);
-        kept--;
+        awaitedCount--;
       }
     }
     return targets;

@@ -45,7 +45,7 @@ public final class ReplicaReconciler {
      */
     boolean mayBeExcluded(ReplicaId replica);
 
-    /** Returns the nodes that the ring assigns to the replicas, the best first. */
+    /** Returns the nodes that the ring assigns to the replicas, in order of preference. */
     List<NodeId> placement();
 
     /** Returns the store ids of the member nodes. */
@@ -83,10 +83,10 @@ public final class ReplicaReconciler {
   private final Map<ReplicaId, Pending> rounds = new HashMap<>();
 
   /**
-   * Creates the keeper of an ownership.
+   * Creates the reconciler of an ownership.
    *
    * @param nrepl the replication factor minus one
-   * @param maxLagTime the time after which a copy that still lacks an entry counts as slow
+   * @param maxLagTime the time after which a replica that is still missing an entry counts as slow
    */
   public ReplicaReconciler(Ownership ownership, int nrepl, long maxLagTime, Nodes nodes) {
     this.ownership = ownership;
@@ -117,13 +117,13 @@ public final class ReplicaReconciler {
 
   /** Marks lost replicas as gone, and long-absent ones only if the rest are not a majority. */
   private void markLostReplicas() {
-    ownership.tracked().stream().filter(nodes::isLost).forEach(ownership::gone);
+    ownership.tracked().stream().filter(nodes::isLost).forEach(ownership::markGone);
     Set<ReplicaId> present = ownership.tracked();
     present.removeIf(ownership::isGone);
     List<ReplicaId> absent = present.stream().filter(nodes::isForgotten).toList();
     absent.forEach(present::remove);
     if (!ownership.replicas().hasMajority(present)) {
-      absent.forEach(ownership::gone);
+      absent.forEach(ownership::markGone);
     }
   }
 
@@ -134,8 +134,8 @@ public final class ReplicaReconciler {
    */
   private void awaitIfClose(ReplicaId learner, long match) {
     Pending round = rounds.get(learner);
-    boolean isOut = ownership.isExcused(learner) || nodes.isUnreachable(learner);
-    if (round == null || isOut || nodes.now() - round.since() > maxLagTime) {
+    boolean isUnavailable = ownership.isExcused(learner) || nodes.isUnreachable(learner);
+    if (round == null || isUnavailable || nodes.now() - round.since() > maxLagTime) {
       ownership.quorum.awaited.remove(learner);
     } else if (match >= round.index()) {
       ownership.quorum.awaited.add(learner);
@@ -151,24 +151,24 @@ public final class ReplicaReconciler {
   private void excuse() {
     List<ReplicaId> required = ownership.required();
     pending.keySet().retainAll(required);
-    Set<ReplicaId> out = new TreeSet<>();
+    Set<ReplicaId> unreachable = new TreeSet<>();
     Set<ReplicaId> slow = new TreeSet<>();
     for (ReplicaId replica : required) {
       boolean isLagging = isLagging(replica);
       if (nodes.isUnreachable(replica)) {
-        out.add(replica);
+        unreachable.add(replica);
       } else if (isLagging || isCatchingUp(replica)) {
         slow.add(replica);
       }
     }
-    ownership.excuse(out, slow, nodes::mayBeExcluded);
+    ownership.excuse(unreachable, slow, nodes::mayBeExcluded);
   }
 
   private boolean isCatchingUp(ReplicaId replica) {
     return ownership.isExcused(replica) && ownership.matchOf(replica) < ownership.committed();
   }
 
-  /** Whether a replica has lacked the same entry for too long. */
+  /** Whether a replica has been missing the same entry for too long. */
   private boolean isLagging(ReplicaId replica) {
     long match = ownership.matchOf(replica);
     Pending before = pending.get(replica);

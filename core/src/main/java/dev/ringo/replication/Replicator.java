@@ -39,7 +39,7 @@ public final class Replicator {
     void confirm(Confirm confirm);
 
     /**
-     * Requests the entries from an index on from another replica; {@link #fetched} receives the
+     * Requests the entries from an index on from another replica; {@link #onFetched} receives the
      * reply.
      */
     void fetch(long from);
@@ -88,7 +88,8 @@ public final class Replicator {
   private final ReplicationQueue queue = new ReplicationQueue();
 
   /**
-   * The replica's log equals the owner's up to this index. Falls only if the replica lost entries.
+   * The replica's log equals the owner's up to this index. Decreases only if the replica lost
+   * entries.
    */
   private long match;
 
@@ -130,14 +131,14 @@ public final class Replicator {
   }
 
   /** Starts replicating the owner's log, which is now known. */
-  public void begin(EpochRuns ownersLog) {
-    log = ownersLog;
+  public void begin(EpochRuns ownerLog) {
+    log = ownerLog;
     findMatch();
   }
 
   /**
    * Adds entries at the end of the owner's log. Entries that come before {@link #begin}, whose log
-   * includes them, stay queued: no other replica may have them yet.
+   * includes them, stay queued: they may not be on any other replica yet.
    */
   public void offer(Batch batch) {
     queue.add(batch);
@@ -170,7 +171,7 @@ public final class Replicator {
     }
   }
 
-  public void received(ClaimReply reply) {
+  public void onReply(ClaimReply reply) {
     if (reply instanceof ClaimRefused refused) {
       if (refused.promised().compareTo(claim.epoch()) > 0) {
         effects.refused(refused.promised());
@@ -181,13 +182,13 @@ public final class Replicator {
         && granted == null
         && grant.epoch().equals(claim.epoch())
         && grant.round() == claim.round()) {
-      long had = log == null ? match : Math.min(match, log.commonWith(grant.log()));
-      if (had < match && claim.info().isTable()) {
+      long retainedIndex = log == null ? match : Math.min(match, log.commonWith(grant.log()));
+      if (retainedIndex < match && claim.info().isTable()) {
         // The replica may have values whose deletions were compacted away in the other logs.
         effects.gone();
         return;
       }
-      match = had;
+      match = retainedIndex;
       granted = grant;
       reportedCommitted = grant.committed();
       effects.granted(grant);
@@ -209,11 +210,11 @@ public final class Replicator {
     pump();
   }
 
-  public void received(AppendReply reply) {
+  public void onReply(AppendReply reply) {
     if (reply instanceof Accepted accepted) {
       accepted(accepted);
     } else if (reply instanceof Mismatch mismatch) {
-      mismatched(mismatch);
+      onMismatch(mismatch);
     } else if (reply instanceof AppendRefused refused) {
       refused(refused);
     } else if (reply instanceof StoreFull storeFull
@@ -244,10 +245,10 @@ public final class Replicator {
     pump();
   }
 
-  private void mismatched(Mismatch mismatch) {
+  private void onMismatch(Mismatch mismatch) {
     long common = log == null ? -1 : log.commonWith(mismatch.log());
-    boolean old = common < match;
-    if (old || !mismatch.epoch().equals(claim.epoch())) {
+    boolean isStale = common < match;
+    if (isStale || !mismatch.epoch().equals(claim.epoch())) {
       return;
     }
     match = common;
@@ -261,12 +262,12 @@ public final class Replicator {
     if (refused.promised().compareTo(claim.epoch()) > 0) {
       effects.refused(refused.promised());
     } else {
-      restarted();
+      onRestarted();
     }
   }
 
   /** Claims the replica again after its restart, which may have lost requests in flight. */
-  public void restarted() {
+  public void onRestarted() {
     if (granted != null) {
       granted = null;
       fetching = false;
@@ -278,7 +279,7 @@ public final class Replicator {
     }
   }
 
-  /** Returns entries in flight to the queue: no other replica may have them yet. */
+  /** Returns entries in flight to the queue: they may not be on any other replica yet. */
   private void requeueInFlight() {
     if (inFlight != null) {
       queue.requeue(inFlight.batches());
@@ -288,7 +289,7 @@ public final class Replicator {
     pump();
   }
 
-  public void received(Confirmed confirmed) {
+  public void onReply(Confirmed confirmed) {
     int order = confirmed.promised().compareTo(claim.epoch());
     if (order > 0) {
       effects.refused(confirmed.promised());
@@ -299,9 +300,11 @@ public final class Replicator {
   }
 
   /** Handles the reply to {@link Effects#fetch}; empty if no replica had the entries. */
-  public void fetched(List<Batch> batches) {
-    boolean wanted = fetching && inFlight == null && granted != null && !batches.isEmpty();
-    if (!wanted || batches.get(0).first() > next || batches.get(batches.size() - 1).last() < next) {
+  public void onFetched(List<Batch> batches) {
+    boolean isExpected = fetching && inFlight == null && granted != null && !batches.isEmpty();
+    if (!isExpected
+        || batches.get(0).first() > next
+        || batches.get(batches.size() - 1).last() < next) {
       return;
     }
     fetching = false;

@@ -80,8 +80,8 @@ public abstract class Replicators implements Ownership.Effects {
   }
 
   /**
-   * Resigns the ownership if a current child has failed. The child may have held the only instance
-   * of uncommitted entries, so a replacement could not continue the log in the same epoch.
+   * Resigns the ownership if a current child has failed. The child may have held the only copy of
+   * uncommitted entries, so a replacement could not continue the log in the same epoch.
    *
    * @return whether the ownership was resigned
    */
@@ -131,7 +131,7 @@ public abstract class Replicators implements Ownership.Effects {
   }
 
   @Override
-  public void committed(long committed, long byAll) {
+  public void committed(long committed, long fullyReplicatedIndex) {
     broadcast(new AdvanceCommit(committed, ownership().heldByTracked()));
   }
 

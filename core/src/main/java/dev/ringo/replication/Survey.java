@@ -66,7 +66,7 @@ public final class Survey {
     return allFound()
         .max((a, b) -> a.replicaSet().compareTo(b.replicaSet()))
         .map(this::resolveConflict)
-        .filter(newest -> complete() || replicaSetOf(newest).hasMajority(holdersOf(any -> true)));
+        .filter(newest -> isComplete() || replicaSetOf(newest).hasMajority(holdersOf(any -> true)));
   }
 
   /**
@@ -76,14 +76,14 @@ public final class Survey {
    * the newest after the takeover, so it wins again.
    */
   private Found resolveConflict(Found newest) {
-    Comparator<Found> byLength =
+    Comparator<Found> bySize =
         Comparator.comparingInt(found -> replicaSetOf(found).members().size());
-    boolean isLost = complete() && !replicaSetOf(newest).hasMajority(holdersOf(any -> true));
+    boolean isLost = isComplete() && !replicaSetOf(newest).hasMajority(holdersOf(any -> true));
     return allFound()
         .filter(
-            other -> areDisjoint(other, newest) && (isLost || byLength.compare(other, newest) > 0))
+            other -> areDisjoint(other, newest) && (isLost || bySize.compare(other, newest) > 0))
         .filter(other -> isHeldByMajority(replicaSetOf(other)))
-        .max(byLength.thenComparing(Found::replicaSet))
+        .max(bySize.thenComparing(Found::replicaSet))
         .orElse(newest);
   }
 
@@ -104,10 +104,10 @@ public final class Survey {
 
   /** Whether no member has a replica, so that the chunk does not exist. */
   public boolean isNotFound() {
-    return complete() && allFound().findAny().isEmpty();
+    return isComplete() && allFound().findAny().isEmpty();
   }
 
-  public boolean complete() {
+  public boolean isComplete() {
     return awaited.isEmpty() && !answers.isEmpty();
   }
 
@@ -138,9 +138,9 @@ public final class Survey {
     return holdersOf(replica -> chosen.filter(members -> areDisjoint(replica, members)).isEmpty());
   }
 
-  private Set<ReplicaId> holdersOf(Predicate<Found> isWanted) {
+  private Set<ReplicaId> holdersOf(Predicate<Found> filter) {
     return answers.values().stream()
-        .filter(answer -> answer.found().filter(isWanted).isPresent())
+        .filter(answer -> answer.found().filter(filter).isPresent())
         .map(Answer::replica)
         .collect(Collectors.toUnmodifiableSet());
   }

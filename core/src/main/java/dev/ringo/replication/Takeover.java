@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class Takeover {
 
-  /** The owner's view of the nodes, and the way to ask them. */
+  /** The owner's view of the nodes, and its interface for querying them. */
   public interface Nodes {
 
     /**
@@ -41,7 +41,9 @@ public final class Takeover {
      */
     void ask(NodeId node, long survey, Optional<Epoch> epoch);
 
-    /** Returns the nodes that the ring assigns to the replicas of a chunk, the best first. */
+    /**
+     * Returns the nodes that the ring assigns to the replicas of a chunk, in order of preference.
+     */
     List<NodeId> placement(ChunkInfo info);
 
     /** Returns the elapsed time, in the caller's unit. */
@@ -139,9 +141,9 @@ public final class Takeover {
    * Starts a survey unless one is in flight. During a backoff, leaves that to a later {@link
    * #tick}.
    */
-  public void survey(Optional<ChunkInfo> wanted) {
+  public void survey(Optional<ChunkInfo> toCreate) {
     if (survey == null && !isBackingOff()) {
-      restart(wanted, floor);
+      restart(toCreate, floor);
     }
   }
 
@@ -174,8 +176,8 @@ public final class Takeover {
     return isForced;
   }
 
-  private void restart(Optional<ChunkInfo> wanted, Epoch above) {
-    creation = wanted;
+  private void restart(Optional<ChunkInfo> toCreate, Epoch above) {
+    creation = toCreate;
     promised = above.next(nodes.newNumber());
     members = nodes.members();
     survey = new Survey(members.keySet());
@@ -206,17 +208,17 @@ public final class Takeover {
     return finding();
   }
 
-  /** Asks nodes that have not answered again. Must be called at a fixed period. */
-  public Finding tick(Optional<ChunkInfo> wanted) {
+  /** Resends the request to nodes that have not replied. Must be called at a fixed period. */
+  public Finding tick(Optional<ChunkInfo> toCreate) {
     if (isBackingOff()) {
       return new Pending();
     }
     boolean isOutdated =
         survey == null
             || !members.equals(nodes.members())
-            || (wanted.isPresent() && creation.isEmpty());
+            || (toCreate.isPresent() && creation.isEmpty());
     if (isOutdated) {
-      restart(wanted, floor);
+      restart(toCreate, floor);
     } else {
       ticksUntilAsked--;
       if (ticksUntilAsked == 0) {
@@ -245,7 +247,7 @@ public final class Takeover {
     if (foundSince.isEmpty()) {
       foundSince = OptionalLong.of(now);
     } else if (gap > replyTimeout / GAP_DIVISOR) {
-      // Clients had forgotten for a while, and no node was asked meanwhile.
+      // No client was waiting during the gap, so no node was asked.
       foundSince = OptionalLong.of(foundSince.getAsLong() + gap);
     }
     lastWaited = now;
@@ -254,7 +256,7 @@ public final class Takeover {
 
   private Finding finding() {
     Optional<Survey.Found> found = survey.found();
-    boolean isCurrent = survey.complete() && members.equals(nodes.members());
+    boolean isCurrent = survey.isComplete() && members.equals(nodes.members());
     if ((found.isPresent() && mustWait()) || (found.isEmpty() && !survey.isNotFound())) {
       return new Pending();
     } else if (found.isEmpty() && creation.isEmpty()) {

@@ -5,7 +5,7 @@ import dev.ringo.format.EntryScan;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** An entry of a write, and the decision about it. */
+/** An entry in a write request, and whether to append it. */
 public abstract class WrittenEntry {
 
   final int start;
@@ -42,9 +42,9 @@ public abstract class WrittenEntry {
     return bytes;
   }
 
-  private static byte[] bytesOf(List<? extends WrittenEntry> some, byte[] entries) {
+  private static byte[] bytesOf(List<? extends WrittenEntry> selected, byte[] entries) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    some.forEach(entry -> bytes.write(entries, entry.start, entry.end - entry.start));
+    selected.forEach(entry -> bytes.write(entries, entry.start, entry.end - entry.start));
     return bytes.toByteArray();
   }
 }

@@ -332,14 +332,14 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     if (from >= first()) {
       return LongStream.range(from, to);
     }
-    LongPredicate isWanted = chunk -> chunk >= from && chunk < Math.min(to, first());
+    LongPredicate isInRange = chunk -> chunk >= from && chunk < Math.min(to, first());
     return LongStream.concat(
-        decided().filter(isWanted).filter(this::isHeld).sorted(),
+        toggledChunks().filter(isInRange).filter(this::isHeld).sorted(),
         LongStream.range(Math.max(from, first()), to));
   }
 
   /** Returns the numbers of old chunks that are or were retained past their expiry. */
-  public LongStream decided() {
+  public LongStream toggledChunks() {
     return numbers(PolicyChange.CHUNK);
   }
 

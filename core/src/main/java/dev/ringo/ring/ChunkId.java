@@ -16,9 +16,7 @@ public record ChunkId(RingPosition position) implements Comparable<ChunkId> {
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-  /**
-   * Bits of a partition's number. No domain has as many chunks, and no table as many partitions.
-   */
+  /** The number of bits in a partition number. No chunk or partition number exceeds this range. */
   private static final int PARTITION_BITS = 20;
 
   private static final int SHARD_BITS = 10;
@@ -39,7 +37,7 @@ public record ChunkId(RingPosition position) implements Comparable<ChunkId> {
    * name belongs to a domain or a table. No other partition shares its id with a chunk of a domain
    * of this name, or with a partition of a table of this name with other parameters.
    *
-   * @param creation number of the table's parameters, below 2^40
+   * @param creation the table's parameters encoded as a number, below 2^40
    */
   public static ChunkId ofPartition(int partition, DomainName table, long creation) {
     return partition == 0
@@ -79,7 +77,7 @@ public record ChunkId(RingPosition position) implements Comparable<ChunkId> {
     return (int) (position.high() >>> (Long.SIZE - SHARD_BITS));
   }
 
-  /** Returns the arc of a chunk from the first digits of its written id. */
+  /** Returns a chunk's arc from the leading hex digits of its id. */
   public static int shardOf(String hex) {
     return HexFormat.fromHexDigits(hex, 0, 4) >>> (Short.SIZE - SHARD_BITS);
   }

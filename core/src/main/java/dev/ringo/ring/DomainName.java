@@ -6,17 +6,18 @@ import java.nio.charset.StandardCharsets;
  * The name of a domain: 1 to 1,024 bytes of any value, held as the Latin-1 string of these bytes.
  *
  * <p>A domain that is created again after its deletion gets a {@link #successor} as its internal
- * name. So its chunks have other ids, and a node that was away cannot bring back deleted entries.
+ * name. So its chunks have other ids, and a node that was offline cannot bring back deleted
+ * entries.
  */
 public record DomainName(String latin1) {
 
   public static final int MAX_BYTES = 1024;
 
-  /** The separator between a given name and the number of earlier deletions. */
+  /** The separator between the user-visible name and the number of earlier deletions. */
   private static final String SEPARATOR = "\0#";
 
   public DomainName {
-    if (latin1.isEmpty() || endOfGiven(latin1) > MAX_BYTES) {
+    if (latin1.isEmpty() || baseNameLength(latin1) > MAX_BYTES) {
       throw new IllegalArgumentException(
           "a domain name has 1 to " + MAX_BYTES + " bytes, not " + latin1.length());
     }
@@ -26,7 +27,7 @@ public record DomainName(String latin1) {
     return new DomainName(new String(bytes, StandardCharsets.ISO_8859_1));
   }
 
-  /** Returns the name whose bytes are a text in UTF-8. */
+  /** Returns the name that is the UTF-8 encoding of a string. */
   public static DomainName of(String text) {
     return of(text.getBytes(StandardCharsets.UTF_8));
   }
@@ -38,24 +39,24 @@ public record DomainName(String latin1) {
 
   /** Returns the internal name of the domain with this name after a number of deletions. */
   public DomainName after(int deletions) {
-    return deletions == 0 ? given() : new DomainName(given().latin1 + SEPARATOR + deletions);
+    return deletions == 0 ? baseName() : new DomainName(baseName().latin1 + SEPARATOR + deletions);
   }
 
-  /** Returns how many domains of the given name were deleted before this one. */
+  /** Returns how many domains with the same user-visible name were deleted before this one. */
   public int deletions() {
-    int end = endOfGiven(latin1);
+    int end = baseNameLength(latin1);
     return end == latin1.length()
         ? 0
         : Integer.parseInt(latin1.substring(end + SEPARATOR.length()));
   }
 
-  /** Returns the name that users gave. */
-  public DomainName given() {
-    int end = endOfGiven(latin1);
+  /** Returns the user-visible name, without the deletion count. */
+  public DomainName baseName() {
+    int end = baseNameLength(latin1);
     return end == latin1.length() ? this : new DomainName(latin1.substring(0, end));
   }
 
-  private static int endOfGiven(String latin1) {
+  private static int baseNameLength(String latin1) {
     int end = latin1.indexOf(0) < 0 ? -1 : latin1.lastIndexOf(SEPARATOR);
     return end > 0 && latin1.substring(end + SEPARATOR.length()).matches("[1-9]\\d{0,8}")
         ? end
@@ -66,9 +67,9 @@ public record DomainName(String latin1) {
     return latin1.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Returns the given name read as UTF-8, for display. */
+  /** Returns the user-visible name, decoded as UTF-8. */
   @Override
   public String toString() {
-    return new String(given().bytes(), StandardCharsets.UTF_8);
+    return new String(baseName().bytes(), StandardCharsets.UTF_8);
   }
 }

@@ -8,7 +8,7 @@ public record NodeName(NodeId id, String host) {
 
   private static final Pattern PATTERN = Pattern.compile("ringo-(\\p{XDigit}{32})@(.+)");
 
-  /** Parses the written form; throws an {@link IllegalArgumentException} for other text. */
+  /** Parses the string form; throws an {@link IllegalArgumentException} for other text. */
   public static NodeName parse(String text) {
     Matcher matcher = PATTERN.matcher(text);
     if (!matcher.matches()) {

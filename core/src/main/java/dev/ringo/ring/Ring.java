@@ -14,10 +14,11 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The ring of one membership: says which node owns a shard, and which nodes store a chunk's
- * replicas. A pure function of the nodes, so that every member computes the same ring. Thread-safe.
- * Consistent hashing (Karger et al. 1997) with tokens and bounded loads (Mirrokni, Thorup,
- * Zadimoghaddam 2018): once a node has its share of the shards, further ones go to other nodes.
+ * The hash ring for a set of members. It determines which node owns a shard, and which nodes store
+ * a chunk's replicas. A pure function of the nodes, so that every member computes the same ring.
+ * Thread-safe. Consistent hashing (Karger et al. 1997) with tokens and bounded loads (Mirrokni,
+ * Thorup, Zadimoghaddam 2018): once a node has its share of the shards, further ones go to other
+ * nodes.
  */
 public final class Ring {
 
@@ -36,7 +37,7 @@ public final class Ring {
   private final int[] shardOwners;
 
   /** Computed on demand. Racing threads compute the same order, so either result may stay. */
-  private final PreferenceList[] orders = new PreferenceList[ChunkId.SHARDS];
+  private final PreferenceList[] preferenceLists = new PreferenceList[ChunkId.SHARDS];
 
   private Ring(SortedMap<NodeId, String> hosts, int tokensPerNode) {
     this.hosts = hosts;
@@ -82,7 +83,7 @@ public final class Ring {
         : nodes.stream().mapToInt(node -> (int) Math.ceil(bound)).toArray();
   }
 
-  /** Returns a number from 0 to below 1 that depends only on the node's id. */
+  /** Returns a number in [0, 1) that depends only on the node's id. */
   private static double fraction(NodeId node) {
     byte[] name = (node + "/quota").getBytes(StandardCharsets.US_ASCII);
     return (RingPosition.md5(name).high() >>> 11) * 0x1p-53;
@@ -129,12 +130,12 @@ public final class Ring {
       return List.of();
     }
     int shard = chunk.shard();
-    PreferenceList order = orders[shard];
+    PreferenceList order = preferenceLists[shard];
     if (order == null || order.nodes().size() < count) {
       order =
           new PreferenceList(
               order(shard, Math.min(nodes.size(), Math.max(count, INITIAL_LIST_LENGTH))));
-      orders[shard] = order;
+      preferenceLists[shard] = order;
     }
     return order.nodes().subList(0, count);
   }

@@ -23,7 +23,7 @@ final class RingTokens {
   private static final int ARC_BITS = 48;
 
   private record Token(RingPosition position, int node, int number) {
-    static final Comparator<Token> ON_THE_RING =
+    static final Comparator<Token> RING_ORDER =
         Comparator.comparing(Token::position)
             .thenComparingInt(Token::number)
             .thenComparingInt(Token::node);
@@ -64,14 +64,14 @@ final class RingTokens {
 
   /**
    * Walks backwards from the token whose arc contains a position, once around the ring, and returns
-   * the first wanted node. Tests a node once for each of its tokens on the way.
+   * the first matching node. Tests a node once for each of its tokens on the way.
    */
-  OptionalInt firstBackwards(RingPosition from, IntPredicate wanted) {
+  OptionalInt firstBackwards(RingPosition from, IntPredicate filter) {
     int found = Arrays.binarySearch(positions, from);
     int at = found >= 0 ? found : Math.floorMod(-found - 2, positions.length);
     for (int i = 0; i < positions.length; i++) {
       int node = owners[at];
-      if (wanted.test(node)) {
+      if (filter.test(node)) {
         return OptionalInt.of(node);
       }
       at = at == 0 ? positions.length - 1 : at - 1;
@@ -88,25 +88,25 @@ final class RingTokens {
     private final long[] arcs;
 
     /** The indexes of each node's remaining tokens, in the order of their numbers. */
-    private final List<List<Integer>> kept;
+    private final List<List<Integer>> tokensByNode;
 
     Trimming(List<NodeId> nodes, int perNode) {
       int count = nodes.size() * perNode;
       tokens =
           IntStream.range(0, count)
               .mapToObj(i -> token(nodes, i / perNode, i % perNode))
-              .sorted(Token.ON_THE_RING)
+              .sorted(Token.RING_ORDER)
               .toArray(Token[]::new);
       before = IntStream.range(0, count).map(i -> (i + count - 1) % count).toArray();
       after = IntStream.range(0, count).map(i -> (i + 1) % count).toArray();
       removed = new boolean[count];
       arcs = new long[nodes.size()];
-      kept = new ArrayList<>();
-      nodes.forEach(node -> kept.add(new ArrayList<>()));
+      tokensByNode = new ArrayList<>();
+      nodes.forEach(node -> tokensByNode.add(new ArrayList<>()));
       IntStream.range(0, count)
           .boxed()
           .sorted(Comparator.comparingInt(i -> tokens[i].number()))
-          .forEach(i -> kept.get(tokens[i].node()).add(i));
+          .forEach(i -> tokensByNode.get(tokens[i].node()).add(i));
       for (int i = 0; i < count; i++) {
         arcs[tokens[i].node()] += arc(i);
       }
@@ -122,16 +122,16 @@ final class RingTokens {
       long bound = (long) (ARC_BOUND * (1L << ARC_BITS) / Math.max(1, arcs.length));
       OptionalInt heaviest = heaviestAbove(bound);
       while (heaviest.isPresent()) {
-        List<Integer> its = kept.get(heaviest.getAsInt());
-        remove(its.remove(its.size() - 1));
+        List<Integer> nodeTokens = tokensByNode.get(heaviest.getAsInt());
+        remove(nodeTokens.remove(nodeTokens.size() - 1));
         heaviest = heaviestAbove(bound);
       }
-      Token[] left =
+      Token[] remaining =
           IntStream.range(0, tokens.length)
               .filter(i -> !removed[i])
               .mapToObj(i -> tokens[i])
               .toArray(Token[]::new);
-      return new RingTokens(left, arcs);
+      return new RingTokens(remaining, arcs);
     }
 
     /** Returns the largest node above a bound that has more than one token. */
@@ -139,7 +139,7 @@ final class RingTokens {
       int heaviest = -1;
       for (int node = 0; node < arcs.length; node++) {
         if (arcs[node] > bound
-            && kept.get(node).size() > 1
+            && tokensByNode.get(node).size() > 1
             && (heaviest < 0 || arcs[node] > arcs[heaviest])) {
           heaviest = node;
         }

@@ -20,7 +20,7 @@ class BlobRefTest {
     return bytes;
   }
 
-  /** Describes a value from pieces whose ends are not those of blocks. */
+  /** Computes a blob reference from pieces that are not aligned with blocks. */
   private static BlobRef describe(byte[] bytes) {
     ValueDigest digest = new ValueDigest();
     for (int at = 0; at < bytes.length; at += 100_003) {

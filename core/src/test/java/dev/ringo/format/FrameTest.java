@@ -42,7 +42,7 @@ class FrameTest {
   }
 
   @Property
-  void whatWasEncodedIsRead(
+  void aFrameRoundTrips(
       @ForAll long id,
       @ForAll @IntRange(min = 0, max = 31) int flags,
       @ForAll @Size(max = 50) byte[] key,

@@ -28,7 +28,7 @@ final class MaxCliqueTest {
     return MaxClique.largest(range(0, stores), range(stores, stores + others), cuts);
   }
 
-  private static List<BrokenLink<Integer>> randomCuts(int members, Random random) {
+  private static List<BrokenLink<Integer>> randomBrokenLinks(int members, Random random) {
     List<BrokenLink<Integer>> cuts = new ArrayList<>();
     double share = random.nextDouble();
     for (int i = 0; i < members; i++) {
@@ -83,7 +83,7 @@ final class MaxCliqueTest {
       @ForAll @IntRange(max = 7) int stores,
       @ForAll @IntRange(max = 4) int others,
       @ForAll long seed) {
-    List<BrokenLink<Integer>> cuts = randomCuts(stores + others, new Random(seed));
+    List<BrokenLink<Integer>> cuts = randomBrokenLinks(stores + others, new Random(seed));
     assertThat(largest(stores, others, cuts)).isEqualTo(bestOfAll(stores, others, cuts));
   }
 
@@ -91,7 +91,7 @@ final class MaxCliqueTest {
   void theOrderAndDirectionOfReportsDoNotMatter(
       @ForAll @IntRange(min = 1, max = 12) int stores, @ForAll long seed) {
     Random random = new Random(seed);
-    List<BrokenLink<Integer>> cuts = randomCuts(stores + 5, random);
+    List<BrokenLink<Integer>> cuts = randomBrokenLinks(stores + 5, random);
     List<BrokenLink<Integer>> told =
         new ArrayList<>(
             cuts.stream().map(cut -> new BrokenLink<>(cut.other(), cut.one())).toList());
@@ -145,7 +145,7 @@ final class MaxCliqueTest {
   }
 
   @Test
-  void twoHalvesOfAHundredAreToldApart() {
+  void anEvenSplitOfAHundredMembersIsResolved() {
     List<BrokenLink<Integer>> cuts = new ArrayList<>();
     range(0, 100).stream()
         .filter(i -> i % 2 == 1)

@@ -67,7 +67,7 @@ final class MembershipVoteTest {
   }
 
   @Test
-  void mostVotersDecideOrHalfOfThemWithTheLowestId() {
+  void aMajorityOrHalfWithTheLowestIdDecides() {
     assertThat(roster(1, 2, 3, 4, 5).isDecidedBy(voters(3, 4, 5), Set.of())).isTrue();
     assertThat(roster(1, 2, 3, 4, 5).isDecidedBy(voters(1, 2), Set.of())).isFalse();
     assertThat(roster(1, 2, 3, 4).isDecidedBy(voters(1, 4), Set.of())).isTrue();
@@ -76,7 +76,7 @@ final class MembershipVoteTest {
   }
 
   @Test
-  void thoseWhoAreLeftDecideIfAllOthersAreLost() {
+  void survivorsDecideIfAllOthersAreLost() {
     assertThat(roster(1, 2, 3).isDecidedBy(voters(3), voters(1, 2))).isTrue();
     assertThat(roster(1, 2, 3).isDecidedBy(voters(3), voters(1))).isFalse();
     assertThat(roster(1, 2, 3).isDecidedBy(voters(), voters(1, 2, 3))).isFalse();
@@ -184,9 +184,9 @@ final class MembershipVoteTest {
     assertThat(stores.get(voter(1)).roster().voters()).isEqualTo(voters(1, 2));
   }
 
-  /** The store that had the votes for the first change ends before others know the outcome. */
+  /** The store that had the votes for the first change crashes before others know the outcome. */
   @Test
-  void whatMayHaveBeenDecidedIsProposedAgain() {
+  void aPossiblyDecidedChangeIsProposedAgain() {
     start(3);
     Change first = new Change(voters(1, 2), Set.of(33L));
     List<Outgoing> asks = stores.get(voter(1)).propose(first, Set.of(), Set.of());
@@ -207,7 +207,7 @@ final class MembershipVoteTest {
   }
 
   @Test
-  void ofTwoRostersWithOneNumberTheLargerCounts() {
+  void theLargerOfTwoRostersWithTheSameNumberWins() {
     assertThat(roster(1, 2, 3).isNewerThan(roster(4, 5))).isTrue();
     assertThat(roster(1, 2).isNewerThan(roster(1, 3))).isTrue();
     assertThat(roster(1, 2).isNewerThan(roster(1, 2))).isFalse();

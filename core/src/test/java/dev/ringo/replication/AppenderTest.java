@@ -27,9 +27,9 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
     serve();
   }
 
-  /** A new owner reads the keys of a minute more than their lifetime, the oldest first. */
+  /** A new owner loads the keys, oldest first, going back one minute beyond their lifetime. */
   @Test
-  void aKeyThatWasUsedAgainAfterItsTimeLeadsToItsLastUseAfterATakeover() {
+  void aKeyReusedAfterExpiryResolvesToItsLastUseAfterATakeover() {
     known.addKey(KEY, stored(1, 'a'), now(), -630);
     known.addKey(KEY, stored(611, 'b'), now(), -20);
     assertIsStoredAs('b', 611);
@@ -93,7 +93,7 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   }
 
   @Override
-  public void appended(long bytes) {}
+  public void onAppended(long bytes) {}
 
   @Override
   public long now() {

@@ -25,8 +25,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas with values that nobody else has come back to a domain. Meanwhile its chunks fill up,
- * forget old entries and change their owners, and answers are late, lost and repeated.
+ * Replicas return to a domain with values that no other replica has. Meanwhile its chunks fill up,
+ * evict old entries from their deduplication windows and change owners, and replies are delayed,
+ * lost and duplicated.
  */
 final class ConcurrentLogMergesTest {
 
@@ -43,7 +44,7 @@ final class ConcurrentLogMergesTest {
   private record Returned(EpochRuns log, List<Batch> batches) {}
 
   @Test
-  void whatAReplicaHadIsInTheDomainOnceWhenItIsDropped() {
+  void aDroppedReplicasEntriesAreInTheDomainExactlyOnce() {
     for (int seed = 0; seed < WORLDS; seed++) {
       new ConcurrentLogMergesTest().run(seed);
     }
@@ -163,7 +164,7 @@ final class ConcurrentLogMergesTest {
       epoch++;
       ownership = new Ownership(epoch(epoch), INFO.at(number), first(A), this);
       ownership.start(Set.of(), false);
-      ownership.granted(A, new Granted(epoch(epoch), 0, had, first(A), 0, end));
+      ownership.onGranted(A, new Granted(epoch(epoch), 0, had, first(A), 0, end));
       commit();
       known = new DeduplicationWindow(new DeduplicationWindow.Limits(5, 10, 600), -1);
       for (Batch batch : log) {
@@ -179,7 +180,7 @@ final class ConcurrentLogMergesTest {
     }
 
     void commit() {
-      ownership.matched(A, ownership.log().last(), false);
+      ownership.onMatched(A, ownership.log().last(), false);
     }
 
     long committed(String value) {
@@ -210,7 +211,7 @@ final class ConcurrentLogMergesTest {
       List<Batch> all = returned.get(replica).batches();
       int upTo = (int) Math.min(to, from + random.nextInt(3));
       List<Batch> page = all.subList((int) from - 1, upTo);
-      answerLate(() -> handIn.fetched(question, page));
+      answerLate(() -> handIn.onFetched(question, page));
       return true;
     }
 
@@ -248,7 +249,7 @@ final class ConcurrentLogMergesTest {
     }
 
     @Override
-    public void appended(long bytes) {}
+    public void onAppended(long bytes) {}
 
     @Override
     public void transferBlobs(long question, long chunk, ReplicaId from, List<BlobRef> values) {}
@@ -269,7 +270,7 @@ final class ConcurrentLogMergesTest {
     public void confirm(long round) {}
 
     @Override
-    public void serving() {}
+    public void onServing() {}
 
     @Override
     public void publish(OwnedLog log) {}
@@ -278,9 +279,9 @@ final class ConcurrentLogMergesTest {
     public void committed(long committed, long byAll) {}
 
     @Override
-    public void confirmed(long round) {}
+    public void onConfirmed(long round) {}
 
     @Override
-    public void lost(Epoch by) {}
+    public void onLost(Epoch by) {}
   }
 }

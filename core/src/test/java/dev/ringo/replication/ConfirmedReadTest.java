@@ -27,9 +27,9 @@ class ConfirmedReadTest {
   void theAnswerAndOneMoreOfThreeReplicasAreEnough() {
     read.onReply(new ReadBasis(EPOCH, owners, replicas));
     assertThat(read.state()).isEqualTo(State.WAITING);
-    read.confirmed(owners, EPOCH);
+    read.onConfirmed(owners, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
-    read.confirmed(third, EPOCH);
+    read.onConfirmed(third, EPOCH);
     assertThat(read.state()).isEqualTo(State.CONFIRMED);
   }
 
@@ -37,44 +37,44 @@ class ConfirmedReadTest {
   void aDomainReadNeedsConfirmationFromEveryCountedReplica() {
     ConfirmedRead ofDomain = new ConfirmedRead(false);
     ofDomain.onReply(new ReadBasis(EPOCH, owners, replicas));
-    ofDomain.confirmed(third, EPOCH);
+    ofDomain.onConfirmed(third, EPOCH);
     assertThat(ofDomain.state()).isEqualTo(State.WAITING);
-    ofDomain.confirmed(second, EPOCH);
+    ofDomain.onConfirmed(second, EPOCH);
     assertThat(ofDomain.state()).isEqualTo(State.CONFIRMED);
   }
 
   @Test
   void othersMayAnswerFirst() {
-    read.confirmed(second, EPOCH);
-    read.confirmed(third, EPOCH);
+    read.onConfirmed(second, EPOCH);
+    read.onConfirmed(third, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
     read.onReply(new ReadBasis(EPOCH, owners, replicas));
     assertThat(read.state()).isEqualTo(State.CONFIRMED);
   }
 
   @Test
-  void replicasThatAreNotInForceDoNotCount() {
+  void replicasOutsideTheReplicaSetDoNotCount() {
     read.onReply(new ReadBasis(EPOCH, owners, replicas));
-    read.confirmed(replica(), EPOCH);
+    read.onConfirmed(replica(), EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
   }
 
   @Test
-  void aLaterEpochEndsIt() {
-    read.confirmed(second, NEXT);
+  void aLaterEpochSupersedesTheRead() {
+    read.onConfirmed(second, NEXT);
     read.onReply(new ReadBasis(EPOCH, owners, replicas));
     assertThat(read.state()).isEqualTo(State.SUPERSEDED);
-    read.confirmed(third, EPOCH);
+    read.onConfirmed(third, EPOCH);
     assertThat(read.state()).isEqualTo(State.SUPERSEDED);
   }
 
   @Test
   void aReplicaThatFollowsAnOlderEpochDoesNotCount() {
     read.onReply(new ReadBasis(NEXT, owners, replicas));
-    read.confirmed(second, EPOCH);
+    read.onConfirmed(second, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
     assertThat(read.isBehind(second)).isTrue();
-    read.confirmed(third, NEXT);
+    read.onConfirmed(third, NEXT);
     assertThat(read.state()).isEqualTo(State.CONFIRMED);
   }
 

@@ -54,7 +54,7 @@ final class DeduplicationWindowTest {
   }
 
   @Test
-  void anIdempotencyKeyIsKnownForItsTimeAndTheFirstEntryStands() {
+  void anIdempotencyKeyMapsToItsFirstEntryUntilItExpires() {
     DeduplicationWindow known =
         new DeduplicationWindow(new DeduplicationWindow.Limits(10, 10, 600), 0);
     known.addKey(key("a"), new DeduplicationWindow.Known(id(1, 1), 7, 1), 1_000);

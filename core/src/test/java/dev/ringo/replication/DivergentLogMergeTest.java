@@ -43,15 +43,15 @@ final class DivergentLogMergeTest extends OwnershipScript
   }
 
   private void commit(long index) {
-    ownership.matched(A, index, false);
-    ownership.matched(B, index, false);
+    ownership.onMatched(A, index, false);
+    ownership.onMatched(B, index, false);
   }
 
   @Test
   void aReturnedReplicaIsDroppedOnceItsEntriesAreCommitted() {
     serve();
     assertThat(mayBeDropped(D)).isFalse();
-    handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     assertThat(asked).containsExactly("entries 1 to 2");
     assertThat(ownership.log().last()).isEqualTo(3);
     assertThat(mayBeDropped(D)).isFalse();
@@ -60,12 +60,12 @@ final class DivergentLogMergeTest extends OwnershipScript
   }
 
   @Test
-  void whatASealedChunkLacksGoesToTheFirstLaterOneThatIsOpen() {
+  void entriesMissingFromASealedChunkGoToTheNextOpenChunk() {
     serve();
     ownership.seal();
     commit(2);
     assertThat(mayBeDropped(D)).isFalse();
-    handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     handIn.onPutReply(lastQuestion, new PutStatus[] {PutStatus.SEALED});
     assertThat(mayBeDropped(D)).isFalse();
     handIn.onPutReply(lastQuestion, new PutStatus[] {PutStatus.STORED});
@@ -74,12 +74,12 @@ final class DivergentLogMergeTest extends OwnershipScript
   }
 
   @Test
-  void whatASealedChunkLacksPassesChunksThatHaveExpired() {
+  void entriesMissingFromASealedChunkSkipExpiredChunks() {
     step = 3;
     serve();
     ownership.seal();
     mayBeDropped(D);
-    handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     handIn.onPutReply(lastQuestion, new PutStatus[] {PutStatus.SEALED});
     assertThat(asked).containsExactly("entries 1 to 2", "put into 3", "put into 6");
   }
@@ -89,7 +89,7 @@ final class DivergentLogMergeTest extends OwnershipScript
     serve();
     mayBeDropped(D);
     erasedUpTo = Long.MAX_VALUE;
-    handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     assertThat(ownership.log().last()).isEqualTo(1);
     commit(1);
     assertThat(mayBeDropped(D)).isTrue();
@@ -102,7 +102,7 @@ final class DivergentLogMergeTest extends OwnershipScript
     byte[] entry = data(2, 1, 1).bytes();
     byte[] left = ErasedEntry.of(ErasedEntry.hash(entry, 0, entry.length), entry.length);
     Batch erased = new Batch(epoch(2), 1, 1, Batch.Kind.DATA, left);
-    handIn.fetched(lastQuestion, List.of(erased));
+    handIn.onFetched(lastQuestion, List.of(erased));
     assertThat(ownership.log().last()).isEqualTo(1);
   }
 
@@ -121,7 +121,7 @@ final class DivergentLogMergeTest extends OwnershipScript
 
   /** This chunk may have forgotten entries of its own that are newer. */
   @Test
-  void whatAnEarlierChunkLacksIsTakenHoweverOldItIs() {
+  void entriesMissingFromAnEarlierChunkAreAcceptedRegardlessOfAge() {
     serve();
     known.raiseHorizon(7);
     assertThat(appender.put(entryOf(7), Origin.REPLICA).statuses())
@@ -131,12 +131,12 @@ final class DivergentLogMergeTest extends OwnershipScript
     isStored = true;
     Appender.Outcome again = appender.put(entryOf(6), Origin.REPLICA);
     assertThat(again.statuses()).containsExactly(PutStatus.STORED);
-    assertThat(again.reached()).isEqualTo(2);
+    assertThat(again.maxIndex()).isEqualTo(2);
     assertThat(ownership.log().last()).isEqualTo(2);
   }
 
   @Test
-  void whatAnEarlierChunkLacksIsTakenThoughAnotherEntryHasItsId() {
+  void entriesMissingFromAnEarlierChunkAreAcceptedDespiteAnIdCollision() {
     serve();
     EntryId id = EntryId.at(7);
     appender.put(Frame.encode(id, 0, new byte[1], new byte[1]), Origin.WRITER);
@@ -170,9 +170,9 @@ final class DivergentLogMergeTest extends OwnershipScript
     now += TIMEOUT;
     mayBeDropped(E);
     assertThat(lastQuestion).isGreaterThan(ofD);
-    handIn.fetched(ofD, List.of(data(2, 1, 2)));
+    handIn.onFetched(ofD, List.of(data(2, 1, 2)));
     assertThat(ownership.log().last()).isEqualTo(1);
-    handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     assertThat(ownership.log().last()).isEqualTo(3);
   }
 
@@ -182,7 +182,7 @@ final class DivergentLogMergeTest extends OwnershipScript
     serve();
     for (ReplicaId replica : List.of(D, E)) {
       assertThat(mayBeDropped(replica)).isFalse();
-      handIn.fetched(lastQuestion, List.of(data(2, 1, 2)));
+      handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     }
     commit(ownership.log().last());
     assertThat(mayBeDropped(D)).isTrue();
@@ -205,7 +205,7 @@ final class DivergentLogMergeTest extends OwnershipScript
   }
 
   @Override
-  public void appended(long bytes) {}
+  public void onAppended(long bytes) {}
 
   @Override
   public long now() {

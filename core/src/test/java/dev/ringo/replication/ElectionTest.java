@@ -26,15 +26,15 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void ifTheMajorityIsGoneItContinuesFromAllThatIsLeft() {
     ownership.start(Set.of(), true);
-    ownership.granted(B, granted(5, log(1, 1), first(A, B, C)));
-    ownership.gone(A);
+    ownership.onGranted(B, granted(5, log(1, 1), first(A, B, C)));
+    ownership.markGone(A);
     assertThat(ownership.phase()).isEqualTo(Phase.CLAIMING);
 
-    ownership.gone(C);
+    ownership.markGone(C);
     assertThat(ownership.phase()).isEqualTo(Phase.RECOVERING);
     assertThat(ownership.replicas().members()).containsExactly(B);
     assertThat(ownership.replicaSetAt().forced()).isEqualTo(Scripts.at(5, 3));
-    ownership.matched(B, 3, false);
+    ownership.onMatched(B, 3, false);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
   }
 
@@ -42,23 +42,23 @@ final class ElectionTest extends OwnershipScript {
   void aSurvivorThatHasNotGrantedYetIsWaitedFor() {
     Ownership five = owner(first(A, B, C, D, Scripts.replica(5)));
     five.start(Set.of(), true);
-    five.granted(B, granted(5, log(1), first(A, B, C, D, Scripts.replica(5))));
-    five.gone(A);
-    five.gone(C);
-    five.gone(Scripts.replica(5));
+    five.onGranted(B, granted(5, log(1), first(A, B, C, D, Scripts.replica(5))));
+    five.markGone(A);
+    five.markGone(C);
+    five.markGone(Scripts.replica(5));
     assertThat(five.phase()).isEqualTo(Phase.CLAIMING);
-    five.granted(D, granted(5, log(1, 1), first(A, B, C, D, Scripts.replica(5))));
+    five.onGranted(D, granted(5, log(1, 1), first(A, B, C, D, Scripts.replica(5))));
     assertThat(five.log().last()).isEqualTo(3);
     assertThat(five.replicas().members()).containsExactly(B, D);
   }
 
   @Test
-  void whatComesAfterAForcedRecoveryRemembersIt() {
+  void laterReplicaSetsRecordAForcedRecovery() {
     ownership.start(Set.of(), true);
     ReplicaSetAt recovered =
         new ReplicaSetAt(Scripts.at(3, 2), new ReplicaSet(List.of(A, B)), Scripts.at(3, 2));
-    ownership.granted(A, granted(5, log(1, 3), recovered));
-    ownership.granted(B, granted(5, log(1, 3), recovered));
+    ownership.onGranted(A, granted(5, log(1, 3), recovered));
+    ownership.onGranted(B, granted(5, log(1, 3), recovered));
     assertThat(ownership.replicaSetAt().forced()).isEqualTo(Scripts.at(3, 2));
   }
 
@@ -70,8 +70,8 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void aForciblyRecoveredReplicaDoesNotVoteForALogWithoutTheRecovery() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(1, 1, 3, 3), first(A, B, C)));
-    ownership.granted(B, continuedAlone(log(1, 1, 2), 3, B));
+    ownership.onGranted(A, granted(5, log(1, 1, 3, 3), first(A, B, C)));
+    ownership.onGranted(B, continuedAlone(log(1, 1, 2), 3, B));
     assertThat(ownership.log()).isEqualTo(log(1, 1, 2, 5));
     assertThat(ownership.replicas().members()).containsExactly(B);
     assertThat(happened()).doesNotContain("begin A at 3");
@@ -80,17 +80,17 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void aReplicaThatContinuedAloneIsNotTruncatedForAnotherLog() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(1, 3), first(A, B, C)));
-    ownership.granted(B, granted(5, log(1, 3), first(A, B, C)));
-    ownership.granted(C, continuedAlone(log(1, 2, 2), 2, C));
+    ownership.onGranted(A, granted(5, log(1, 3), first(A, B, C)));
+    ownership.onGranted(B, granted(5, log(1, 3), first(A, B, C)));
+    ownership.onGranted(C, continuedAlone(log(1, 2, 2), 2, C));
     assertThat(happened()).doesNotContain("begin C at 2").contains("begin A at 2", "begin B at 2");
     assertThat(ownership.isGone(C)).isTrue();
-    ownership.matched(A, 3, false);
-    ownership.matched(B, 3, false);
+    ownership.onMatched(A, 3, false);
+    ownership.onMatched(B, 3, false);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     assertThat(ownership.changeReplicaSet(ownership.replicas().without(C))).isTrue();
-    ownership.matched(A, 4, false);
-    ownership.matched(B, 4, false);
+    ownership.onMatched(A, 4, false);
+    ownership.onMatched(B, 4, false);
     assertThat(happened()).contains("close C").doesNotContain("drop C");
     assertThat(ownership.isContained(log(1, 2, 2), Scripts.at(2, 2))).isFalse();
   }
@@ -98,10 +98,10 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void aSurvivorOfAnEarlierForcedRecoveryIsPreferred() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(1, 1, 4), first(A, B, C)));
-    ownership.granted(B, continuedAlone(log(1, 1, 2), 3, B, D));
-    ownership.gone(C);
-    ownership.gone(D);
+    ownership.onGranted(A, granted(5, log(1, 1, 4), first(A, B, C)));
+    ownership.onGranted(B, continuedAlone(log(1, 1, 2), 3, B, D));
+    ownership.markGone(C);
+    ownership.markGone(D);
     assertThat(ownership.log()).isEqualTo(log(1, 1, 2, 5));
     assertThat(ownership.replicas().members()).containsExactly(B);
   }
@@ -110,10 +110,10 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void aReplicaGoneSinceTheSurveyPreventsForcedRecovery() {
     ownership.start(Set.of(A, B), true);
-    ownership.granted(A, granted(5, log(), first(A, B, C)));
-    ownership.gone(C);
+    ownership.onGranted(A, granted(5, log(), first(A, B, C)));
+    ownership.markGone(C);
     assertThat(ownership.needsForce()).isFalse();
-    ownership.gone(B);
+    ownership.markGone(B);
     assertThat(ownership.phase()).isEqualTo(Phase.CLAIMING);
     assertThat(ownership.needsForce()).isTrue();
   }
@@ -125,10 +125,10 @@ final class ElectionTest extends OwnershipScript {
   void aReplicaThatLacksAForcedRecoveryAndContinuedLaterIsNotTruncated() {
     Ownership of = owner(first(A, B, C, D));
     of.start(Set.of(), true);
-    of.granted(C, continuedAlone(log(1, 1, 2), 3, C, D));
-    of.granted(D, granted(5, log(1, 1, 4, 4), first(A, B, D)));
-    of.gone(A);
-    of.gone(B);
+    of.onGranted(C, continuedAlone(log(1, 1, 2), 3, C, D));
+    of.onGranted(D, granted(5, log(1, 1, 4, 4), first(A, B, D)));
+    of.markGone(A);
+    of.markGone(B);
     assertThat(of.phase()).isEqualTo(Phase.RECOVERING);
     assertThat(of.replicas().members()).containsExactly(C);
     assertThat(happened()).contains("begin C at 3").doesNotContain("begin D at 3");
@@ -136,15 +136,15 @@ final class ElectionTest extends OwnershipScript {
   }
 
   @Test
-  void thoseWhoContinuedLaterThanAForcedRecoveryAreElectedWithoutIt() {
+  void replicasWithLaterCommitsAreElectedWithoutTheForcedRecovery() {
     Ownership of = owner(listed(4, 4, A, B));
     of.start(Set.of(C), true);
     for (ReplicaId replica : List.of(A, B)) {
       EpochRuns later = log(1, 1, 4, 4);
       ReplicaSetAt list = listed(4, 4, A, B);
-      of.granted(replica, new Protocol.Granted(epoch(5), 0, later, list, 4, ChunkEnd.NONE));
+      of.onGranted(replica, new Protocol.Granted(epoch(5), 0, later, list, 4, ChunkEnd.NONE));
     }
-    of.granted(C, continuedAlone(log(1, 1, 2), 3, C));
+    of.onGranted(C, continuedAlone(log(1, 1, 2), 3, C));
     assertThat(of.log()).isEqualTo(log(1, 1, 4, 4, 5));
     assertThat(of.replicas().members()).containsExactly(A, B);
   }
@@ -154,11 +154,11 @@ final class ElectionTest extends OwnershipScript {
     Ownership of =
         owner(new ReplicaSetAt(Scripts.at(2, 4), new ReplicaSet(List.of(C, D)), Scripts.at(2, 3)));
     of.start(Set.of(A, B), true);
-    of.granted(A, granted(5, log(1, 1), first(A, B, C)));
-    of.granted(B, granted(5, log(1, 1), first(A, B, C)));
+    of.onGranted(A, granted(5, log(1, 1), first(A, B, C)));
+    of.onGranted(B, granted(5, log(1, 1), first(A, B, C)));
     assertThat(of.phase()).isEqualTo(Phase.CLAIMING);
-    of.gone(C);
-    of.gone(D);
+    of.markGone(C);
+    of.markGone(D);
     assertThat(of.log()).isEqualTo(log(1, 1, 5));
     assertThat(of.replicas().members()).containsExactly(A, B);
   }
@@ -168,10 +168,10 @@ final class ElectionTest extends OwnershipScript {
     Ownership informed =
         owner(new ReplicaSetAt(Scripts.at(2, 3), new ReplicaSet(List.of(C)), Scripts.at(2, 3)));
     informed.start(Set.of(A, B), true);
-    informed.granted(A, granted(5, log(1, 1), first(A, B, C)));
-    informed.granted(B, granted(5, log(1, 1), first(A, B, C)));
+    informed.onGranted(A, granted(5, log(1, 1), first(A, B, C)));
+    informed.onGranted(B, granted(5, log(1, 1), first(A, B, C)));
     assertThat(informed.phase()).isEqualTo(Phase.CLAIMING);
-    informed.granted(C, continuedAlone(log(1, 1, 2), 3, C));
+    informed.onGranted(C, continuedAlone(log(1, 1, 2), 3, C));
     assertThat(informed.log()).isEqualTo(log(1, 1, 2, 5));
   }
 
@@ -180,7 +180,7 @@ final class ElectionTest extends OwnershipScript {
    */
   @ParameterizedTest
   @CsvSource({"A,BC,ABC,2", "A,BC,BCA,2", "BC,A,ABC,1", "BC,A,BCA,1", "A,B,AB,2", "A,B,BA,2"})
-  void ofATableThatTwoPartsCreatedTheLongerOrNewerReplicaSetWinsInAnyOrder(
+  void theLargerOrNewerReplicaSetOfATableCreatedTwiceWinsInAnyOrder(
       String one, String two, String order, int winner) {
     ChunkInfo table = ChunkInfo.ofTable(Scripts.INFO.domain(), 0, 2, 4);
     ReplicaSetAt older = listed(1, 1, named(one));
@@ -196,7 +196,8 @@ final class ElectionTest extends OwnershipScript {
     for (ReplicaId replica : named(order)) {
       if (next.tracked().contains(replica)) {
         boolean isOlder = older.replicas().contains(replica);
-        next.granted(replica, granted(5, isOlder ? log(1, 1) : log(2, 2), isOlder ? older : newer));
+        next.onGranted(
+            replica, granted(5, isOlder ? log(1, 1) : log(2, 2), isOlder ? older : newer));
       }
     }
     assertThat(next.log()).isEqualTo(log(winner, winner, 5));
@@ -209,8 +210,8 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void theNewestLogOfAMajorityIsTheReference() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(1, 1, 1), first(A, B, C)));
-    ownership.granted(B, granted(5, log(1, 2), first(A, B, C)));
+    ownership.onGranted(A, granted(5, log(1, 1, 1), first(A, B, C)));
+    ownership.onGranted(B, granted(5, log(1, 2), first(A, B, C)));
 
     assertThat(ownership.log()).isEqualTo(log(1, 2, 5));
   }
@@ -218,12 +219,12 @@ final class ElectionTest extends OwnershipScript {
   @Test
   void aLogThatKnowsANewerReplicaSetNeedsTheMajorityOfThatReplicaSet() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(1, 2), listed(2, 2, A, B, C, D)));
+    ownership.onGranted(A, granted(5, log(1, 2), listed(2, 2, A, B, C, D)));
     effects.clear();
-    ownership.granted(B, granted(5, log(1), first(A, B, C)));
+    ownership.onGranted(B, granted(5, log(1), first(A, B, C)));
     assertThat(ownership.phase()).isEqualTo(Phase.CLAIMING);
 
-    ownership.granted(D, granted(5, log(1), first(A, B, C)));
+    ownership.onGranted(D, granted(5, log(1), first(A, B, C)));
     assertThat(ownership.replicas().members()).containsExactly(A, B, C, D);
     assertThat(ownership.log()).isEqualTo(log(1, 2, 5));
   }
@@ -232,7 +233,7 @@ final class ElectionTest extends OwnershipScript {
   void aReplicaOfANewerReplicaSetIsClaimedAsWell() {
     ownership.start(Set.of(), true);
     effects.clear();
-    ownership.granted(A, granted(5, log(1, 2), listed(2, 2, A, B, D)));
+    ownership.onGranted(A, granted(5, log(1, 2), listed(2, 2, A, B, D)));
     assertThat(happened()).contains("open D");
   }
 
@@ -241,15 +242,15 @@ final class ElectionTest extends OwnershipScript {
   void aReferenceOutsideItsOwnReplicaSetIsReplicatedToTheOthers() {
     Ownership next = owner(listed(2, 3, B));
     next.start(Set.of(), true);
-    next.granted(B, granted(5, log(1, 1), first(A, B)));
+    next.onGranted(B, granted(5, log(1, 1), first(A, B)));
     assertThat(happened()).containsExactly("open B", "open A");
-    next.granted(A, granted(5, log(1, 1, 2), listed(2, 3, B)));
+    next.onGranted(A, granted(5, log(1, 1, 2), listed(2, 3, B)));
     assertThat(happened()).contains("begin A at 3", "begin B at 3").doesNotContain("close A");
 
-    next.matched(A, 3, false);
-    next.matched(B, 2, false);
+    next.onMatched(A, 3, false);
+    next.onMatched(B, 2, false);
     assertThat(next.source(B, 3)).contains(new Source(A, 3));
-    next.matched(B, 4, false);
+    next.onMatched(B, 4, false);
     assertThat(happened()).contains("serving", "close A");
   }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class EpochRunsTest {
 
-  /** Returns a simple model of a log: the epoch of every entry, in rising order. */
-  private static List<Integer> rising(List<Integer> epochs) {
+  /** Returns a simple model of a log: the epoch of every entry, in ascending order. */
+  private static List<Integer> ascending(List<Integer> epochs) {
     return epochs.stream().sorted().toList();
   }
 
@@ -27,7 +27,7 @@ class EpochRunsTest {
   @Property
   void itTellsTheEpochOfEveryEntry(
       @ForAll @Size(max = 20) List<@IntRange(min = 1, max = 5) Integer> some) {
-    List<Integer> epochs = rising(some);
+    List<Integer> epochs = ascending(some);
     EpochRuns log = runs(epochs);
     assertThat(log.last()).isEqualTo(epochs.size());
     for (int index = 1; index <= epochs.size(); index++) {
@@ -44,21 +44,21 @@ class EpochRunsTest {
   void aTruncatedLogEqualsItsPrefix(
       @ForAll @Size(max = 20) List<@IntRange(min = 1, max = 5) Integer> some,
       @ForAll @IntRange(max = 25) int keep) {
-    List<Integer> epochs = rising(some);
+    List<Integer> epochs = ascending(some);
     assertThat(runs(epochs).upTo(keep))
         .isEqualTo(runs(epochs.subList(0, Math.min(keep, epochs.size()))));
   }
 
   /** Two logs that match up to a point, and have no epoch in common after it. */
   @Property
-  void theCommonPartIsFoundAsByLookingAtEveryEntry(
+  void theCommonPrefixMatchesALinearScan(
       @ForAll @Size(max = 10) List<@IntRange(min = 1, max = 4) Integer> common,
       @ForAll @Size(max = 10) List<@IntRange(min = 2, max = 9) Integer> mine,
       @ForAll @Size(max = 10) List<@IntRange(min = 2, max = 9) Integer> theirs) {
-    List<Integer> one = new ArrayList<>(rising(common));
+    List<Integer> one = new ArrayList<>(ascending(common));
     List<Integer> other = new ArrayList<>(one);
-    rising(mine).forEach(epoch -> one.add(10 + 2 * epoch));
-    rising(theirs).forEach(epoch -> other.add(11 + 2 * epoch));
+    ascending(mine).forEach(epoch -> one.add(10 + 2 * epoch));
+    ascending(theirs).forEach(epoch -> other.add(11 + 2 * epoch));
 
     int expected = 0;
     while (expected < Math.min(one.size(), other.size())
@@ -70,10 +70,10 @@ class EpochRunsTest {
   }
 
   @Property
-  void ofALogAndItsBeginningTheShorterIsCommon(
+  void aLogSharesAllOfItsOwnPrefix(
       @ForAll @Size(max = 20) List<@IntRange(min = 1, max = 5) Integer> some,
       @ForAll @IntRange(max = 20) int keep) {
-    EpochRuns log = runs(rising(some));
+    EpochRuns log = runs(ascending(some));
     assertThat(log.commonWith(log.upTo(keep))).isEqualTo(Math.min(keep, log.last()));
   }
 

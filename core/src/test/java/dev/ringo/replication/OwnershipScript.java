@@ -59,7 +59,7 @@ abstract class OwnershipScript {
     }
 
     @Override
-    public void serving() {
+    public void onServing() {
       effects.add("serving");
     }
 
@@ -72,12 +72,12 @@ abstract class OwnershipScript {
     }
 
     @Override
-    public void confirmed(long round) {
+    public void onConfirmed(long round) {
       effects.add("confirmed " + round);
     }
 
     @Override
-    public void lost(Epoch by) {
+    public void onLost(Epoch by) {
       effects.add("lost to " + by.number());
     }
   }
@@ -98,10 +98,10 @@ abstract class OwnershipScript {
 
   final void serve() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(), first(A, B, C)));
-    ownership.granted(B, granted(5, log(), first(A, B, C)));
-    ownership.matched(A, 1, false);
-    ownership.matched(B, 1, false);
+    ownership.onGranted(A, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(B, granted(5, log(), first(A, B, C)));
+    ownership.onMatched(A, 1, false);
+    ownership.onMatched(B, 1, false);
     excuse(C);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     effects.clear();

@@ -21,14 +21,14 @@ final class OwnershipTest extends OwnershipScript {
   @Test
   void itServesOnceItsBarrierIsOnEveryReplicaThatIsNotExcused() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(A, granted(5, log(), first(A, B, C)));
     assertThat(happened()).containsExactly("open A", "open B", "open C");
 
-    ownership.granted(C, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(C, granted(5, log(), first(A, B, C)));
     assertThat(happened()).containsExactly("begin A at 0", "begin C at 0", "offer BARRIER 1 to 1");
 
-    ownership.matched(A, 1, false);
-    ownership.matched(C, 1, false);
+    ownership.onMatched(A, 1, false);
+    ownership.onMatched(C, 1, false);
     assertThat(happened()).isEmpty();
     excuse(B);
     assertThat(happened()).containsExactly("serving", "committed 1, by all 0");
@@ -37,13 +37,13 @@ final class OwnershipTest extends OwnershipScript {
   @Test
   void aMajorityIsNeededWhoeverIsExcused() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(), first(A, B, C)));
-    ownership.granted(C, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(A, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(C, granted(5, log(), first(A, B, C)));
     excuse(B, C);
-    ownership.matched(A, 1, false);
+    ownership.onMatched(A, 1, false);
     assertThat(ownership.phase()).isEqualTo(Phase.RECOVERING);
     excuse(B);
-    ownership.matched(C, 1, false);
+    ownership.onMatched(C, 1, false);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
   }
 
@@ -55,11 +55,11 @@ final class OwnershipTest extends OwnershipScript {
     excuse(B);
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(C);
     excuse();
-    ownership.matched(B, 1, true);
+    ownership.onMatched(B, 1, true);
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(C);
     ownership.append(frames(2, 1), 1);
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 1, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 1, false);
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(B);
   }
 
@@ -71,8 +71,8 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     excuse();
     ownership.append(frames(2, 1), 1);
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     excuse(B, C);
     assertThat(ownership.committed()).isEqualTo(1);
     excuse(C);
@@ -88,22 +88,22 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     excuse();
     ownership.append(frames(2, 1), 1);
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     ownership.excuse(Set.of(A, B), Set.of(), replica -> false);
-    ownership.matched(C, 1, true);
+    ownership.onMatched(C, 1, true);
     assertThat(ownership.committed()).isEqualTo(1);
   }
 
   @Test
-  void aReplicaThatIsExcusedNoLongerIsWaitedForAgain() {
+  void aReplicaThatIsNoLongerExcusedIsAwaitedAgain() {
     serve();
     ownership.append(frames(2, 1), 1);
     excuse();
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.matched(C, 2, false);
+    ownership.onMatched(C, 2, false);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -113,9 +113,9 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(ownership.excuse(Set.of(), Set.of(C), replica -> true)).containsExactly(C);
     assertThat(ownership.excuse(Set.of(B), Set.of(C), replica -> true)).containsExactly(B);
     ownership.append(frames(2, 1), 1);
-    ownership.matched(A, 2, false);
+    ownership.onMatched(A, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.matched(C, 2, false);
+    ownership.onMatched(C, 2, false);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -126,7 +126,7 @@ final class OwnershipTest extends OwnershipScript {
   @Test
   void anOwnerIsNotSettledWhileAReplicaIsExcused() {
     serve();
-    ownership.matched(C, 1, false);
+    ownership.onMatched(C, 1, false);
     assertThat(ownership.isSettled()).isFalse();
     excuse();
     assertThat(ownership.isSettled()).isTrue();
@@ -139,8 +139,8 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     assertThat(ownership.excuse(Set.of(B), Set.of(C), replica -> false)).isEmpty();
     ownership.append(frames(2, 1), 1);
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
   }
 
@@ -149,8 +149,8 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     excuse();
     ownership.read();
-    ownership.confirmed(A, 1);
-    ownership.confirmed(B, 1);
+    ownership.onConfirmed(A, 1);
+    ownership.onConfirmed(B, 1);
     assertThat(happened()).doesNotContain("confirmed 1");
     excuse(C);
     assertThat(happened()).contains("confirmed 1");
@@ -159,35 +159,35 @@ final class OwnershipTest extends OwnershipScript {
   @Test
   void anOwnerWhoseMajorityIsGoneClaimsAgain() {
     serve();
-    ownership.gone(C);
+    ownership.markGone(C);
     assertThat(happened()).isEmpty();
-    ownership.gone(B);
+    ownership.markGone(B);
     assertThat(happened()).containsExactly("lost to 5");
   }
 
   @Test
-  void whatOlderEpochsWroteIsNotCommittedByCounting() {
+  void entriesOfOlderEpochsAreNotCommittedByCounting() {
     ownership.start(Set.of(), true);
-    ownership.granted(A, granted(5, log(1, 2), first(A, B, C)));
-    ownership.granted(B, granted(5, log(1, 2), first(A, B, C)));
+    ownership.onGranted(A, granted(5, log(1, 2), first(A, B, C)));
+    ownership.onGranted(B, granted(5, log(1, 2), first(A, B, C)));
     effects.clear();
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
-    ownership.matched(C, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
+    ownership.onMatched(C, 2, false);
     assertThat(ownership.committed()).isZero();
 
-    ownership.matched(A, 3, false);
-    ownership.matched(B, 3, false);
-    ownership.matched(C, 3, false);
+    ownership.onMatched(A, 3, false);
+    ownership.onMatched(B, 3, false);
+    ownership.onMatched(C, 3, false);
     assertThat(ownership.committed()).isEqualTo(3);
   }
 
   @Test
   void aHigherEpochEndsIt() {
     serve();
-    ownership.refused(epoch(4));
+    ownership.onRefused(epoch(4));
     assertThat(happened()).isEmpty();
-    ownership.refused(epoch(6));
+    ownership.onRefused(epoch(6));
     assertThat(happened()).containsExactly("lost to 6");
     assertThatThrownBy(() -> ownership.append(frames(2, 1), 1))
         .isInstanceOf(IllegalStateException.class);
@@ -199,23 +199,23 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(ownership.read()).isEqualTo(1);
     assertThat(ownership.read()).isEqualTo(2);
     assertThat(happened()).containsExactly("confirm 1");
-    ownership.confirmed(A, 1);
-    ownership.confirmed(A, 1);
+    ownership.onConfirmed(A, 1);
+    ownership.onConfirmed(A, 1);
     assertThat(happened()).isEmpty();
-    ownership.confirmed(B, 1);
+    ownership.onConfirmed(B, 1);
     assertThat(happened()).containsExactly("confirmed 1", "confirm 2");
   }
 
   @Test
-  void itSaysWhatIsUncommittedAndWhetherThereIsCapacity() {
+  void itReportsUncommittedBytesAndCapacity() {
     serve();
     byte[] bytes = frames(2, 2);
     assertThat(ownership.append(bytes, 2)).isEqualTo(2);
     assertThat(ownership.uncommittedBytes()).isEqualTo(bytes.length);
     excuse();
-    ownership.matched(A, 3, true);
+    ownership.onMatched(A, 3, true);
     assertThat(ownership.hasCapacity()).isTrue();
-    ownership.matched(B, 3, true);
+    ownership.onMatched(B, 3, true);
     assertThat(ownership.hasCapacity()).isFalse();
     excuse(C);
     assertThat(ownership.uncommittedBytes()).isZero();
@@ -224,12 +224,12 @@ final class OwnershipTest extends OwnershipScript {
 
   /** Puts that cannot be committed would use up the memory for the puts of all chunks. */
   @Test
-  void aReplicaThatIsAwayDoesNotMakeUpForAFullOne() {
+  void anUnreachableReplicaDoesNotMakeUpForAFullOne() {
     serve();
     excuse(B, C);
     assertThat(ownership.hasCapacity()).as("no copy is full").isTrue();
     excuse(C);
-    ownership.matched(B, 1, true);
+    ownership.onMatched(B, 1, true);
     assertThat(ownership.hasCapacity()).isFalse();
     excuse();
     assertThat(ownership.hasCapacity()).isTrue();
@@ -239,14 +239,14 @@ final class OwnershipTest extends OwnershipScript {
   void itWaitsForCapacityOnlyIfAReplicaHasTheEntryAndNoMajorityCanTakeIt() {
     serve();
     ownership.append(frames(2, 1), 1);
-    ownership.matched(B, 1, true);
+    ownership.onMatched(B, 1, true);
     assertThat(ownership.waitsForCapacity()).as("no copy has the entry").isFalse();
-    ownership.matched(A, 2, false);
+    ownership.onMatched(A, 2, false);
     assertThat(ownership.waitsForCapacity()).as("C is away").isTrue();
     excuse(A);
     assertThat(ownership.waitsForCapacity()).as("the copy with the entry is away").isFalse();
     excuse(C);
-    ownership.matched(B, 1, false);
+    ownership.onMatched(B, 1, false);
     assertThat(ownership.waitsForCapacity()).as("B is only slow").isFalse();
   }
 
@@ -261,16 +261,16 @@ final class OwnershipTest extends OwnershipScript {
     assertThatThrownBy(() -> ownership.append(frames(1, 1), 1))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(ownership::next).isInstanceOf(IllegalStateException.class);
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(ownership.isSealCommitted()).isTrue();
     happened();
     ownership.next();
     ownership.next();
     assertThat(happened()).containsExactly("offer NEXT 3 to 3");
     assertThat(ownership.isClosed()).isFalse();
-    ownership.matched(A, 3, false);
-    ownership.matched(B, 3, false);
+    ownership.onMatched(A, 3, false);
+    ownership.onMatched(B, 3, false);
     assertThat(ownership.isClosed()).isTrue();
   }
 
@@ -278,10 +278,10 @@ final class OwnershipTest extends OwnershipScript {
   void theNextOwnerFindsTheChunkEnded() {
     ownership.start(Set.of(), true);
     ChunkEnd end = new ChunkEnd(1, 2);
-    ownership.granted(A, new Protocol.Granted(epoch(5), 0, log(1, 1), first(A, B, C), 0, end));
-    ownership.granted(B, granted(5, log(1), first(A, B, C)));
-    ownership.matched(A, 3, false);
-    ownership.matched(B, 3, false);
+    ownership.onGranted(A, new Protocol.Granted(epoch(5), 0, log(1, 1), first(A, B, C), 0, end));
+    ownership.onGranted(B, granted(5, log(1), first(A, B, C)));
+    ownership.onMatched(A, 3, false);
+    ownership.onMatched(B, 3, false);
     excuse(C);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     assertThat(ownership.hasNext()).isTrue();

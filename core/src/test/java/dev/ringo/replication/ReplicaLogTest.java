@@ -118,7 +118,7 @@ class ReplicaLogTest {
   }
 
   @Test
-  void ofAnAppendThatOverlapsOnlyTheNewEntriesAreTaken() {
+  void anOverlappingAppendStoresOnlyNewEntries() {
     claimAndFill(1, 3);
     take(append(1, at(1, 1), 0, data(1, 2, 4)));
     assertThat(replica.log().last()).isEqualTo(5);
@@ -128,7 +128,7 @@ class ReplicaLogTest {
   }
 
   @Test
-  void itKnowsAsCommittedOnlyWhatItHolds() {
+  void theCommitIndexNeverExceedsTheLocalLog() {
     claimAndFill(1, 2);
     take(append(1, at(1, 2), 9));
     assertThat(replica.committed()).isEqualTo(2);
@@ -137,7 +137,7 @@ class ReplicaLogTest {
   }
 
   @Test
-  void whatIsCommittedIsNeverTruncated() {
+  void committedEntriesAreNeverTruncated() {
     claimAndFill(1, 3);
     take(append(1, at(1, 3), 3));
     take(claim(2, first(A, B, C)));
@@ -196,12 +196,12 @@ class ReplicaLogTest {
     take(append(1, at(1, 2), 2, Batch.seal(at(1, 3))));
     take(append(1, at(1, 3), 3, Batch.next(at(1, 4))));
     assertThat(replica.end()).isEqualTo(new ChunkEnd(3, 4));
-    assertThat(replica.closing()).isEmpty();
+    assertThat(replica.closeEvent()).isEmpty();
     take(append(1, at(1, 4), 4));
-    Event closing = replica.closing().orElseThrow();
+    Event closing = replica.closeEvent().orElseThrow();
     persist(closing);
     assertThat(replica.isClosed()).isTrue();
-    assertThat(replica.closing()).isEmpty();
+    assertThat(replica.closeEvent()).isEmpty();
     ReplicaLog again = new ReplicaLog();
     journal.forEach(again::apply);
     assertThat(again.isClosed()).isTrue();
@@ -216,6 +216,6 @@ class ReplicaLogTest {
     assertThat(take(append(2, at(1, 2), 2, data(2, 3, 2)))).isInstanceOf(Accepted.class);
     assertThat(replica.end()).isEqualTo(ChunkEnd.NONE);
     take(append(2, at(2, 4), 4));
-    assertThat(replica.closing()).isEmpty();
+    assertThat(replica.closeEvent()).isEmpty();
   }
 }

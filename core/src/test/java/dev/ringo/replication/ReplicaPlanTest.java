@@ -68,7 +68,7 @@ class ReplicaPlanTest {
   }
 
   @Test
-  void aWantedNodeLearnsBeforeItCounts() {
+  void aNewReplicaIsALearnerBeforeItVotes() {
     Map<NodeId, Long> all = stores(A, B, C, D);
     assertThat(plan(list(A, B, C), Map.of(), nodes(A, B, D), all, Set.of()).next())
         .contains(new AddLearner(D.node(), D.store()));
@@ -84,7 +84,7 @@ class ReplicaPlanTest {
   }
 
   @Test
-  void aReplicaWhoseNodeMayOnlyBeRestartingKeepsItsPlace() {
+  void aReplicaWhoseNodeMayBeRestartingIsNotReplaced() {
     Map<NodeId, Long> without = stores(A, B, D);
     ReplicaPlan waiting = plan(list(A, B, C), Map.of(), nodes(A, B, D), without, Set.of(C));
     assertThat(waiting.next()).isEmpty();
@@ -95,7 +95,7 @@ class ReplicaPlanTest {
 
   /** Found by the simulation: only two replicas were left, one of them lost. */
   @Test
-  void noReplicaIsTakenOutWhileAnotherOneIsWaitedFor() {
+  void noReplicaIsRemovedWhileAnotherIsAwaited() {
     ReplicaPlan waiting = plan(list(A, B, C), Map.of(), nodes(A), stores(A, B), Set.of(C));
     assertThat(waiting.next()).isEmpty();
   }
@@ -111,12 +111,12 @@ class ReplicaPlanTest {
   }
 
   @Test
-  void theLastReplicaIsNeverTakenOut() {
+  void theLastReplicaIsNeverRemoved() {
     assertThat(plan(list(A), Map.of(), nodes(), Map.of(), Set.of()).next()).isEmpty();
   }
 
   @Test
-  void aLearnerThatIsLostOrNotWantedAnyMoreIsDropped() {
+  void aLostOrUnneededLearnerIsDropped() {
     assertThat(
             plan(list(A, B, C), Map.of(D, 1L), nodes(A, B, C), stores(A, B, C, D), Set.of()).next())
         .contains(new DropLearner(D));
@@ -124,7 +124,7 @@ class ReplicaPlanTest {
         .contains(new DropLearner(D));
   }
 
-  /** The plan leads to the wanted replicas step by step, and never reduces the live ones. */
+  /** The plan leads to the target placement step by step, and never reduces the live ones. */
   @Property(tries = 500)
   void itConvergesOneStepAtATime(@ForAll long seed) {
     Random random = new Random(seed);

@@ -26,21 +26,21 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   private long now;
 
   @Test
-  void aReplicaThatWasAwayForLongContinuesAsItWas() {
+  void aLongAbsentReplicaResumesUnchanged() {
     serve();
     away.add(C);
     keeper.tick();
 
     away.remove(C);
-    ownership.granted(C, granted(5, log(), first(A, B, C)));
-    ownership.matched(C, 1, false);
+    ownership.onGranted(C, granted(5, log(), first(A, B, C)));
+    ownership.onMatched(C, 1, false);
     keeper.tick();
     assertThat(happened()).containsExactly("begin C at 1", "committed 1, by all 1");
     assertThat(keeper.isSettled()).isTrue();
   }
 
   @Test
-  void theOthersContinueWithoutReplicasThatAreAwayForLongIfTheseAreMost() {
+  void survivorsContinueWithoutALongAbsentMajority() {
     serve();
     away.addAll(Set.of(B, C));
     keeper.tick();
@@ -50,14 +50,14 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   @Test
   void aReadDoesNotWaitForAReplicaThatCannotBeReadAfterItsRestart() {
     serve();
-    ownership.matched(C, 1, false);
+    ownership.onMatched(C, 1, false);
     keeper.tick();
     happened();
     // The effect of Replicator.restarted.
-    ownership.matched(C, 0, false);
+    ownership.onMatched(C, 0, false);
     ownership.read();
-    ownership.confirmed(A, 1);
-    ownership.confirmed(B, 1);
+    ownership.onConfirmed(A, 1);
+    ownership.onConfirmed(B, 1);
     keeper.tick();
     assertThat(happened()).containsExactly("confirm 1");
     now += 2;
@@ -74,18 +74,18 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     ReplicaId learner = ownership.learners().keySet().iterator().next();
     write();
     now += 2;
-    ownership.matched(learner, 4, false);
+    ownership.onMatched(learner, 4, false);
     write();
     assertThat(write()).as("a slow learner is not waited for").isEqualTo(6);
 
-    ownership.matched(learner, 5, false);
+    ownership.onMatched(learner, 5, false);
     keeper.tick();
     assertThat(write()).as("one that keeps pace is").isEqualTo(6);
     now += 2;
     assertThat(write()).as("but not for long").isEqualTo(8);
 
     for (int i = 0; i < 5 && !ownership.replicas().contains(learner); i++) {
-      ownership.matched(learner, ownership.log().last(), false);
+      ownership.onMatched(learner, ownership.log().last(), false);
       write();
     }
     assertThat(ownership.replicas().members()).contains(learner);
@@ -103,7 +103,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     long committed = write();
     ReplicaId learner = ownership.learners().keySet().iterator().next();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A)));
-    ownership.matched(learner, committed, false);
+    ownership.onMatched(learner, committed, false);
     keeper.tick();
     keeper.tick();
     assertThat(write()).isEqualTo(committed);
@@ -122,7 +122,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     long committed = write();
     ReplicaId learner = ownership.learners().keySet().iterator().next();
     write();
-    ownership.matched(learner, committed, true);
+    ownership.onMatched(learner, committed, true);
     keeper.tick();
 
     assertThat(write()).isEqualTo(ownership.log().last());
@@ -132,8 +132,8 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   /** Lets A and B store one more entry before the next tick. Returns the commit index. */
   private long write() {
     long index = ownership.append(frames(1, 1), 1);
-    ownership.matched(A, index, false);
-    ownership.matched(B, index, false);
+    ownership.onMatched(A, index, false);
+    ownership.onMatched(B, index, false);
     keeper.tick();
     return ownership.committed();
   }

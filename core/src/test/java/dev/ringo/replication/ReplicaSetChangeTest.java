@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 final class ReplicaSetChangeTest extends OwnershipScript {
 
   @Test
-  void aLearnerThatIsNotWantedIsClosed() {
+  void anUnneededLearnerIsClosed() {
     serve();
     ownership.addLearner(D);
-    ownership.granted(D, granted(5, log(), first(A, B, C)));
-    ownership.matched(D, 1, false);
+    ownership.onGranted(D, granted(5, log(), first(A, B, C)));
+    ownership.onMatched(D, 1, false);
     assertThat(ownership.learners()).containsExactly(Map.entry(D, 1L));
     ownership.dropLearner(D);
     assertThat(happened())
@@ -38,10 +38,10 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     ownership.addLearner(D);
     ownership.append(frames(2, 1), 1);
-    ownership.matched(A, 2, false);
-    ownership.matched(D, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(D, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -51,26 +51,26 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     excuse(D);
     assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, D)))).isFalse();
     assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)))).isTrue();
-    assertThat(happened()).containsExactly("open D", "offer COPIES 2 to 2");
+    assertThat(happened()).containsExactly("open D", "offer REPLICA_SET 2 to 2");
     assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, D)))).isFalse();
 
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.matched(C, 2, false);
+    ownership.onMatched(C, 2, false);
     assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, D)))).isTrue();
   }
 
   /** Found by the simulation, seed 30008170: the owner was isolated while it removed a replica. */
   @Test
-  void aReplicaThatIsTakenOutHasToKnowItUnlessItIsExcused() {
+  void aRemovedReplicaMustStoreItsRemovalUnlessExcused() {
     serve();
     excuse();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.matched(C, 2, false);
+    ownership.onMatched(C, 2, false);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -78,9 +78,9 @@ final class ReplicaSetChangeTest extends OwnershipScript {
   void aRemovedReplicaReceivesAppendsUntilItsRemovalIsCommitted() {
     serve();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    ownership.matched(A, 2, false);
+    ownership.onMatched(A, 2, false);
     assertThat(happened()).doesNotContain("close C");
-    ownership.matched(B, 2, false);
+    ownership.onMatched(B, 2, false);
     assertThat(happened()).contains("close C");
   }
 
@@ -90,7 +90,7 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     ownership.addLearner(D);
     ownership.read();
-    ownership.confirmed(A, 1);
+    ownership.onConfirmed(A, 1);
     effects.clear();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)));
     assertThat(happened()).contains("confirm 1");
@@ -102,13 +102,13 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     excuse(D);
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)));
-    ownership.matched(A, 2, false);
-    ownership.matched(B, 2, false);
-    ownership.matched(C, 2, false);
+    ownership.onMatched(A, 2, false);
+    ownership.onMatched(B, 2, false);
+    ownership.onMatched(C, 2, false);
     excuse(C, D);
     ownership.read();
-    ownership.confirmed(A, 1);
-    ownership.confirmed(B, 1);
+    ownership.onConfirmed(A, 1);
+    ownership.onConfirmed(B, 1);
     effects.clear();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C)));
     assertThat(happened()).contains("confirmed 1");

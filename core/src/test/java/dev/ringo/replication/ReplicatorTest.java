@@ -40,7 +40,7 @@ class ReplicatorTest {
   /** Starts replicating to a replica with one log from an owner with another log. */
   private void begin(EpochRuns copys, EpochRuns owners) {
     feed.start();
-    feed.received(granted(5, copys, first(A, B, C)));
+    feed.onReply(granted(5, copys, first(A, B, C)));
     feed.begin(owners);
   }
 
@@ -49,7 +49,7 @@ class ReplicatorTest {
   }
 
   private void accept(long index, long committed) {
-    feed.received(new Accepted(epoch(5), index, committed, false));
+    feed.onReply(new Accepted(epoch(5), index, committed, false));
   }
 
   @Test
@@ -57,8 +57,8 @@ class ReplicatorTest {
     feed.start();
     feed.tick();
     assertThat(happened()).containsExactly("claim", "claim");
-    feed.received(granted(5, log(), first(A, B, C)));
-    feed.received(granted(5, log(), first(A, B, C)));
+    feed.onReply(granted(5, log(), first(A, B, C)));
+    feed.onReply(granted(5, log(), first(A, B, C)));
     assertThat(happened()).containsExactly("granted");
   }
 
@@ -91,13 +91,13 @@ class ReplicatorTest {
   }
 
   @Test
-  void onlyLargeAppendsAndTheFetchesAfterThemAreResentLessAndLessOften() {
+  void onlyLargeAppendsAndTheFetchesAfterThemBackOff() {
     begin(log(), log(1, 1));
-    feed.fetched(List.of(new Batch(epoch(1), 1, 1, Batch.Kind.DATA, new byte[1 << 20])));
+    feed.onFetched(List.of(new Batch(epoch(1), 1, 1, Batch.Kind.DATA, new byte[1 << 20])));
     assertThat(ticksThatResend(24)).containsExactly(2, 4, 8, 16, 24);
     accept(1);
     assertThat(ticksThatResend(8)).containsExactly(2, 4, 8);
-    feed.fetched(List.of(data(1, 2, 1)));
+    feed.onFetched(List.of(data(1, 2, 1)));
     assertThat(ticksThatResend(5)).containsExactly(2, 3, 4, 5);
   }
 
@@ -114,14 +114,14 @@ class ReplicatorTest {
   }
 
   @Test
-  void whatTheReplicaLacksIsFetched() {
+  void missingEntriesAreFetched() {
     begin(log(1), log(1, 1, 1));
     assertThat(happened()).containsExactly("claim", "granted", "matched 1", "fetch 2");
-    feed.fetched(List.of());
+    feed.onFetched(List.of());
     feed.tick();
     feed.tick();
     assertThat(happened()).containsExactly("fetch 2");
-    feed.fetched(List.of(data(1, 1, 2)));
+    feed.onFetched(List.of(data(1, 1, 2)));
     assertThat(happened()).containsExactly("append after 1 to 2, committed 0");
     accept(2);
     assertThat(happened()).containsExactly("matched 2", "fetch 3");
@@ -129,10 +129,10 @@ class ReplicatorTest {
 
   /** Once, the barrier was fetched twice, 600 ms apart, as no other replica had it at first. */
   @Test
-  void whatIsOfferedBeforeItBeginsIsNotFetched() {
+  void entriesOfferedBeforeReplicationBeginsAreNotFetched() {
     feed.start();
     feed.offer(data(5, 2, 1));
-    feed.received(granted(5, log(1), first(A, B, C)));
+    feed.onReply(granted(5, log(1), first(A, B, C)));
     feed.begin(log(1, 5));
     assertThat(happened()).contains("matched 1", "append after 1 to 2, committed 0");
   }
@@ -148,9 +148,9 @@ class ReplicatorTest {
     begin(log(1, 1), log(1, 1));
     feed.offer(data(5, 3, 1));
     happened();
-    feed.received(new Mismatch(epoch(5), log(1)));
+    feed.onReply(new Mismatch(epoch(5), log(1)));
     assertThat(happened()).isEmpty();
-    feed.received(new Mismatch(epoch(5), log(1, 1)));
+    feed.onReply(new Mismatch(epoch(5), log(1, 1)));
     assertThat(happened()).containsExactly("append after 2 to 3, committed 0");
   }
 
@@ -162,9 +162,9 @@ class ReplicatorTest {
     feed.offer(data(5, 3, 1));
     happened();
     accept(1);
-    feed.received(new Mismatch(epoch(5), log()));
-    feed.received(new AppendRefused(epoch(4), epoch(9)));
-    feed.received(new Accepted(epoch(4), 7, 0, false));
+    feed.onReply(new Mismatch(epoch(5), log()));
+    feed.onReply(new AppendRefused(epoch(4), epoch(9)));
+    feed.onReply(new Accepted(epoch(4), 7, 0, false));
     assertThat(happened()).containsExactly("matched 2");
   }
 
@@ -172,14 +172,14 @@ class ReplicatorTest {
   void aHigherEpochIsReported() {
     begin(log(), log());
     happened();
-    feed.received(new AppendRefused(epoch(5), epoch(6)));
-    feed.received(new ClaimRefused(epoch(5), epoch(7)));
-    feed.received(new Confirmed(epoch(8), 1));
+    feed.onReply(new AppendRefused(epoch(5), epoch(6)));
+    feed.onReply(new ClaimRefused(epoch(5), epoch(7)));
+    feed.onReply(new Confirmed(epoch(8), 1));
     assertThat(happened()).containsExactly("refused by 6", "refused by 7", "refused by 8");
   }
 
   @Test
-  void anIdleReplicaIsToldWhatIsCommitted() {
+  void anIdleReplicaReceivesTheCommitIndex() {
     begin(log(), log());
     feed.offer(data(5, 1, 1));
     accept(1);
@@ -212,11 +212,11 @@ class ReplicatorTest {
   void anEntryThatCameTwiceIsSentOnce() {
     begin(log(), log(1));
     feed.offer(data(5, 2, 1));
-    feed.fetched(List.of(data(1, 1, 1), data(5, 2, 1)));
+    feed.onFetched(List.of(data(1, 1, 1), data(5, 2, 1)));
     feed.offer(data(5, 3, 1));
     happened();
-    feed.restarted();
-    feed.received(granted(5, 1, log(1), first(A, B, C)));
+    feed.onRestarted();
+    feed.onReply(granted(5, 1, log(1), first(A, B, C)));
     assertThat(happened()).contains("append after 1 to 3, committed 0");
     assertThat(recorder.lastAppend().batches())
         .allSatisfy(batch -> assertThat(batch.count()).isPositive());
@@ -233,11 +233,11 @@ class ReplicatorTest {
     feed.offer(data(5, 2, 1));
     happened();
 
-    feed.restarted();
-    feed.restarted();
+    feed.onRestarted();
+    feed.onRestarted();
     feed.tick();
     assertThat(happened()).containsExactly("matched 0", "claim", "claim");
-    feed.received(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
     assertThat(happened()).contains("append after 1 to 2, committed 1");
   }
 
@@ -248,10 +248,10 @@ class ReplicatorTest {
     feed.offer(data(5, 1, 1));
     accept(1);
     happened();
-    feed.restarted();
+    feed.onRestarted();
     accept(1);
     assertThat(happened()).containsExactly("matched 0", "claim");
-    feed.received(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
     assertThat(happened()).containsExactly("granted", "matched 1");
   }
 
@@ -263,9 +263,9 @@ class ReplicatorTest {
     accept(1);
     feed.offer(data(5, 2, 1));
     accept(2);
-    feed.restarted();
+    feed.onRestarted();
     happened();
-    feed.received(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
     assertThat(happened()).containsExactly("granted", "matched 1", "fetch 2");
   }
 
@@ -275,11 +275,11 @@ class ReplicatorTest {
     begin(log(), log());
     feed.offer(data(5, 1, 1));
     accept(1);
-    feed.restarted();
+    feed.onRestarted();
     happened();
-    feed.received(granted(5, log(), first(A, B, C)));
+    feed.onReply(granted(5, log(), first(A, B, C)));
     assertThat(happened()).isEmpty();
-    feed.received(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
     assertThat(happened()).containsExactly("granted", "matched 1");
   }
 
@@ -290,25 +290,26 @@ class ReplicatorTest {
     Replicator fed =
         new Replicator(
             new Claim(A, epoch(5), table, first(A, B, C)), new Limits(ENTRY, ENTRY), recorder);
-    fed.received(granted(5, log(), first(A, B, C)));
+    fed.onReply(granted(5, log(), first(A, B, C)));
     fed.begin(log());
     fed.offer(data(5, 1, 1));
-    fed.received(new Accepted(epoch(5), 1, 0, false));
-    fed.restarted();
+    fed.onReply(new Accepted(epoch(5), 1, 0, false));
+    fed.onRestarted();
     happened();
-    fed.received(granted(5, 1, log(), first(A, B, C)));
+    fed.onReply(granted(5, 1, log(), first(A, B, C)));
     assertThat(happened()).containsExactly("gone");
   }
 
   /**
-   * Found by the simulation, seed 89: an owner did not notice that a full replica had room again.
+   * Found by the simulation, seed 89: an owner did not notice that a full replica had capacity
+   * again.
    */
   @Test
   void aFullReplicaIsAskedUntilItHasCapacity() {
     begin(log(), log());
     feed.offer(data(5, 1, 1));
-    feed.received(new StoreFull(epoch(5)));
-    feed.received(new Accepted(epoch(5), 1, 0, true));
+    feed.onReply(new StoreFull(epoch(5)));
+    feed.onReply(new Accepted(epoch(5), 1, 0, true));
     assertThat(happened()).contains("matched 0, full", "matched 1, full");
     feed.tick();
     assertThat(happened()).containsExactly("append after 1 to 1, committed 0");
@@ -318,7 +319,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void onlyWhatIsCommittedIsDroppedFromALongQueue() {
+  void onlyCommittedEntriesAreDroppedFromALongQueue() {
     begin(log(), log());
     for (int index = 1; index <= 9; index++) {
       feed.offer(data(5, index, 1));
@@ -333,7 +334,7 @@ class ReplicatorTest {
 
   /** Found by the simulation, seed 120609351: a replica never learned the commit index. */
   @Test
-  void whatIsFetchedIsNotWaitedForWhenTheReplicaTurnsOutToHaveIt() {
+  void aFetchIsAbandonedIfTheReplicaAlreadyHasTheEntries() {
     begin(log(), log(1));
     assertThat(happened()).contains("fetch 1");
     accept(1);
@@ -350,9 +351,9 @@ class ReplicatorTest {
     feed.confirm(1);
     feed.tick();
     assertThat(happened()).containsExactly("confirm 1", "confirm 1");
-    feed.received(new Confirmed(epoch(4), 1));
-    feed.received(new Confirmed(epoch(5), 1));
-    feed.received(new Confirmed(epoch(5), 1));
+    feed.onReply(new Confirmed(epoch(4), 1));
+    feed.onReply(new Confirmed(epoch(5), 1));
+    feed.onReply(new Confirmed(epoch(5), 1));
     feed.tick();
     assertThat(happened()).containsExactly("confirmed 1");
   }

@@ -123,7 +123,7 @@ final class TakeoverRulesTest {
 
   /** The other node may have a replica that continued alone, with acknowledged values. */
   @Test
-  void aWaitThatWasBrokenOffBeginsAgain() {
+  void anInterruptedWaitResumes() {
     takeover.survey(Optional.empty());
     assertThat(replicaOn(REPLICA)).isInstanceOf(Pending.class);
     takeover.stop();
@@ -155,7 +155,7 @@ final class TakeoverRulesTest {
   }
 
   @Test
-  void aChunkIsCreatedInTheEpochThatAllNodesPromised() {
+  void aChunkIsCreatedInTheEpochThatAllNodesReserved() {
     takeover.survey(Optional.of(INFO));
     Epoch promised = last().epoch().orElseThrow();
     nothingOn(ONE, promised);

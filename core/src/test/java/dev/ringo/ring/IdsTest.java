@@ -39,14 +39,14 @@ class IdsTest {
         "0x23456789abcdef0123456789abcdef",
         "-123456789abcdef0123456789abcdef"
       })
-  void anythingElseIsNoId(String text) {
+  void aMalformedIdIsRejected(String text) {
     assertThatThrownBy(() -> NodeId.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("32 hex digits");
     assertThatThrownBy(() -> ChunkId.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
-  /** Somebody may have copied a directory beside the other. */
+  /** Someone may have left a copy of a directory next to the original. */
   @Test
   void onlyADirectoryWithTheNameOfItsChunkIsAReplica() {
     String name = ChunkId.of(0, DomainName.of("D")).directoryName();
@@ -65,7 +65,7 @@ class IdsTest {
   }
 
   @Property
-  void aChunksShardIsToldByItsWrittenForm(@ForAll long high, @ForAll long low) {
+  void aChunksShardCanBeDerivedFromItsHexId(@ForAll long high, @ForAll long low) {
     ChunkId chunk = new ChunkId(new RingPosition(high, low));
     assertThat(ChunkId.parse(chunk.toString())).isEqualTo(chunk);
     assertThat(ChunkId.shardOf(chunk.toString())).isEqualTo(chunk.shard());

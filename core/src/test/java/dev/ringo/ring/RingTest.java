@@ -86,7 +86,7 @@ class RingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {256, 257, 1024, 1500})
-  void alsoWithMoreNodesThanMakeSense(int nodes) {
+  void theLoadBoundHoldsForVeryManyNodes(int nodes) {
     hasNoNodeAboveTheBound(Ring.of(members(nodes, 5, nodes), 2));
   }
 
@@ -168,7 +168,7 @@ class RingTest {
   }
 
   @Test
-  void aNodeHasATokenAtLeast() {
+  void aNodeHasAtLeastOneToken() {
     assertThatThrownBy(() -> Ring.of(Map.of(), 0)).isInstanceOf(IllegalArgumentException.class);
   }
 }

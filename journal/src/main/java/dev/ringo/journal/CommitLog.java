@@ -90,7 +90,7 @@ final class CommitLog implements AutoCloseable {
   /** Writes and syncs records. After an exception, they may or may not be on the disk. */
   void append(List<CommitRecord> records) throws IOException {
     ByteBuffer[] bytes =
-        records.stream().flatMap(record -> record.encoded(generation)).toArray(ByteBuffer[]::new);
+        records.stream().flatMap(record -> record.encode(generation)).toArray(ByteBuffer[]::new);
     long length = 0;
     for (ByteBuffer part : bytes) {
       length += part.remaining();
@@ -143,7 +143,7 @@ final class CommitLog implements AutoCloseable {
 
   /** A segment without its first record counts as empty, whatever else it contains. */
   private static void invalidate(FileChannel segment) throws IOException {
-    int length = (int) Math.min(CommitRecord.HEAD, segment.size());
+    int length = (int) Math.min(CommitRecord.HEADER_BYTES, segment.size());
     Disk.writeAll(segment, 0, ByteBuffer.allocate(length));
     segment.force(false);
   }
@@ -171,7 +171,7 @@ final class CommitLog implements AutoCloseable {
       segment.synced.join();
     } catch (CompletionException e) {
       Redo.rewriteAll(root);
-      segments.forEach(both -> both.written.forEach(DataFile::markRewritten));
+      segments.forEach(each -> each.written.forEach(DataFile::markRewritten));
       segment.synced = CompletableFuture.completedFuture(null);
     }
   }

@@ -16,20 +16,21 @@ record CommitRecord(DataFile file, long offset, ByteBuffer bytes) {
   static final int MAGIC = 0x52c0441d;
 
   /** Magic number, CRC, generation, id of the file, offset, and the lengths of name and bytes. */
-  static final int HEAD = 2 * Integer.BYTES + 3 * Long.BYTES + 2 * Integer.BYTES;
+  static final int HEADER_BYTES = 2 * Integer.BYTES + 3 * Long.BYTES + 2 * Integer.BYTES;
 
   /** The offset of the first byte that the CRC covers. */
   static final int CRC_FROM = 2 * Integer.BYTES;
 
-  Stream<ByteBuffer> encoded(long generation) {
+  Stream<ByteBuffer> encode(long generation) {
     byte[] name = file.directoryName().getBytes(StandardCharsets.UTF_8);
-    ByteBuffer head = ByteBuffer.allocate(HEAD + name.length).order(ByteOrder.LITTLE_ENDIAN);
-    head.putInt(MAGIC).putInt(0).putLong(generation).putLong(file.id()).putLong(offset);
-    head.putInt(name.length).putInt(bytes.remaining()).put(name).flip();
+    ByteBuffer header =
+        ByteBuffer.allocate(HEADER_BYTES + name.length).order(ByteOrder.LITTLE_ENDIAN);
+    header.putInt(MAGIC).putInt(0).putLong(generation).putLong(file.id()).putLong(offset);
+    header.putInt(name.length).putInt(bytes.remaining()).put(name).flip();
     CRC32 crc = new CRC32();
-    crc.update(head.duplicate().position(CRC_FROM));
+    crc.update(header.duplicate().position(CRC_FROM));
     crc.update(bytes.duplicate());
-    head.putInt(Integer.BYTES, (int) crc.getValue());
-    return Stream.of(head, bytes.duplicate());
+    header.putInt(Integer.BYTES, (int) crc.getValue());
+    return Stream.of(header, bytes.duplicate());
   }
 }

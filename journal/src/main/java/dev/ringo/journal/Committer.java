@@ -247,10 +247,10 @@ final class Committer implements AutoCloseable {
               writes.stream()
                   .map(one -> new CommitRecord(one.request().file(), one.position(), one.bytes()))
                   .toList());
-      writeFailures.succeeded(COMMIT_LOG_NAME);
+      writeFailures.recordSuccess(COMMIT_LOG_NAME);
       return true;
     } catch (IOException e) {
-      writeFailures.failed(COMMIT_LOG_NAME, e);
+      writeFailures.recordFailure(COMMIT_LOG_NAME, e);
       writes.forEach(one -> one.request().done().completeExceptionally(e));
       return false;
     }
@@ -273,7 +273,7 @@ final class Committer implements AutoCloseable {
           file.append(one.position(), one.bytes(), deletion((Delete) request));
           file.compact();
         }
-        writeFailures.succeeded(file.path().toString());
+        writeFailures.recordSuccess(file.path().toString());
       } catch (IOException e) {
         failed.add(file);
         fail(request, e);
@@ -282,7 +282,7 @@ final class Committer implements AutoCloseable {
   }
 
   private void fail(Request request, IOException cause) {
-    writeFailures.failed(request.file().path().toString(), cause);
+    writeFailures.recordFailure(request.file().path().toString(), cause);
     request.done().completeExceptionally(cause);
   }
 

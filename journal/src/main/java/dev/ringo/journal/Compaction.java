@@ -13,9 +13,9 @@ import java.util.List;
 /** The events of a data file that are not deleted, to be copied to a new file. */
 final class Compaction {
 
-  private record Kept(Trailer trailer, long entriesAt, long end) {}
+  private record LiveEvent(Trailer trailer, long entriesOffset, long end) {}
 
-  private final List<Kept> kept = new ArrayList<>();
+  private final List<LiveEvent> liveEvents = new ArrayList<>();
   private boolean damaged;
 
   private Compaction() {}
@@ -38,7 +38,9 @@ final class Compaction {
         events
             .event()
             .ifPresent(
-                event -> compaction.kept.add(new Kept(event, events.entriesAt(), events.end())));
+                event ->
+                    compaction.liveEvents.add(
+                        new LiveEvent(event, events.entriesOffset(), events.end())));
       }
     }
     return compaction;
@@ -50,15 +52,15 @@ final class Compaction {
   }
 
   long bytes() {
-    return kept.stream().mapToLong(event -> event.end() - event.entriesAt()).sum();
+    return liveEvents.stream().mapToLong(event -> event.end() - event.entriesOffset()).sum();
   }
 
   /** Writes the deletion of earlier events, and copies the others after it. */
   void copyTo(FileChannel from, FileChannel to, long offset, Deletion deletion) throws IOException {
     long end = offset + write(to, offset, deletion.frame(offset));
-    for (Kept event : kept) {
+    for (LiveEvent event : liveEvents) {
       int entryBytes = event.trailer().entryBytes();
-      byte[] entries = Disk.read(from, event.entriesAt(), entryBytes);
+      byte[] entries = Disk.read(from, event.entriesOffset(), entryBytes);
       Disk.writeAll(to, end, ByteBuffer.wrap(entries));
       end += entryBytes;
       end += write(to, end, event.trailer().frame(end));

@@ -60,8 +60,8 @@ final class DataFileRemoval {
   }
 
   /**
-   * Rerank in the removal orders a file's rank in the removal order. Snapshots go first: after a
-   * crash, events without them count as damaged.
+   * Returns a file's rank in the removal order. Snapshots go first: after a crash, events without
+   * them count as damaged.
    */
   private static int rankOf(Path file, Set<String> derived) {
     String name = file.getFileName().toString();

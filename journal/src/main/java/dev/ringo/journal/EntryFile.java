@@ -53,7 +53,7 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
       current = channel;
     }
     if (isNew) {
-      openFiles.opened(this);
+      openFiles.register(this);
     }
     return current;
   }
@@ -93,7 +93,10 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
     }
   }
 
-  /** Reads bytes; fewer if the file ends before. Fails with an {@link UncheckedIOException}. */
+  /**
+   * Reads a range; returns fewer bytes at the end of the file. Throws {@link UncheckedIOException}
+   * on failure.
+   */
   public byte[] read(long offset, int length) {
     try {
       while (true) {

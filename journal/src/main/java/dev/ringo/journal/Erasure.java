@@ -63,12 +63,12 @@ final class Erasure {
    */
   static void run(Path data, long id, List<ErasedRange> ranges) throws IOException {
     complete(data, id);
-    writeList(data, id, ranges);
+    writeIntentFile(data, id, ranges);
     complete(data, id);
   }
 
-  static void writeList(Path data, long id, List<ErasedRange> ranges) throws IOException {
-    byte[] list =
+  static void writeIntentFile(Path data, long id, List<ErasedRange> ranges) throws IOException {
+    byte[] intent =
         FieldWriter.encode(
             out -> {
               out.int64(id);
@@ -79,17 +79,17 @@ final class Erasure {
                 out.bytes(erased.hash());
               }
             });
-    byte[] frame = Frame.control(Frame.ERASED, list);
+    byte[] frame = Frame.control(Frame.ERASED, intent);
     Disk.replace(data.resolveSibling(NAME), frame);
   }
 
   /** Overwrites the entries in the intent file, if there is one for this data file. */
   static void complete(Path data, long id) throws IOException {
-    Path list = data.resolveSibling(NAME);
-    if (Files.notExists(list)) {
+    Path intent = data.resolveSibling(NAME);
+    if (Files.notExists(intent)) {
       return;
     }
-    FieldReader in = read(list).orElse(null);
+    FieldReader in = read(intent).orElse(null);
     if (in != null && in.int64() == id) {
       try (FileChannel file = FileChannel.open(data, StandardOpenOption.WRITE)) {
         for (int left = in.int32(); left > 0; left--) {
@@ -103,16 +103,19 @@ final class Erasure {
         file.force(false);
       }
     }
-    Files.delete(list);
-    Disk.forceDirectory(list.toAbsolutePath().getParent());
+    Files.delete(intent);
+    Disk.forceDirectory(intent.toAbsolutePath().getParent());
   }
 
-  /** Reads a list; empty if it is damaged. Its erasure was not done, so it will be repeated. */
-  private static Optional<FieldReader> read(Path list) throws IOException {
+  /**
+   * Reads an intent file; empty if it is damaged. Its erasure did not complete, so it will be
+   * repeated.
+   */
+  private static Optional<FieldReader> read(Path intent) throws IOException {
     try {
-      return Optional.of(new FieldReader(Frame.at(Files.readAllBytes(list), 0).value()));
+      return Optional.of(new FieldReader(Frame.at(Files.readAllBytes(intent), 0).value()));
     } catch (DamagedEntryException e) {
-      LOG.warn("{} is damaged, and is deleted: {}", list, e.getMessage());
+      LOG.warn("{} is damaged, and is deleted: {}", intent, e.getMessage());
       return Optional.empty();
     }
   }

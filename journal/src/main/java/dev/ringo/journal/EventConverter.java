@@ -53,8 +53,8 @@ final class EventConverter {
     return new Committer.Event(
         entries,
         trailer,
-        payload instanceof EntrySerializer.OffsetAware placed
-            ? Optional.of(placed)
+        payload instanceof EntrySerializer.OffsetAware offsetAware
+            ? Optional.of(offsetAware)
             : Optional.empty());
   }
 

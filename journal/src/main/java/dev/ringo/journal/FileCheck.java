@@ -72,9 +72,10 @@ public final class FileCheck {
   }
 
   /**
-   * @param all whether to repair control entries, too, which recovery needs
+   * @param includeControlRecords whether to repair control entries, too, which recovery needs
    */
-  static Part part(FileChannel file, long id, long from, long to, long bytes, boolean all)
+  static Part part(
+      FileChannel file, long id, long from, long to, long bytes, boolean includeControlRecords)
       throws IOException {
     FrameReader frames = new FrameReader(file, from, to);
     List<Patch> patches = new ArrayList<>();
@@ -87,7 +88,7 @@ public final class FileCheck {
         if (frames.skippedDamage()) {
           Span span = new Span(intact, more ? frames.start() : to);
           damaged.add(span);
-          patches.addAll(corrections(file, id, span, all));
+          patches.addAll(corrections(file, id, span, includeControlRecords));
         }
       } catch (EOFException e) {
         // The file was truncated meanwhile.
@@ -102,40 +103,42 @@ public final class FileCheck {
     return new Part(intact, intact >= to, damaged, patches, Optional.empty());
   }
 
-  /** Returns the repairs of damaged frames between two intact ones, as far as they are possible. */
-  private static List<Patch> corrections(FileChannel file, long id, Span span, boolean all)
-      throws IOException {
+  /** Returns patches for the correctable frames between two intact ones. */
+  private static List<Patch> corrections(
+      FileChannel file, long id, Span span, boolean includeControlRecords) throws IOException {
     long from = span.from();
     long to = span.to();
     List<Patch> patches = new ArrayList<>();
-    byte[] left = Disk.read(file, from, (int) Math.min(to - from, FrameCorrection.MAX_BYTES));
+    byte[] spanBytes = Disk.read(file, from, (int) Math.min(to - from, FrameCorrection.MAX_BYTES));
     int at = 0;
-    while (left.length - at >= Frame.OVERHEAD) {
-      byte[] before = Arrays.copyOfRange(left, at, left.length);
-      Optional<byte[]> after = corrected(before, from + at, all);
+    while (spanBytes.length - at >= Frame.OVERHEAD) {
+      byte[] before = Arrays.copyOfRange(spanBytes, at, spanBytes.length);
+      Optional<byte[]> after = correctFrame(before, from + at, includeControlRecords);
       if (after.isPresent()) {
         int length = after.get().length;
         patches.add(new Patch(id, from + at, Arrays.copyOf(before, length), after.get()));
         at += length;
       } else {
-        at = FrameCorrection.next(left, at);
+        at = FrameCorrection.next(spanBytes, at);
       }
     }
     return patches;
   }
 
-  private static Optional<byte[]> corrected(byte[] bytes, long offset, boolean all) {
-    return FrameCorrection.of(bytes).filter(frame -> belongs(Frame.at(frame, 0), offset, all));
+  private static Optional<byte[]> correctFrame(
+      byte[] bytes, long offset, boolean includeControlRecords) {
+    return FrameCorrection.of(bytes)
+        .filter(frame -> belongs(Frame.at(frame, 0), offset, includeControlRecords));
   }
 
-  private static boolean belongs(Frame frame, long offset, boolean all) {
+  private static boolean belongs(Frame frame, long offset, boolean includeControlRecords) {
     if (frame.has(Frame.TRAILER)) {
       return Trailer.of(frame, offset).isPresent();
     }
     if (frame.has(Frame.DELETION)) {
       return Deletion.of(frame, offset).isPresent();
     }
-    return frame.has(Frame.FILE) ? offset == 0 : all;
+    return frame.has(Frame.FILE) ? offset == 0 : includeControlRecords;
   }
 
   /** Repairs a file that is not in use; returns the number of repaired frames. */

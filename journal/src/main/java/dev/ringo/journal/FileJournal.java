@@ -192,7 +192,7 @@ public final class FileJournal extends AsyncWriteJournal {
                 file.detach(() -> DataFileRemoval.delete(directory));
               }
               if (!file.exists()) {
-                files.writeFailures().succeeded(file.path().toString());
+                files.writeFailures().recordSuccess(file.path().toString());
               }
             });
   }

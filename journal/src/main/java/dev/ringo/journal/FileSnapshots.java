@@ -90,7 +90,7 @@ public final class FileSnapshots extends SnapshotStore {
 
   private Optional<SelectedSnapshot> load(String persistenceId, SnapshotSelectionCriteria criteria)
       throws IOException {
-    deleteUnfinished(persistenceId);
+    deleteTempFiles(persistenceId);
     IOException failure = null;
     for (Stored snapshot : stored(files.directoryOf(persistenceId))) {
       if (snapshot.matches(criteria)) {
@@ -121,7 +121,7 @@ public final class FileSnapshots extends SnapshotStore {
   }
 
   /** Deletes partial snapshots left by a process that exited while writing them. */
-  private void deleteUnfinished(String persistenceId) throws IOException {
+  private void deleteTempFiles(String persistenceId) throws IOException {
     Path directory = files.directoryOf(persistenceId);
     if (!Files.isDirectory(directory)) {
       return;
@@ -215,13 +215,13 @@ public final class FileSnapshots extends SnapshotStore {
       files.force(events);
     }
     Path file = directory.resolve(PREFIX + metadata.sequenceNr() + "-" + metadata.timestamp());
-    Path unfinished = file.resolveSibling(file.getFileName() + Disk.TEMP_SUFFIX);
-    inFlight.add(unfinished);
+    Path tempFile = file.resolveSibling(file.getFileName() + Disk.TEMP_SUFFIX);
+    inFlight.add(tempFile);
     try {
-      Optional<Object> with = OptionConverters.toJava(metadata.metadata());
-      SnapshotFile.write(file, serialization, new SnapshotFile.Contents(with, snapshot));
+      Optional<Object> extraMetadata = OptionConverters.toJava(metadata.metadata());
+      SnapshotFile.write(file, serialization, new SnapshotFile.Contents(extraMetadata, snapshot));
     } finally {
-      inFlight.remove(unfinished);
+      inFlight.remove(tempFile);
     }
     if (events.exists()) {
       files.committer().runLater(() -> events.saveRecoveryPoint(metadata.sequenceNr()));

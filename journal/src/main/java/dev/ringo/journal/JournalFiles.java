@@ -67,9 +67,9 @@ final class JournalFiles implements Extension, AutoCloseable {
     root = settings.directory();
     lock = lock(root);
     try {
-      deleteUnfinished(root, Redo.DEFERRED_PREFIX);
+      deleteTempFiles(root, Redo.DEFERRED_PREFIX);
       try (Stream<Path> found = Files.list(root)) {
-        found.filter(EventReader::existsIn).forEach(directory -> deleteUnfinished(directory, ""));
+        found.filter(EventReader::existsIn).forEach(directory -> deleteTempFiles(directory, ""));
       }
       String before =
           InfoFile.read(root)
@@ -125,7 +125,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   }
 
   /** Deletes temporary files left by an earlier process, since erasure would miss their data. */
-  private static void deleteUnfinished(Path directory, String prefix) {
+  private static void deleteTempFiles(Path directory, String prefix) {
     try (DirectoryStream<Path> found =
         Files.newDirectoryStream(directory, prefix + "*" + Disk.TEMP_SUFFIX)) {
       for (Path file : found) {

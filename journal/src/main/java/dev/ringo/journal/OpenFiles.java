@@ -29,7 +29,7 @@ public final class OpenFiles {
   }
 
   /** Adds an opened file. The caller must hold no lock that {@link Reopenable#release} takes. */
-  public void opened(Reopenable file) {
+  public void register(Reopenable file) {
     Optional<Reopenable> other;
     synchronized (this) {
       other = open.size() < max ? Optional.empty() : next();

@@ -52,7 +52,7 @@ final class Redo implements AutoCloseable {
       long generation, long id, long offset, String name, ByteBuffer bytes, long end) {}
 
   private interface RecordVisitor {
-    /** Uses a record, which begins at {@code start} in the log. */
+    /** Visits the record at offset {@code start} of the log. */
     void accept(FileChannel log, long start, LogRecord record) throws IOException;
   }
 
@@ -191,25 +191,25 @@ final class Redo implements AutoCloseable {
 
   /** Returns the record at an offset; null if there is no intact record. */
   private static LogRecord read(FileChannel channel, long offset) throws IOException {
-    ByteBuffer head =
-        ByteBuffer.wrap(Disk.read(channel, offset, CommitRecord.HEAD))
+    ByteBuffer header =
+        ByteBuffer.wrap(Disk.read(channel, offset, CommitRecord.HEADER_BYTES))
             .order(ByteOrder.LITTLE_ENDIAN);
-    if (head.remaining() < CommitRecord.HEAD || head.getInt() != CommitRecord.MAGIC) {
+    if (header.remaining() < CommitRecord.HEADER_BYTES || header.getInt() != CommitRecord.MAGIC) {
       return null;
     }
-    int expected = head.getInt();
-    long generation = head.getLong();
-    long id = head.getLong();
-    long at = head.getLong();
-    int nameLength = head.getInt();
-    int length = head.getInt();
-    long bodyAt = offset + CommitRecord.HEAD;
+    int expected = header.getInt();
+    long generation = header.getLong();
+    long id = header.getLong();
+    long at = header.getLong();
+    int nameLength = header.getInt();
+    int length = header.getInt();
+    long bodyAt = offset + CommitRecord.HEADER_BYTES;
     if (nameLength < 0 || length < 0 || bodyAt + nameLength + length > channel.size()) {
       return null;
     }
     ByteBuffer body = ByteBuffer.wrap(Disk.read(channel, bodyAt, nameLength + length));
     CRC32 crc = new CRC32();
-    crc.update(head.position(CommitRecord.CRC_FROM));
+    crc.update(header.position(CommitRecord.CRC_FROM));
     crc.update(body.duplicate());
     if ((int) crc.getValue() != expected) {
       return null;

@@ -18,8 +18,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 
 /**
- * The file of a snapshot. To write or read a snapshot in parts takes the memory of one part besides
- * the snapshot itself.
+ * The file of a snapshot. Writing or reading a snapshot in parts needs memory for only one part in
+ * addition to the snapshot itself.
  *
  * <pre>
  *   description and snapshot

@@ -35,14 +35,14 @@ final class WriteFailures {
     startNanos = OptionalLong.empty();
   }
 
-  void failed(String file, Throwable cause) {
+  void recordFailure(String file, Throwable cause) {
     String before = current.put(file, file + " could not be written: " + cause);
     if (before == null) {
       LOG.error("{}: writes to it are not acknowledged", current.get(file));
     }
   }
 
-  void succeeded(String file) {
+  void recordSuccess(String file) {
     if (!current.isEmpty() && current.remove(file) != null) {
       LOG.info("{} can be written again", file);
     }

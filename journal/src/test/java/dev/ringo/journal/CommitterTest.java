@@ -111,7 +111,7 @@ final class CommitterTest {
 
   /** Linux drops what an fsync could not write, and lets the next fsync succeed. */
   @Test
-  void whatAFailedFsyncMayHaveLostIsWrittenAgain() throws IOException {
+  void dataIsRewrittenAfterAFailedFsync() throws IOException {
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER))) {
       DataFile file = files.of("id");
       files.committer().write(file, List.of(event(1))).join();

@@ -30,8 +30,8 @@ final class DamageTest {
   }
 
   /**
-   * Writes a file whose length does not shrink. File systems sync a truncated file at once, which
-   * takes milliseconds.
+   * Writes a file whose length does not shrink. File systems sync a truncated file immediately,
+   * which takes milliseconds.
    */
   private static void writeOver(Path data, byte[] bytes) throws IOException {
     Files.write(data, bytes, StandardOpenOption.WRITE);

@@ -86,7 +86,7 @@ final class DataFileRepairTest {
   }
 
   @Test
-  void aPartThatIsCheckedSaysWhereDamageIs() throws IOException {
+  void aCheckReportsTheDamagedRange() throws IOException {
     byte[] whole = written(new Random(4));
     Path data = WrittenEvents.dataIn(directory);
     for (int seed = 0; seed < 200; seed++) {
@@ -113,7 +113,7 @@ final class DataFileRepairTest {
 
   /** The check continues after the part that cannot be read. */
   @Test
-  void whatTheDiskCannotReadIsSkipped() throws IOException {
+  void unreadableBlocksAreSkipped() throws IOException {
     Path data = directory.resolve("frames");
     byte[] frame = Frame.encode(new EntryId(1), 0, new byte[1], new byte[1000]);
     ByteBuffer bytes = ByteBuffer.allocate(1000 * frame.length);
@@ -173,7 +173,7 @@ final class DataFileRepairTest {
 
   /** Two replicas that differ are a fault to report, and not to repair. */
   @Test
-  void whatIsIntactIsNotOverwritten() throws IOException {
+  void intactFramesAreNotOverwritten() throws IOException {
     byte[] whole = written(new Random(5));
     Path data = WrittenEvents.dataIn(directory);
     DataFile file = recovered(whole, false);

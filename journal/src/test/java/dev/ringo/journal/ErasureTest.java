@@ -122,7 +122,7 @@ final class ErasureTest {
       byte[] torn = Arrays.copyOf(after, after.length);
       System.arraycopy(before, written, torn, written, before.length - written);
       Files.write(data, torn);
-      Erasure.writeList(data, id, places);
+      Erasure.writeIntentFile(data, id, places);
 
       new DataFile(directory, WrittenEvents.ID, false).recover();
 
@@ -130,7 +130,7 @@ final class ErasureTest {
     }
   }
 
-  /** The torn entry cannot be found any more, so only the list of its erasure names it. */
+  /** The torn entry can no longer be found by a scan, so only the intent file refers to it. */
   @Test
   void theNextErasureCompletesOneThatFailed() throws IOException {
     Path data = WrittenEvents.dataIn(directory);
@@ -143,7 +143,7 @@ final class ErasureTest {
     byte[] torn = Files.readAllBytes(data);
     torn[(int) places.get(0).offset()] = 0;
     Files.write(data, torn);
-    Erasure.writeList(data, file.id(), places.subList(0, 1));
+    Erasure.writeIntentFile(data, file.id(), places.subList(0, 1));
 
     file.erase(file.id(), places.subList(1, 2));
     assertThat(isSecretInAnyFile()).isFalse();
@@ -156,7 +156,7 @@ final class ErasureTest {
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.recover();
     Path data = file.path();
-    Erasure.writeList(data, file.id(), Erasure.find(data, file.end(), ErasureTest::isErased));
+    Erasure.writeIntentFile(data, file.id(), Erasure.find(data, file.end(), ErasureTest::isErased));
     return file;
   }
 

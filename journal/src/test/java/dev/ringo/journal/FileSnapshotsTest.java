@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The files of snapshots, also after a process ended while it wrote them. */
+/** Tests snapshot files, including those left by a crash during a write. */
 final class FileSnapshotsTest {
 
   private static final int PART = 100_000;

@@ -42,16 +42,16 @@ final class OpenFilesTest {
   }
 
   @Test
-  void whatWasNotUsedLatelyIsReleased() {
+  void filesNotUsedRecentlyAreReleased() {
     OpenFiles files = new OpenFiles(3);
     List<Named> named = Stream.of("a", "b", "c", "d", "e").map(Named::new).toList();
-    named.subList(0, 3).forEach(files::opened);
+    named.subList(0, 3).forEach(files::register);
     assertThat(released).isEmpty();
 
-    files.opened(named.get(3));
+    files.register(named.get(3));
     assertThat(released).containsExactly("a");
     named.get(1).used = true;
-    files.opened(named.get(4));
+    files.register(named.get(4));
     assertThat(released).containsExactly("a", "c");
   }
 

@@ -65,13 +65,13 @@ final class PersistenceIdsTest {
   }
 
   @Test
-  void aJournalOpensThoughItsOwnInfoIsNoText() throws IOException {
+  void aJournalOpensDespiteAnUndecodableInfoFile() throws IOException {
     Files.write(directory.resolve(InfoFile.NAME), new byte[] {'{', (byte) 0xff, '}'});
     assertIsFound();
   }
 
   @Test
-  void aDirectoryThatSomebodyCopiedBesideTheOtherIsNoSecondActor() throws IOException {
+  void aCopiedDirectoryIsNotASecondActor() throws IOException {
     for (String name : List.of(replica.getFileName() + ".old", "100%")) {
       Path other = Files.createDirectory(directory.resolve(name));
       for (String file : List.of(InfoFile.NAME, DataFile.NAME)) {

@@ -71,7 +71,7 @@ final class RedoTest {
   }
 
   @Test
-  void anotherFileInThePlaceOfTheOldOneIsLeftAlone() throws IOException {
+  void recordsAreNotReplayedIntoAReplacementFile() throws IOException {
     written(10);
     Path data = WrittenEvents.dataIn(directory);
     Files.delete(data);
@@ -196,9 +196,9 @@ final class RedoTest {
     return new CommitRecord(file, file.end(), ByteBuffer.wrap(bytes));
   }
 
-  /** The second one is whole, where nothing was acknowledged. */
+  /** The second event is intact, but was never acknowledged. */
   @Test
-  void eventsThatFailedTogetherDoNotComeBackBehindTheNextOne() throws IOException {
+  void eventsOfAFailedBatchDoNotReappearAfterTheNextEvent() throws IOException {
     Random random = new Random(1);
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
       WrittenEvents.write(files, random, 3);
@@ -246,7 +246,7 @@ final class RedoTest {
     assertThat(data).hasBinaryContent(whole);
   }
 
-  /** To write them may make the disk use another sector. */
+  /** Rewriting them may make the disk remap the sector. */
   @Test
   void bytesThatCannotBeReadAreRewritten() throws IOException {
     Path file = Files.write(directory.resolve("file"), new byte[100]);

@@ -89,14 +89,14 @@ final class WrittenEvents {
     return write(files, random, count, 1);
   }
 
-  /** Writes events with a journal, {@code atOnce} at a time, so that they share an fsync. */
-  static List<Committer.Event> write(JournalFiles files, Random random, int count, int atOnce) {
+  /** Writes events with a journal, {@code batchSize} at a time, so that they share an fsync. */
+  static List<Committer.Event> write(JournalFiles files, Random random, int count, int batchSize) {
     List<Committer.Event> events = new ArrayList<>();
     DataFile file = files.of(ID);
     for (int i = 1; i <= count; i++) {
       events.add(event(random, i));
       CompletableFuture<Void> written = files.committer().write(file, List.of(events.get(i - 1)));
-      if (i % atOnce == 0 || i == count) {
+      if (i % batchSize == 0 || i == count) {
         written.join();
       }
     }
@@ -114,7 +114,7 @@ final class WrittenEvents {
       EventReader events = new EventReader(file, DataFile.HEADER_BYTES, Files.size(data));
       while (events.next()) {
         Trailer trailer = events.event().orElseThrow();
-        byte[] bytes = Disk.read(file, events.entriesAt(), trailer.entryBytes());
+        byte[] bytes = Disk.read(file, events.entriesOffset(), trailer.entryBytes());
         found.add(
             new Found(
                 new Committer.Event(List.of(bytes), trailer, Optional.empty()),

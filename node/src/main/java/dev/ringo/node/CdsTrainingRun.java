@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 public final class CdsTrainingRun {
 
   private static final int REQUESTS = 50;
-  private static final Duration GATEWAY_LIMIT = Duration.ofMinutes(1);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration GATEWAY_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private CdsTrainingRun() {}
 
   public static void main(String[] args) throws IOException {
     List<Integer> ports = freePorts();
-    startHere(ports);
+    startInProcess(ports);
     List<String> joining = start(List.of(0, 0, 0));
     joining.addAll(List.of("--until-stdin-ends", "--join", "127.0.0.1:" + ports.get(0)));
     ChildNode other = ChildNode.start("other", ChildNode.java(joining));
@@ -48,7 +48,7 @@ public final class CdsTrainingRun {
     System.exit(exitCode);
   }
 
-  private static void startHere(List<Integer> ports) {
+  private static void startInProcess(List<Integer> ports) {
     List<String> args = start(ports);
     // The second node exits soon, so there is no point in handing over to it.
     args.addAll(List.of("--set", "ringo.leave.hand-over-on-shutdown=off"));
@@ -73,10 +73,10 @@ public final class CdsTrainingRun {
   private static void awaitGateway(Endpoint gateway) {
     long begin = System.nanoTime();
     while (!gateway.isListening()) {
-      if (System.nanoTime() - begin > GATEWAY_LIMIT.toNanos()) {
+      if (System.nanoTime() - begin > GATEWAY_TIMEOUT.toNanos()) {
         throw CommandFailure.failed("the gateway at " + gateway + " did not open");
       }
-      LockSupport.parkNanos(POLL.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

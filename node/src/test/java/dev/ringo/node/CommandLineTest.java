@@ -82,7 +82,7 @@ final class CommandLineTest {
   }
 
   @Test
-  void aDirectoryThatCannotBeMadeIsExplained(@TempDir Path directory) throws IOException {
+  void aDirectoryThatCannotBeCreatedIsExplained(@TempDir Path directory) throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
     assertThat(run("create-node", file.toString())).isEqualTo(ExitCode.FAILED);
     assertThat(err.toString()).contains(file + ": file already exists");
@@ -125,7 +125,7 @@ final class CommandLineTest {
   }
 
   @Test
-  void aCommandIsLookedAtAlone() {
+  void onlyTheNamedCommandIsLoaded() {
     Main.ringo()
         .getSubcommands()
         .keySet()

@@ -30,7 +30,7 @@ public final class FakeGateway implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Map<String, Answer> answers = new ConcurrentHashMap<>();
-  private final List<String> asked = new ArrayList<>();
+  private final List<String> requests = new ArrayList<>();
 
   public FakeGateway() {
     this(Optional.empty());
@@ -84,14 +84,14 @@ public final class FakeGateway implements AutoCloseable {
   }
 
   /** Returns the requests so far, such as {@code GET /mon/data}. */
-  public synchronized List<String> asked() {
-    return List.copyOf(asked);
+  public synchronized List<String> requests() {
+    return List.copyOf(requests);
   }
 
   private void handle(HttpExchange exchange) throws IOException {
     String request = exchange.getRequestMethod() + " " + exchange.getRequestURI();
     synchronized (this) {
-      asked.add(request);
+      requests.add(request);
     }
     try (exchange) {
       Answer answer = answers.get(request);

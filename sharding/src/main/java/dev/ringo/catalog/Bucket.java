@@ -12,7 +12,7 @@ import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.math.Ordering$;
 
-/** A part of the catalog: a grow-only map of entries that merge (Shapiro et al. 2011). */
+/** A shard of the catalog: a grow-only map CRDT of mergeable entries (Shapiro et al. 2011). */
 final class Bucket extends AbstractDeltaReplicatedData<Bucket, Bucket> implements ReplicatedDelta {
 
   static final Bucket EMPTY =

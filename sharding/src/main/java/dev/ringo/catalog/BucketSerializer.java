@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The serializer of buckets. Equal ones have equal bytes, as the replicator compares digests. */
+/** Serializes buckets deterministically, because Akka's replicator compares digests. */
 public final class BucketSerializer extends SerializerWithStringManifest {
 
   private static final String MANIFEST = "1";

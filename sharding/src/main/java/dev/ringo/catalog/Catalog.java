@@ -72,7 +72,7 @@ public final class Catalog extends CatalogView implements Extension {
   /** When {@link #policyOrRefresh} last refreshed each user-visible name, in nanoseconds. */
   private final Map<DomainName, Long> policyRefreshedAt = new ConcurrentHashMap<>();
 
-  /** Domains of which a chunk is about to expire. */
+  /** Domains with a chunk expiration in progress. */
   private final Set<DomainName> expiring = ConcurrentHashMap.newKeySet();
 
   private Catalog(ActorSystem<?> system) {
@@ -98,7 +98,7 @@ public final class Catalog extends CatalogView implements Extension {
   /** Whether a domain or table is known to be deleted. If not, starts a background refresh. */
   public boolean isDeletedOrRefresh(DomainName internalName) {
     if (!isDeleted(internalName) && refreshing.add(internalName)) {
-      resolveName(internalName.given())
+      resolveName(internalName.baseName())
           .whenComplete((name, failure) -> refreshing.remove(internalName));
     }
     return isDeleted(internalName);
@@ -112,10 +112,10 @@ public final class Catalog extends CatalogView implements Extension {
     RetentionPolicy known = policy(internalName);
     if (!isStoredLocally() && known.first() > 0) {
       long now = System.nanoTime();
-      Long last = policyRefreshedAt.get(internalName.given());
-      boolean isOld = last == null || now - last >= POLICY_REFRESH_INTERVAL.toNanos();
-      if (isOld && Objects.equals(last, policyRefreshedAt.put(internalName.given(), now))) {
-        resolveName(internalName.given());
+      Long last = policyRefreshedAt.get(internalName.baseName());
+      boolean isStale = last == null || now - last >= POLICY_REFRESH_INTERVAL.toNanos();
+      if (isStale && Objects.equals(last, policyRefreshedAt.put(internalName.baseName(), now))) {
+        resolveName(internalName.baseName());
       }
     }
     return known;
@@ -130,7 +130,7 @@ public final class Catalog extends CatalogView implements Extension {
     return shared
         .orElseThrow()
         .read(
-            SharedKeys.RULES.of(internalName.given()),
+            SharedKeys.POLICIES.of(internalName.baseName()),
             Replicator.readLocal(),
             DECISION_TIMEOUT,
             found::set)
@@ -141,7 +141,7 @@ public final class Catalog extends CatalogView implements Extension {
                             .get()
                             .domains()
                             .getOrDefault(internalName.latin1(), RetentionPolicy.NONE))
-                    .filter(rules -> isRead));
+                    .filter(policies -> isRead));
   }
 
   /** Whether a chunk is permanently removed: its domain or table was deleted, or it has expired. */
@@ -179,7 +179,7 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
-   * Publishes the domain of a chunk, with a lower bound on its chunk count. Costs only a look-up if
+   * Publishes the domain of a chunk, with a lower bound on its chunk count. Costs only a lookup if
    * both are known. A table is published with its first chunk.
    */
   public void publish(ChunkInfo info, long chunks) {
@@ -247,9 +247,9 @@ public final class Catalog extends CatalogView implements Extension {
   /** Reads a domain's internal name and retention policy from a majority of the nodes. */
   CompletionStage<Boolean> refreshName(DomainName visibleName, Duration timeout) {
     SharedData data = shared.orElseThrow();
-    return data.read(SharedKeys.DELETED.of(visibleName.given()), timeout, this::learn)
+    return data.read(SharedKeys.DELETED.of(visibleName.baseName()), timeout, this::learn)
         .thenCombine(
-            data.read(SharedKeys.RULES.of(visibleName.given()), timeout, this::learn),
+            data.read(SharedKeys.POLICIES.of(visibleName.baseName()), timeout, this::learn),
             Boolean::logicalAnd);
   }
 
@@ -257,8 +257,8 @@ public final class Catalog extends CatalogView implements Extension {
   void learn(ReplicatedData data) {
     if (data instanceof Bucket bucket) {
       bucket.entries().forEach(this::learn);
-    } else if (data instanceof PolicySet rules) {
-      rules.domains().forEach((name, policy) -> learn(new DomainName(name), policy));
+    } else if (data instanceof PolicySet policies) {
+      policies.domains().forEach((name, policy) -> learn(new DomainName(name), policy));
     } else {
       ((GSet<String>) data).getElements().forEach(name -> delete(new DomainName(name)));
     }
@@ -266,7 +266,7 @@ public final class Catalog extends CatalogView implements Extension {
 
   /**
    * Resolves the internal name of a domain or table, and updates what {@link #current} and {@link
-   * #rules} return. Never fails.
+   * #policy} return. Never fails.
    */
   public CompletionStage<DomainName> resolveName(DomainName visibleName) {
     return resolveName(visibleName, DECISION_TIMEOUT).thenApply(reply -> current(visibleName));
@@ -288,23 +288,24 @@ public final class Catalog extends CatalogView implements Extension {
    * Starts with short attempts, because each waits a fifth of its timeout for an unresponsive node.
    */
   private CompletionStage<Optional<DomainName>> readName(
-      DomainName visibleName, Duration left, Duration attempt) {
-    Duration rest = left.minus(attempt);
+      DomainName visibleName, Duration remaining, Duration attempt) {
+    Duration remainingAfter = remaining.minus(attempt);
     return refreshName(visibleName, attempt)
         .thenCompose(
             hasQuorum ->
-                hasQuorum || rest.compareTo(majorityTimeout) < 0
+                hasQuorum || remainingAfter.compareTo(majorityTimeout) < 0
                     ? completedFuture(Optional.of(current(visibleName)).filter(name -> hasQuorum))
                     : readName(
                         visibleName,
-                        rest,
-                        Collections.min(List.of(attempt.multipliedBy(2), rest, DECISION_TIMEOUT))));
+                        remainingAfter,
+                        Collections.min(
+                            List.of(attempt.multipliedBy(2), remainingAfter, DECISION_TIMEOUT))));
   }
 
   private DomainName learnName(CatalogHost.ResolvedName internalName) {
     deleteUpTo(internalName.name());
-    learn(internalName.name(), internalName.rules());
-    return current(internalName.name().given());
+    learn(internalName.name(), internalName.policy());
+    return current(internalName.name().baseName());
   }
 
   /** Returns this node's coordinator of catalog changes; throws on a client member. */
@@ -345,7 +346,7 @@ public final class Catalog extends CatalogView implements Extension {
     return resolveName(visibleName, timeout)
         .thenCompose(
             internalName -> {
-              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+              Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
               return internalName.isEmpty()
                   ? completedFuture(Decision.UNAVAILABLE)
                   : this.<Decision>askAny(
@@ -353,7 +354,7 @@ public final class Catalog extends CatalogView implements Extension {
                             sent.incrementAndGet();
                             return change.apply(internalName.get(), replyTo);
                           },
-                          left,
+                          remaining,
                           ATTEMPT_TIMEOUT)
                       // A node that has not replied may still apply the change.
                       .thenApply(
@@ -367,7 +368,7 @@ public final class Catalog extends CatalogView implements Extension {
             });
   }
 
-  /** Changes a domain's retention policy, and updates what {@link #rules} returns. Never fails. */
+  /** Changes a domain's retention policy, and updates what {@link #policy} returns. Never fails. */
   public CompletionStage<Decision> changePolicy(
       DomainName visibleName, List<PolicyChange> changes, Duration timeout) {
     boolean isExact = !changes.isEmpty();
@@ -393,7 +394,7 @@ public final class Catalog extends CatalogView implements Extension {
     if (!changes.isEmpty() && expiring.add(internalName)) {
       shared
           .orElseThrow()
-          .read(SharedKeys.RULES.of(internalName.given()), DECISION_TIMEOUT, this::learn)
+          .read(SharedKeys.POLICIES.of(internalName.baseName()), DECISION_TIMEOUT, this::learn)
           .thenCompose(
               hasQuorum ->
                   hasQuorum && policy(internalName).equals(seen)

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  */
 record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
-  /** Looks a domain or table of this kind up at a majority of the nodes. */
+  /** Looks up a domain or table on a majority of the nodes, and checks its kind. */
   private CompletionStage<Decision> lookUp(DomainName visibleName, boolean isTable) {
     return catalog
         .refreshName(visibleName, DECISION_TIMEOUT)
@@ -68,7 +68,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
   private CompletionStage<Decision> markDeleted(DomainName internalName) {
     return shared
         .update(
-            SharedKeys.DELETED.of(internalName.given()),
+            SharedKeys.DELETED.of(internalName.baseName()),
             GSet.<String>create(),
             new WriteMajority(DECISION_TIMEOUT),
             DECISION_TIMEOUT,
@@ -104,12 +104,12 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   CompletionStage<Boolean> update(DomainName internalName, List<PolicyChange> changes) {
     return shared.update(
-        SharedKeys.RULES.of(internalName.given()),
+        SharedKeys.POLICIES.of(internalName.baseName()),
         PolicySet.EMPTY,
         new WriteMajority(DECISION_TIMEOUT),
         DECISION_TIMEOUT,
-        rules -> {
-          PolicySet changed = rules.with(internalName, changes);
+        policies -> {
+          PolicySet changed = policies.with(internalName, changes);
           catalog.learn(changed);
           return changed;
         });

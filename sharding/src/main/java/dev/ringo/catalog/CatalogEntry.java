@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
  * A domain or table in the catalog.
  *
  * @param nrepl the stored encoding of the {@link #replicationFactor()}
- * @param creation the number of its creation, see {@link ChunkInfo}
+ * @param creation the creation id, see {@link ChunkInfo}
  * @param chunks number of its chunks or partitions, which only grows
  */
 public record CatalogEntry(

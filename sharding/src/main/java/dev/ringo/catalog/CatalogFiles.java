@@ -38,21 +38,21 @@ final class CatalogFiles extends AbstractActor {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path deletedFile;
-  private final Path rulesFile;
+  private final Path policyFile;
 
   /** Names by the key of their set. */
   private final Map<String, Set<String>> deleted = new TreeMap<>();
 
-  private final Map<String, PolicySet> rules = new TreeMap<>();
+  private final Map<String, PolicySet> policies = new TreeMap<>();
 
   /**
    * The text that this process last wrote to each file. Akka also stores data that it only read.
    */
-  private final Map<Path, String> written = new HashMap<>();
+  private final Map<Path, String> lastWritten = new HashMap<>();
 
   private CatalogFiles(Path directory) {
     this.deletedFile = directory.resolve("deleted");
-    this.rulesFile = directory.resolve("rules");
+    this.policyFile = directory.resolve("rules");
   }
 
   static Props props(Path directory) {
@@ -70,10 +70,10 @@ final class CatalogFiles extends AbstractActor {
 
   private void load() {
     deleted.putAll(read(deletedFile, new TypeReference<Map<String, Set<String>>>() {}));
-    rules.putAll(read(rulesFile, new TypeReference<Map<String, PolicySet>>() {}));
+    policies.putAll(read(policyFile, new TypeReference<Map<String, PolicySet>>() {}));
     Map<String, DurableDataEnvelope> data = new HashMap<>();
     deleted.forEach((key, names) -> data.put(key, new DurableDataEnvelope(setOf(names))));
-    rules.forEach((key, set) -> data.put(key, new DurableDataEnvelope(set)));
+    policies.forEach((key, set) -> data.put(key, new DurableDataEnvelope(set)));
     sendLoaded(data, sender(), self());
   }
 
@@ -133,8 +133,8 @@ final class CatalogFiles extends AbstractActor {
   @SuppressWarnings("unchecked")
   private boolean write(String key, ReplicatedData data) {
     if (data instanceof PolicySet set) {
-      rules.put(key, set);
-      return write(rulesFile, rules);
+      policies.put(key, set);
+      return write(policyFile, policies);
     }
     deleted.put(key, new TreeSet<>(((GSet<String>) data).getElements()));
     return write(deletedFile, deleted);
@@ -143,10 +143,10 @@ final class CatalogFiles extends AbstractActor {
   private boolean write(Path file, Map<String, ?> content) {
     try {
       String text = JSON.writeValueAsString(content);
-      if (!text.equals(written.remove(file))) {
+      if (!text.equals(lastWritten.remove(file))) {
         CheckedFile.replace(file, text);
       }
-      written.put(file, text);
+      lastWritten.put(file, text);
       return true;
     } catch (IOException e) {
       LOG.warn("{} cannot be written: {}", file, e.toString());

@@ -32,7 +32,7 @@ final class CatalogHost {
   private static final Duration BROADCAST_TIMEOUT = Duration.ofSeconds(2);
 
   sealed interface Command
-      permits ListDomains, ResolveName, Delete, ChangePolicy, LearnDeletion, Learned {
+      permits ListDomains, ResolveName, Delete, ChangePolicy, LearnDeletion, DataChanged {
     void run(Catalog catalog);
   }
 
@@ -65,14 +65,14 @@ final class CatalogHost {
               internalName ->
                   internalName.map(
                       name -> new NameReply(new ResolvedName(name, catalog.policy(name)))))
-          .thenAccept(answer -> answer.ifPresent(replyTo::tell));
+          .thenAccept(reply -> reply.ifPresent(replyTo::tell));
     }
   }
 
   /**
    * A request for a deletion, which may arrive late or twice.
    *
-   * @param visibleName the stored name of the domain, so that a recreated domain is not affected
+   * @param visibleName the internal name of the domain, so that a recreated domain is not affected
    */
   record Delete(DomainName visibleName, boolean isTable, ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
@@ -81,14 +81,14 @@ final class CatalogHost {
       catalog
           .localChanges()
           .delete(visibleName, true, isTable)
-          .thenAccept(done -> replyTo.tell(new Outcome(done)));
+          .thenAccept(decision -> replyTo.tell(new Outcome(decision)));
     }
   }
 
   /**
    * A request to change a retention policy.
    *
-   * @param isExact whether {@code visibleName} is the stored name, as in {@link Delete}
+   * @param isExact whether {@code visibleName} is the internal name, as in {@link Delete}
    */
   record ChangePolicy(
       DomainName visibleName,
@@ -101,7 +101,7 @@ final class CatalogHost {
       catalog
           .localChanges()
           .change(visibleName, isExact, changes)
-          .thenAccept(done -> replyTo.tell(new Outcome(done)));
+          .thenAccept(decision -> replyTo.tell(new Outcome(decision)));
     }
   }
 
@@ -120,13 +120,13 @@ final class CatalogHost {
     T value();
   }
 
-  record ResolvedName(DomainName name, RetentionPolicy rules) {}
+  record ResolvedName(DomainName name, RetentionPolicy policy) {}
 
   record NameReply(ResolvedName value) implements Reply<ResolvedName> {}
 
   record Outcome(Decision value) implements Reply<Decision> {}
 
-  private record Learned(SubscribeResponse<?> response) implements Command {
+  private record DataChanged(SubscribeResponse<?> response) implements Command {
     @Override
     public void run(Catalog catalog) {
       if (response instanceof Changed<?> changed) {
@@ -156,7 +156,7 @@ final class CatalogHost {
         context -> {
           SharedKeys.DOMAINS.all().forEach(key -> subscribe(context, replicator, key));
           SharedKeys.DELETED.all().forEach(key -> subscribe(context, replicator, key));
-          SharedKeys.RULES.all().forEach(key -> subscribe(context, replicator, key));
+          SharedKeys.POLICIES.all().forEach(key -> subscribe(context, replicator, key));
           return Behaviors.receiveMessage(
               command -> {
                 command.run(catalog);
@@ -170,6 +170,6 @@ final class CatalogHost {
       ActorContext<Command> context, ActorRef<Replicator.Command> replicator, Key<D> key) {
     Class<SubscribeResponse<D>> type =
         (Class<SubscribeResponse<D>>) (Class<?>) SubscribeResponse.class;
-    replicator.tell(new Subscribe<>(key, context.messageAdapter(type, Learned::new)));
+    replicator.tell(new Subscribe<>(key, context.messageAdapter(type, DataChanged::new)));
   }
 }

@@ -33,12 +33,12 @@ class CatalogView {
   }
 
   private boolean isNew(CatalogEntry entry) {
-    CatalogEntry before = byName.get(entry.domain().given().latin1());
-    boolean isOld =
+    CatalogEntry before = byName.get(entry.domain().baseName().latin1());
+    boolean isStale =
         before != null
             && (before.domain().deletions() > entry.domain().deletions()
                 || (before.domain().equals(entry.domain()) && before.merge(entry).equals(before)));
-    return !isOld && !isDeleted(entry.domain());
+    return !isStale && !isDeleted(entry.domain());
   }
 
   /**
@@ -49,14 +49,14 @@ class CatalogView {
     if (!isNew(entry)) {
       return false;
     }
-    CatalogEntry now = find(entry.domain()).map(entry::merge).orElse(entry);
+    CatalogEntry merged = find(entry.domain()).map(entry::merge).orElse(entry);
     // Forgets an earlier domain of this name, which was deleted, and a table with other partitions.
-    Optional.ofNullable(byName.get(entry.domain().given().latin1()))
-        .filter(before -> before.table() || !before.domain().equals(now.domain()))
+    Optional.ofNullable(byName.get(entry.domain().baseName().latin1()))
+        .filter(before -> before.table() || !before.domain().equals(merged.domain()))
         .ifPresent(replaced -> forget(replaced.domain()));
     long known = find(entry.domain()).map(CatalogEntry::chunks).orElse(0L);
-    byName.put(entry.domain().given().latin1(), now);
-    index(now, LongStream.range(known, now.chunks()));
+    byName.put(entry.domain().baseName().latin1(), merged);
+    index(merged, LongStream.range(known, merged.chunks()));
     return true;
   }
 
@@ -73,17 +73,18 @@ class CatalogView {
   }
 
   /** Merges an update into a domain's retention policy. */
-  synchronized void learn(DomainName internalName, RetentionPolicy more) {
+  synchronized void learn(DomainName internalName, RetentionPolicy update) {
     RetentionPolicy before = policy(internalName);
-    if (!isDeleted(internalName) && !before.merge(more).equals(before)) {
-      RetentionPolicy now = policy.merge(internalName, more, RetentionPolicy::merge);
+    if (!isDeleted(internalName) && !before.merge(update).equals(before)) {
+      RetentionPolicy merged = policy.merge(internalName, update, RetentionPolicy::merge);
       find(internalName)
           .ifPresent(
               entry ->
                   index(
                       entry,
                       LongStream.concat(
-                          LongStream.range(before.first(), now.first()), now.decided())));
+                          LongStream.range(before.first(), merged.first()),
+                          merged.toggledChunks())));
     }
   }
 
@@ -103,21 +104,21 @@ class CatalogView {
   synchronized void delete(DomainName internalName) {
     for (int before = deletionsOf(internalName); before <= internalName.deletions(); before++) {
       DomainName name = internalName.after(before);
-      deletions.put(internalName.given(), before + 1);
+      deletions.put(internalName.baseName(), before + 1);
       policy.remove(name);
       forget(name);
     }
   }
 
   private int deletionsOf(DomainName name) {
-    return deletions.getOrDefault(name.given(), 0);
+    return deletions.getOrDefault(name.baseName(), 0);
   }
 
   private void forget(DomainName internalName) {
     find(internalName)
         .ifPresent(
             entry -> {
-              byName.remove(internalName.given().latin1(), entry);
+              byName.remove(internalName.baseName().latin1(), entry);
               LongStream.range(0, entry.chunks()).mapToObj(entry::chunk).forEach(byChunk::remove);
             });
   }
@@ -136,7 +137,7 @@ class CatalogView {
   }
 
   public Optional<CatalogEntry> find(DomainName domain) {
-    return Optional.ofNullable(byName.get(domain.given().latin1()))
+    return Optional.ofNullable(byName.get(domain.baseName().latin1()))
         .filter(entry -> entry.domain().equals(domain));
   }
 
@@ -153,7 +154,7 @@ class CatalogView {
   /** Returns domains after a name, in the order of the names. */
   public List<CatalogEntry> page(Optional<DomainName> after, int max) {
     return after
-        .map(domain -> byName.tailMap(domain.given().latin1(), false))
+        .map(domain -> byName.tailMap(domain.baseName().latin1(), false))
         .orElse(byName)
         .values()
         .stream()

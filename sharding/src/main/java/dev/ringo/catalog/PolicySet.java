@@ -40,7 +40,7 @@ final class PolicySet extends AbstractReplicatedData<PolicySet> {
   @Override
   public PolicySet mergeData(PolicySet other) {
     SortedMap<String, RetentionPolicy> all = new TreeMap<>(domains);
-    other.domains.forEach((name, rules) -> all.merge(name, rules, RetentionPolicy::merge));
+    other.domains.forEach((name, policy) -> all.merge(name, policy, RetentionPolicy::merge));
     return new PolicySet(all);
   }
 

@@ -23,7 +23,7 @@ record SharedKeys<D extends ReplicatedData>(List<Key<D>> all) {
    */
   static final SharedKeys<GSet<String>> DELETED = of("deleted-", 16);
 
-  static final SharedKeys<PolicySet> RULES = of("rules-", 64);
+  static final SharedKeys<PolicySet> POLICIES = of("rules-", 64);
 
   private static final class PartKey<D extends ReplicatedData> extends Key<D> {
     private static final long serialVersionUID = 1L;
@@ -40,7 +40,7 @@ record SharedKeys<D extends ReplicatedData>(List<Key<D>> all) {
 
   /** Returns the key of the value that a name belongs to. */
   Key<D> of(DomainName name) {
-    // The first chunk's id is a good hash, also of names that differ only in a number.
+    // The first chunk's id is a well-distributed hash, even for names that differ only in a digit.
     return all.get(ChunkId.of(0, name).shard() % all.size());
   }
 }

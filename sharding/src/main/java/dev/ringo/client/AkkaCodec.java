@@ -42,8 +42,8 @@ record AkkaCodec<T>(Class<T> type, Serialization serialization) implements Codec
       ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
       int serializer = buffer.getInt();
       String manifest = new String(take(buffer, buffer.getInt()), StandardCharsets.UTF_8);
-      byte[] rest = take(buffer, buffer.remaining());
-      Object value = serialization.deserialize(rest, serializer, manifest).get();
+      byte[] payload = take(buffer, buffer.remaining());
+      Object value = serialization.deserialize(payload, serializer, manifest).get();
       return type.cast(Objects.requireNonNull(value));
     } catch (Exception e) { // Serializers throw any exception, even undeclared checked ones.
       throw new CodecException(

@@ -8,17 +8,17 @@ import dev.ringo.ring.NodeName;
 /**
  * A replica of a chunk on a node.
  *
- * @param replicasWanted target number of replicas; lower than the domain's replication factor if
+ * @param targetReplicas target number of replicas; lower than the domain's replication factor if
  *     there are too few nodes
- * @param wanted whether the ring places a replica on this node
- * @param ownerWanted whether the ring places the owner on this node
+ * @param assigned whether the ring places a replica on this node
+ * @param preferredOwner whether the ring places the owner on this node
  */
 public record ChunkStatus(
     NodeName node,
     ReplicaList.ReplicaStatus state,
-    int replicasWanted,
-    boolean wanted,
-    boolean ownerWanted) {
+    int targetReplicas,
+    boolean assigned,
+    boolean preferredOwner) {
 
   public ChunkId chunk() {
     return state.info().id();

@@ -8,10 +8,11 @@ public sealed interface CreateResult {
   /**
    * This call created the domain.
    *
-   * @param replicas number of replicas that exist now; fewer than {@code wanted} if the cluster has
-   *     too few nodes
+   * @param replicas number of replicas that exist now; fewer than {@code targetReplicas} if the
+   *     cluster has too few nodes
    */
-  record Created(NodeName owner, ChunkId chunk, int replicas, int wanted) implements CreateResult {}
+  record Created(NodeName owner, ChunkId chunk, int replicas, int targetReplicas)
+      implements CreateResult {}
 
   record AlreadyExists() implements CreateResult {}
 

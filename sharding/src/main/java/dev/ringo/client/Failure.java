@@ -21,13 +21,13 @@ public record Failure(Reason reason, String message) {
   private static final int MAX_NAMES = 5;
 
   /**
-   * Returns the refusal of a request because too many others are in flight.
+   * Returns the failure of a request that is rejected because too many are in flight.
    *
-   * @param what the kind of thing that they are for, such as {@code domain}
+   * @param resource the overloaded resource, such as {@code domain}
    */
-  public static Failure busy(String what) {
+  public static Failure busy(String resource) {
     return new Failure(
-        Reason.BUSY, "too many requests are in flight for this " + what + ": try again later");
+        Reason.BUSY, "too many requests are in flight for this " + resource + ": try again later");
   }
 
   /**
@@ -61,7 +61,7 @@ public record Failure(Reason reason, String message) {
   public enum Reason {
     /** The domain, or the table, does not exist: create it first. */
     NO_SUCH_DOMAIN,
-    /** A table has the domain's name, or a domain the table's. */
+    /** The name refers to a table where a domain is expected, or vice versa. */
     OTHER_KIND,
     /** Too many requests or bytes are in flight: try again later. */
     BUSY,

@@ -4,7 +4,7 @@ import dev.ringo.ring.NodeName;
 import java.util.Optional;
 
 /**
- * The report of a node about itself.
+ * A node's report on its own state.
  *
  * @param report empty if the node did not respond in time
  */

@@ -11,6 +11,15 @@ public final class PutSequence {
   public static final Failure BROKEN =
       new Failure(Failure.Reason.UNAVAILABLE, "an earlier put of the same sequence has failed");
 
-  /** Used only by the actor that sends requests. */
-  public boolean isBroken;
+  private volatile boolean isBroken;
+
+  /** Whether a put of this sequence has failed. */
+  public boolean isBroken() {
+    return isBroken;
+  }
+
+  /** Makes all later puts of this sequence fail with {@link #BROKEN}. */
+  public void markBroken() {
+    isBroken = true;
+  }
 }

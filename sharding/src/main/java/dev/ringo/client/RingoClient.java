@@ -55,7 +55,7 @@ public interface RingoClient {
     return domain(name, Codec.bytes(), Codec.bytes());
   }
 
-  /** Returns a typed domain with the given name, encoded as UTF-8. */
+  /** Returns a domain with bytes as keys and values. The name is encoded as UTF-8. */
   default Domain<byte[], byte[]> domain(String name) {
     return domain(DomainName.of(name));
   }
@@ -63,7 +63,7 @@ public interface RingoClient {
   /** Returns a typed domain that uses the given codecs, without checking whether it exists. */
   <K, V> Domain<K, V> domain(DomainName name, Codec<K> keys, Codec<V> values);
 
-  /** Returns a typed domain with the given name, encoded as UTF-8. */
+  /** Returns a domain with bytes as keys and values. The name is encoded as UTF-8. */
   default <K, V> Domain<K, V> domain(String name, Codec<K> keys, Codec<V> values) {
     return domain(DomainName.of(name), keys, values);
   }
@@ -93,7 +93,7 @@ public interface RingoClient {
     return table(name, Codec.bytes(), Codec.bytes());
   }
 
-  /** Returns a typed table with the given name, encoded as UTF-8. */
+  /** Returns a table with bytes as keys and values. The name is encoded as UTF-8. */
   default Table<byte[], byte[]> table(String name) {
     return table(DomainName.of(name));
   }
@@ -101,7 +101,7 @@ public interface RingoClient {
   /** Returns a typed table that uses the given codecs, without checking whether it exists. */
   <K, V> Table<K, V> table(DomainName name, Codec<K> keys, Codec<V> values);
 
-  /** Returns a typed table with the given name, encoded as UTF-8. */
+  /** Returns a table with bytes as keys and values. The name is encoded as UTF-8. */
   default <K, V> Table<K, V> table(String name, Codec<K> keys, Codec<V> values) {
     return table(DomainName.of(name), keys, values);
   }

@@ -2,7 +2,7 @@ package dev.ringo.client;
 
 public sealed interface SizeResult {
 
-  /** The sum of the partitions, each counted at one moment. */
+  /** The total number of keys. Each partition is counted atomically, but the table is not. */
   record Size(long keys) implements SizeResult {}
 
   record NotCounted(Failure failure) implements SizeResult, FailedResult {}

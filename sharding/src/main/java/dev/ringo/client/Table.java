@@ -121,9 +121,9 @@ public interface Table<K, V> {
   Flow<K, FetchResult<V>, NotUsed> fetches(int parallelism);
 
   /**
-   * Returns all keys with a value, unordered, each partition as of one moment. The stream fails
-   * with a {@link ReadException} if a partition cannot be read, if the replica that is read goes
-   * away, or if the reader pauses for more than 30 s.
+   * Returns all keys with a value, unordered, from a snapshot of each partition. The stream fails
+   * with a {@link ReadException} if a partition cannot be read, if the replica being read becomes
+   * unavailable, or if the reader pauses for more than 30 s.
    */
   Source<TableItem<K, V>, NotUsed> entries();
 
@@ -147,7 +147,7 @@ public interface Table<K, V> {
 
   /**
    * Returns the changes of one key after a version, indefinitely; an empty value means a deletion.
-   * Begins with the present value after version 0. Fails like {@link #watch(TableCursor)}.
+   * Begins with the current value if the version is 0. Fails like {@link #watch(TableCursor)}.
    */
   Source<TableItem<K, Optional<V>>, NotUsed> watch(K key, long version);
 

@@ -2,7 +2,7 @@ package dev.ringo.client;
 
 import java.util.function.Predicate;
 
-/** A change of a table, for a watch. */
+/** An event emitted by a table watch. */
 public sealed interface TableChange<K, V> {
 
   /** Returns the position after the change, where another watch can resume. */
@@ -11,12 +11,12 @@ public sealed interface TableChange<K, V> {
   /** A key was set. Bytes must not be modified. */
   record Put<K, V>(K key, long version, V value, TableCursor next) implements TableChange<K, V> {}
 
-  /** A key was deleted, which may never have been reported before. */
+  /** A key was deleted. The watch may not have reported the key before. */
   record Deleted<K, V>(K key, long version, TableCursor next) implements TableChange<K, V> {}
 
   /**
-   * Deletions may have been missed in a partition, whose present keys are all reported again. A
-   * reader that keeps keys has to drop those of the partition now.
+   * Deletions may have been missed in a partition, so all of its current keys are reported again. A
+   * consumer that caches keys must now discard those of this partition.
    *
    * @param partition the CRC-32 of the keys, modulo the number of partitions
    * @param covers whether a key belongs to the partition

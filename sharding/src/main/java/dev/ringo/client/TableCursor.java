@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 /**
  * The progress of a watch: a position in each partition. As text it is {@code start}, or a number
  * for each partition such as {@code 17.4.102.9}, with a second one while existing entries are
- * reported, as in {@code 17.4~90.102.9}. {@code @2} at the end says that two tables of the name
- * were deleted before the one that is watched.
+ * reported, as in {@code 17.4~90.102.9}. {@code @2} at the end means that two tables with the same
+ * name were deleted before the one that is watched.
  */
 public final class TableCursor {
 
@@ -28,14 +28,14 @@ public final class TableCursor {
    * Creates a cursor.
    *
    * @param positions one in each partition; none for the start
-   * @param deletions the number of tables of the name that were deleted before this one
+   * @param deletions the number of tables with the same name that were deleted before this one
    */
   public TableCursor(List<WatchPosition> positions, int deletions) {
     this.positions = List.copyOf(positions);
     this.deletions = deletions;
   }
 
-  /** Moves one partition. */
+  /** Returns a cursor with a new position for one partition. */
   public TableCursor with(int partition, WatchPosition position) {
     List<WatchPosition> moved = new ArrayList<>(positions);
     moved.set(partition, position);
@@ -51,7 +51,7 @@ public final class TableCursor {
     return positions.size();
   }
 
-  /** Returns the number of tables of the name that were deleted before the watched one. */
+  /** Returns the number of tables with the same name that were deleted before the watched one. */
   public int deletions() {
     return deletions;
   }
@@ -62,11 +62,11 @@ public final class TableCursor {
       return Optional.of(START);
     }
     List<WatchPosition> positions = new ArrayList<>();
-    Matcher whole = TEXT.matcher(text);
-    if (!whole.matches()) {
+    Matcher cursorMatcher = TEXT.matcher(text);
+    if (!cursorMatcher.matches()) {
       return Optional.empty();
     }
-    for (String part : whole.group(1).split("\\.", TableOptions.MAX_PARTITIONS + 1)) {
+    for (String part : cursorMatcher.group(1).split("\\.", TableOptions.MAX_PARTITIONS + 1)) {
       Matcher matcher = POSITION.matcher(part);
       if (!matcher.matches()) {
         return Optional.empty();
@@ -82,7 +82,8 @@ public final class TableCursor {
         ? Optional.empty()
         : Optional.of(
             new TableCursor(
-                positions, whole.group(2) == null ? 0 : Integer.parseInt(whole.group(2))));
+                positions,
+                cursorMatcher.group(2) == null ? 0 : Integer.parseInt(cursorMatcher.group(2))));
   }
 
   @Override

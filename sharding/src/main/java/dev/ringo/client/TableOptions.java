@@ -24,11 +24,11 @@ public record TableOptions(OptionalInt partitions, OptionalInt replicas, Duratio
           "partitions must be an integer from 1 to %s, not %s"
               .formatted(MAX_PARTITIONS, partitions.getAsInt()));
     }
-    boolean isWrong =
+    boolean isInvalid =
         replicas.isPresent()
             && replicas.getAsInt() != ALL_NODES
             && !isWithin(replicas.getAsInt(), 1, ChunkInfo.MAX_REPLICAS);
-    if (isWrong) {
+    if (isInvalid) {
       throw new IllegalArgumentException(
           "replicas must be an integer from 1 to %s, or all nodes, not %s"
               .formatted(ChunkInfo.MAX_REPLICAS, replicas.getAsInt()));

@@ -4,7 +4,7 @@ import dev.ringo.client.Failure.Reason;
 
 public sealed interface UpdateResult<V> {
 
-  /** The key has the function's result, and no other write came in between. */
+  /** The key was set to the function's result, with no intervening write. */
   record Updated<V>(long version, V value) implements UpdateResult<V> {}
 
   /** Nothing was changed and never will be. */

@@ -16,7 +16,7 @@ public record ValueLimits(long max, int inline) {
   /** Largest value that a message can carry, in bytes. */
   public static final int MAX_INLINE = 1024 * 1024;
 
-  /** Largest value that the list of its blocks can describe, in bytes. */
+  /** Largest value that a blob's block list can describe, in bytes. */
   private static final long MAX_BLOB_BYTES = 1024L * 1024 * 1024;
 
   /**

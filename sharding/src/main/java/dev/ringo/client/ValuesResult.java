@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The outcome of a get of all values of a key.
  *
- * @param <V> the values
+ * @param <V> the value type
  */
 public sealed interface ValuesResult<V> {
 

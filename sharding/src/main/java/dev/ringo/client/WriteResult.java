@@ -4,7 +4,7 @@ import dev.ringo.client.Failure.Reason;
 
 public sealed interface WriteResult {
 
-  /** The write was done, exactly once. The next version of the key is above this one. */
+  /** The write was applied exactly once. Later versions of the key are higher. */
   record Written(long version) implements WriteResult {}
 
   /** The condition did not hold. The version is 0 if the key has no value. */

@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 /** Tracks which stores are absent and since when. Supports one writer and many readers. */
 final class Absences {
 
-  /** The limit after which all absences are forgotten: the replicas were replaced long ago. */
+  /**
+   * Maximum number of tracked absences. Beyond it all are discarded, since their replicas were
+   * replaced long ago.
+   */
   private static final int MAX_ABSENT = 10_000;
 
   private record Store(NodeId node, long id) {}

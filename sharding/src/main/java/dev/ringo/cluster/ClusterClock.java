@@ -69,18 +69,18 @@ public final class ClusterClock implements Extension {
    *
    * @param nodes all nodes that were asked
    * @param clocks the number of nodes that replied
-   * @param own this machine's clock then
-   * @param age the time from then to the replies
+   * @param localTime the local clock at that time
+   * @param age the time elapsed until the replies arrived
    */
-  record Reading(Set<NodeId> nodes, int clocks, ClockSpan span, Instant own, Duration age) {
+  record Reading(Set<NodeId> nodes, int clocks, ClockSpan span, Instant localTime, Duration age) {
 
     boolean isOf(Set<NodeId> others) {
       return nodes.equals(others);
     }
 
-    /** Whether this machine did not sleep, and its clock was not set, since the reading. */
+    /** Whether this machine was not suspended, and its clock was not set, since the reading. */
     boolean isValid(Instant now, Duration sinceStart) {
-      long difference = Duration.between(own, now.minus(sinceStart)).toMillis();
+      long difference = Duration.between(localTime, now.minus(sinceStart)).toMillis();
       return Math.abs(difference) < ClockSpan.TOLERANCE.toMillis();
     }
 
@@ -115,8 +115,8 @@ public final class ClusterClock implements Extension {
     return correct(Instant.now());
   }
 
-  private Instant correct(Instant own) {
-    return last.map(reading -> reading.correct(own, age())).orElse(own);
+  private Instant correct(Instant localTime) {
+    return last.map(reading -> reading.correct(localTime, age())).orElse(localTime);
   }
 
   /**
@@ -144,7 +144,9 @@ public final class ClusterClock implements Extension {
         : view.after(STARTUP_INTERVAL, () -> reachedBefore(lastAge));
   }
 
-  /** Returns the last reading, unless this machine slept or its clock was set since then. */
+  /**
+   * Returns the last reading, unless this machine was suspended or its clock was set since then.
+   */
   private Optional<Reading> reading() {
     return last.filter(reading -> reading.isValid(Instant.now(), age()));
   }
@@ -187,8 +189,8 @@ public final class ClusterClock implements Extension {
                     node ->
                         view.<GetTime, NodeTime>ask(node, NAME, GetTime::new, REPLY_TIMEOUT)
                             .thenAccept(
-                                answer -> {
-                                  answer.map(this::atStart).ifPresent(clocks::add);
+                                reply -> {
+                                  reply.map(this::atStart).ifPresent(clocks::add);
                                   // Other nodes may not answer.
                                   learn(nodes, clocks);
                                 })
@@ -206,7 +208,7 @@ public final class ClusterClock implements Extension {
     Duration age = age();
     ClockSpan.of(read, nodes.size())
         .map(span -> new Reading(nodes, read.size(), span, Instant.now().minus(age), age))
-        // With fewer clocks than before, a wrong one may count.
+        // A reading of fewer clocks than before is more exposed to a skewed clock.
         .filter(
             fresh ->
                 reading().filter(old -> old.isOf(nodes) && old.clocks() > fresh.clocks()).isEmpty())
@@ -214,14 +216,14 @@ public final class ClusterClock implements Extension {
   }
 
   private void warn() {
-    Instant own = Instant.now();
-    Instant correct = correct(own);
-    if (isSkewed == own.equals(correct)) {
+    Instant localTime = Instant.now();
+    Instant correct = correct(localTime);
+    if (isSkewed == localTime.equals(correct)) {
       isSkewed = !isSkewed;
       if (isSkewed) {
         LOG.warn(
             "Clock skew: the local time is {}; using {}, the time of a majority of the nodes",
-            own,
+            localTime,
             correct);
       } else {
         LOG.info("The local clock is in sync again");

@@ -74,7 +74,7 @@ public final class ClusterView implements Extension {
   private final ActorSystem<?> system;
   private volatile Membership membership;
 
-  /** The stores that are about to leave, and whether this node's is one. */
+  /** The stores that are about to leave. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isSelfLeaving;
@@ -82,23 +82,23 @@ public final class ClusterView implements Extension {
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
 
-  private final Duration settleAfter;
+  private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
   private final Absences absences = new Absences();
   private final UnseenMembers unseen = new UnseenMembers();
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
-  private final ProcessExits provenDead;
+  private final ProcessExits exits;
 
   private ClusterView(ActorSystem<?> system) {
     this.cluster = Cluster.get(system);
     this.resolver = ActorRefResolver.get(system);
     this.system = system;
     this.tokensPerNode = system.settings().config().getInt("ringo.ring.tokens");
-    this.settleAfter = system.settings().config().getDuration("ringo.ring.rebalance-delay");
+    this.rebalanceDelay = system.settings().config().getDuration("ringo.ring.rebalance-delay");
     this.membership =
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
-    this.provenDead = ProcessExits.get(system);
+    this.exits = ProcessExits.get(system);
     this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
   }
 
@@ -161,7 +161,7 @@ public final class ClusterView implements Extension {
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     membership = now;
-    absences.update(membership, provenDead::isProvenDead, leaving);
+    absences.update(membership, exits::isProvenDead, leaving);
     leaving.retainAll(sameProcesses);
     unseen.update(
         now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
@@ -192,7 +192,10 @@ public final class ClusterView implements Extension {
     listener.tell(Refresh.INSTANCE);
   }
 
-  /** Whether absent nodes may have all replicas of a domain, so that no present one knows it. */
+  /**
+   * Whether enough nodes are absent that a domain may have all its replicas on them, and be unknown
+   * to the others.
+   */
   public boolean mayBeMissingDomains(int replicas) {
     return unseen.missing().size() >= replicas;
   }
@@ -265,12 +268,12 @@ public final class ClusterView implements Extension {
   public boolean isDead(NodeId node, long store) {
     UniqueAddress member = membership.addresses().get(node);
     boolean isMember = Long.valueOf(store).equals(membership.stores().get(node));
-    return isMember ? provenDead.isProvenDead(member) : absences.isDead(node, store);
+    return isMember ? exits.isProvenDead(member) : absences.isDead(node, store);
   }
 
   /** Whether no node has joined recently, so that replicas may be rebalanced. */
   public boolean isSettled() {
-    return System.nanoTime() - joinedNanos > settleAfter.toNanos();
+    return System.nanoTime() - joinedNanos > rebalanceDelay.toNanos();
   }
 
   /** Returns how long a store has been absent; zero if it is present. */
@@ -336,8 +339,7 @@ public final class ClusterView implements Extension {
             .toCompletableFuture()
             // The actor system may terminate, which cancels its timers.
             .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .handleAsync(
-                (answer, failure) -> Optional.ofNullable(answer), system.executionContext());
+            .handleAsync((reply, failure) -> Optional.ofNullable(reply), system.executionContext());
   }
 
   /**
@@ -354,32 +356,36 @@ public final class ClusterView implements Extension {
   }
 
   private <Q, A> CompletionStage<Optional<A>> askRoundRobin(
-      int index, String name, Function<ActorRef<A>, Q> request, Duration left, Duration attempt) {
+      int index,
+      String name,
+      Function<ActorRef<A>, Q> request,
+      Duration remaining,
+      Duration attempt) {
     List<NodeId> nodes = membership.reachable().stream().sorted().toList();
-    if (nodes.isEmpty() || left.isNegative() || left.isZero()) {
+    if (nodes.isEmpty() || remaining.isNegative() || remaining.isZero()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    CompletableFuture<Optional<A>> answer =
-        ask(nodes.get(Math.floorMod(index, nodes.size())), name, request, left)
+    CompletableFuture<Optional<A>> reply =
+        ask(nodes.get(Math.floorMod(index, nodes.size())), name, request, remaining)
             .toCompletableFuture();
-    return answer
+    return reply
         .copy()
         .completeOnTimeout(Optional.empty(), attempt.toNanos(), TimeUnit.NANOSECONDS)
         .thenCompose(
             early ->
                 early.isPresent()
-                    ? answer
+                    ? reply
                     : either(
-                        answer,
-                        askRoundRobin(index + 1, name, request, left.minus(attempt), attempt)));
+                        reply,
+                        askRoundRobin(
+                            index + 1, name, request, remaining.minus(attempt), attempt)));
   }
 
   /** Returns the first of two replies that is not empty. */
   private static <A> CompletionStage<Optional<A>> either(
       CompletionStage<Optional<A>> one, CompletionStage<Optional<A>> other) {
-    return one.thenCompose(answer -> answer.isPresent() ? one : other)
-        .applyToEither(
-            other.thenCompose(answer -> answer.isPresent() ? other : one), first -> first);
+    return one.thenCompose(reply -> reply.isPresent() ? one : other)
+        .applyToEither(other.thenCompose(reply -> reply.isPresent() ? other : one), first -> first);
   }
 
   /** Like {@link #ask}, but blocks until the reply or the timeout. */

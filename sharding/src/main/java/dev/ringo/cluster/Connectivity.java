@@ -123,15 +123,15 @@ public final class Connectivity implements Extension {
    */
   public boolean reachesMajority(Duration maxAge) {
     Set<NodeId> members = view.membership().addresses().keySet();
-    long answered = members.stream().filter(node -> reaches(node, maxAge)).count();
-    return 2 * answered > members.size();
+    long responsive = members.stream().filter(node -> reaches(node, maxAge)).count();
+    return 2 * responsive > members.size();
   }
 
   /** Waits until a majority of the storage nodes responds; false on timeout. */
   public CompletionStage<Boolean> awaitMajority(Duration timeout) {
-    boolean answers = reachesMajority(PING_WINDOW);
-    return answers || timeout.isNegative()
-        ? CompletableFuture.completedFuture(answers)
+    boolean hasMajority = reachesMajority(PING_WINDOW);
+    return hasMajority || timeout.isNegative()
+        ? CompletableFuture.completedFuture(hasMajority)
         : view.after(PING_INTERVAL, () -> awaitMajority(timeout.minus(PING_INTERVAL)));
   }
 }

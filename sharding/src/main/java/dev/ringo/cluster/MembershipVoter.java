@@ -71,11 +71,11 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   /** The voter of this store. A client member has an unknown id, and only listens. */
   private final Voter id;
 
-  private final VoteStorage memory;
+  private final VoteStorage storage;
   private final MembershipVote vote;
 
-  private Optional<Change> wanted = Optional.empty();
-  private long wantedSince;
+  private Optional<Change> pendingChange = Optional.empty();
+  private long pendingSince;
   private long attemptedAt;
   private long announcedAt;
 
@@ -86,10 +86,10 @@ final class MembershipVoter extends AbstractBehavior<Object> {
    * The time when a majority of the voters was last in this cluster; empty before this store is a
    * member.
    */
-  private OptionalLong withMajorityAt = OptionalLong.empty();
+  private OptionalLong majorityLastSeenAt = OptionalLong.empty();
 
   /** The time when a client member last reached a store. */
-  private OptionalLong withStoreAt = OptionalLong.empty();
+  private OptionalLong storeLastReachedAt = OptionalLong.empty();
 
   private boolean hasWarned;
 
@@ -103,10 +103,10 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     this.stableAfter =
         system.settings().config().getDuration("ringo.failure-detection.stable-after");
     this.self = StoreMembers.voterOf(cluster.selfMember());
-    this.memory = VoteStorage.of(system);
-    this.others = new OtherClusters(context, cluster, members, memory);
+    this.storage = VoteStorage.of(system);
+    this.others = new OtherClusters(context, cluster, members, storage);
     this.id = self.orElseGet(() -> new Voter(NodeId.random(), 0));
-    this.vote = new MembershipVote(id, memory.read(system));
+    this.vote = new MembershipVote(id, storage.read(system));
     akka.actor.ActorRef classic = Adapter.toClassic(context.getSelf());
     cluster.subscribe(classic, ClusterEvent.initialStateAsEvents(), ClusterDomainEvent.class);
     system.eventStream().subscribe(classic, ThisActorSystemQuarantinedEvent.class);
@@ -136,7 +136,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     return newReceiveBuilder()
         .onMessage(Message.class, this::onMessage)
         .onMessage(ThisActorSystemQuarantinedEvent.class, this::onQuarantined)
-        .onMessage(ProcessExited.class, died -> check())
+        .onMessage(ProcessExited.class, exited -> check())
         .onMessage(ForgetNode.class, this::onForgetNode)
         .onMessage(OtherClusters.Greeting.class, this::onGreeting)
         .onMessage(OtherClusters.Found.class, this::onFound)
@@ -165,13 +165,13 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     if (event.previousStatus().equals(MemberStatus.exiting())) {
       StoreMembers.voterOf(event.member())
           .ifPresent(voter -> members.left(voter, event.member().uniqueAddress()));
-      memory.forget(event.member().address());
+      storage.forget(event.member().address());
     }
     return scheduleCheck(EVENT_DELAY);
   }
 
   private Behavior<Object> onReached(ReachableMember event) {
-    members.reached(event.member());
+    members.onReachable(event.member());
     return scheduleCheck(EVENT_DELAY);
   }
 
@@ -184,7 +184,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   /** Persists the votes before sending them. */
   private void send(List<Outgoing> messages) {
     if (self.isPresent()) {
-      memory.write(system, vote.state());
+      storage.write(system, vote.state());
     }
     for (Outgoing sent : messages) {
       if (sent.to().equals(id)) {
@@ -205,14 +205,14 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     if (self.isEmpty()
         || !isUp()
         || members.contains(greeting.from())
-        || !memory.knows(from, greeting.from().address())) {
+        || !storage.knows(from, greeting.from().address())) {
       return this;
     }
     others.greetedBy(from, greeting.from().address());
     send(vote.receive(greeting.announcement()));
     boolean isOutdated = vote.roster().isNewerThan(greeting.announcement().roster());
     if (!isOutdated && !hasMajority(Set.of())) {
-      memory.setNewerCluster(greeting.from().address());
+      storage.setNewerCluster(greeting.from().address());
       leave();
     }
     return check();
@@ -260,15 +260,17 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     }
     Optional<Change> change =
         members.membershipView(vote.roster(), now).desiredChange(vote.roster(), uid());
-    if (!change.equals(wanted)) {
-      wanted = change;
-      wantedSince = now;
+    if (!change.equals(pendingChange)) {
+      pendingChange = change;
+      pendingSince = now;
       vote.withdraw();
       hasWarned = false;
     }
-    wanted.filter(one -> vote.roster().number() > 0).ifPresent(one -> propose(one, lost, now));
+    pendingChange
+        .filter(one -> vote.roster().number() > 0)
+        .ifPresent(one -> propose(one, lost, now));
     return scheduleCheck(
-        wanted.isPresent() || vote.roster().number() == 0 ? ACTIVE_INTERVAL : IDLE_INTERVAL);
+        pendingChange.isPresent() || vote.roster().number() == 0 ? ACTIVE_INTERVAL : IDLE_INTERVAL);
   }
 
   private void observe(Member member) {
@@ -279,15 +281,15 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   /** Downs a client member if all stores are gone: they may be in another cluster. */
   private void downIfNoStores(long now) {
-    boolean isWithStore =
+    boolean reachesStore =
         members
             .all()
             .filter(member -> StoreMembers.voterOf(member).isPresent())
             .anyMatch(member -> !members.isUnreachable(member));
-    if (isWithStore) {
-      withStoreAt = OptionalLong.of(now);
-    } else if (withStoreAt.isPresent()
-        && now - withStoreAt.getAsLong() > StoreMembers.LOST_AFTER.toNanos()) {
+    if (reachesStore) {
+      storeLastReachedAt = OptionalLong.of(now);
+    } else if (storeLastReachedAt.isPresent()
+        && now - storeLastReachedAt.getAsLong() > StoreMembers.LOST_AFTER.toNanos()) {
       getContext()
           .getLog()
           .warn("No store of this cluster is reachable: shutting down this member");
@@ -297,9 +299,9 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   /** Leaves this cluster if it no longer has a majority of the last decision's voters. */
   private void leaveIfMinority(Set<Voter> lost, long now) {
-    if (withMajorityAt.isEmpty() || hasMajority(lost)) {
-      withMajorityAt = OptionalLong.of(now);
-    } else if (now - withMajorityAt.getAsLong() > MINORITY_TIMEOUT.toNanos()
+    if (majorityLastSeenAt.isEmpty() || hasMajority(lost)) {
+      majorityLastSeenAt = OptionalLong.of(now);
+    } else if (now - majorityLastSeenAt.getAsLong() > MINORITY_TIMEOUT.toNanos()
         || vote.roster().removed().contains(uid())) {
       leave();
     }
@@ -374,14 +376,14 @@ final class MembershipVoter extends AbstractBehavior<Object> {
             .filter(member -> change.removed().contains(member.uniqueAddress().longUid()))
             .allMatch(members::isDead);
     long rank = change.voters().headSet(id).size();
-    long due = wantedSince + (isProven ? 0 : stableAfter.toNanos()) + rank * STAGGER.toNanos();
+    long due = pendingSince + (isProven ? 0 : stableAfter.toNanos()) + rank * STAGGER.toNanos();
     if (now - due >= 0 && now - attemptedAt >= RETRY_INTERVAL.toNanos()) {
       attemptedAt = now;
       Set<Voter> needed = isProven ? Set.of() : members.staying(change, vote.roster());
       send(vote.propose(change, needed, lost));
     }
     if (!hasWarned
-        && now - wantedSince > 2 * stableAfter.toNanos() + StoreMembers.LOST_AFTER.toNanos() / 6) {
+        && now - pendingSince > 2 * stableAfter.toNanos() + StoreMembers.LOST_AFTER.toNanos() / 6) {
       hasWarned = true;
       getContext()
           .getLog()

@@ -43,27 +43,27 @@ final class OtherClusters {
   private final ActorContext<Object> context;
   private final Cluster cluster;
   private final StoreMembers members;
-  private final VoteStorage memory;
+  private final VoteStorage storage;
   private final DataTransport transport;
 
   /** Addresses of processes outside this cluster that have greeted this one. */
   private final Map<Voter, Address> outside = new HashMap<>();
 
-  private int tried;
+  private int probeCursor;
 
   OtherClusters(
-      ActorContext<Object> context, Cluster cluster, StoreMembers members, VoteStorage memory) {
+      ActorContext<Object> context, Cluster cluster, StoreMembers members, VoteStorage storage) {
     this.context = context;
     this.cluster = cluster;
     this.members = members;
-    this.memory = memory;
+    this.storage = storage;
     this.transport = DataTransport.get(context.getSystem());
   }
 
   void joined(Voter store, Member member) {
     // The transport must reach the process after its removal, too.
     transport.learn(member.uniqueAddress());
-    memory.addMember(store.node());
+    storage.addMember(store.node());
     // The old process of a store may still be a member while a new one greets.
     if (!members.isUnreachable(member)) {
       outside.remove(store);
@@ -115,14 +115,14 @@ final class OtherClusters {
             .filter(member -> StoreMembers.voterOf(member).isPresent())
             .map(Member::address)
             .collect(Collectors.toSet());
-    memory.addAddresses(present);
-    List<Address> gone =
-        memory.known().stream()
+    storage.addAddresses(present);
+    List<Address> absent =
+        storage.known().stream()
             .filter(address -> !present.contains(address))
             .sorted(Comparator.comparing(Address::toString))
             .toList();
-    for (int i = 0; i < Math.min(MAX_PROBES, gone.size()); i++) {
-      probe(gone.get(Math.floorMod(tried++, gone.size())));
+    for (int i = 0; i < Math.min(MAX_PROBES, absent.size()); i++) {
+      probe(absent.get(Math.floorMod(probeCursor++, absent.size())));
     }
     // Akka's heartbeats do not tell a member that it was removed.
     members.unreachedByGossip().forEach(member -> send(member, announcement));

@@ -29,7 +29,7 @@ final class PortMonitor implements AutoCloseable {
   private final Listener listener;
   private final Map<UniqueAddress, Watcher> watchers = new HashMap<>();
 
-  /** Creates a watch without members. */
+  /** Creates a monitor with no members. */
   PortMonitor(FailureDetectionSettings settings, Listener listener) {
     this.settings = settings;
     this.listener = listener;

@@ -43,7 +43,7 @@ final class ProcessExitDetector implements PortMonitor.Listener {
   static Behavior<Object> create(ExitProofs proofs, FailureDetectionSettings settings) {
     return Behaviors.setup(
         context -> {
-          ProcessExitDetector watch =
+          ProcessExitDetector detector =
               new ProcessExitDetector(Cluster.get(context.getSystem()), proofs, settings);
           akka.cluster.typed.Cluster.get(context.getSystem())
               .subscriptions()
@@ -52,8 +52,8 @@ final class ProcessExitDetector implements PortMonitor.Listener {
               timers -> {
                 timers.startTimerWithFixedDelay("look", CHECK_INTERVAL);
                 return Behaviors.receive(Object.class)
-                    .onSignal(PostStop.class, stopped -> watch.close())
-                    .onAnyMessage(message -> watch.watchMembers())
+                    .onSignal(PostStop.class, stopped -> detector.close())
+                    .onAnyMessage(message -> detector.watchMembers())
                     .build();
               });
         });

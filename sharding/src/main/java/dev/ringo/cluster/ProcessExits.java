@@ -26,7 +26,10 @@ public final class ProcessExits implements Extension {
     FailureDetectionSettings settings = FailureDetectionSettings.from(system.settings().config());
     if (settings.isEnabled()) {
       PermanentActor.start(
-          system, ProcessExitDetector.create(proofs, settings), "ringo-exit-detector", Props.empty());
+          system,
+          ProcessExitDetector.create(proofs, settings),
+          "ringo-exit-detector",
+          Props.empty());
     }
   }
 

@@ -88,7 +88,7 @@ public final class ProofAwareFailureDetector implements FailureDetector {
   }
 
   /**
-   * Makes the current detector of an address, if any, report its member as unavailable for good.
+   * Makes the current detector of an address, if any, report its member as permanently unavailable.
    * Akka neither exposes its detectors nor tells them their address, so the mark travels with a
    * query, which the registry passes to the right detector on the calling thread.
    */

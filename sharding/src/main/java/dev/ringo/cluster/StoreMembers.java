@@ -37,7 +37,7 @@ final class StoreMembers {
   private static final int MAX_SEEN = 1_000;
 
   private final Cluster cluster;
-  private final ProcessExits provenDead;
+  private final ProcessExits exits;
 
   /** The last process of each present or former store, unless it left gracefully. */
   private final Map<Voter, Member> lastSeen =
@@ -60,9 +60,9 @@ final class StoreMembers {
    */
   private final Set<UniqueAddress> declaredLost = new HashSet<>();
 
-  StoreMembers(Cluster cluster, ProcessExits provenDead) {
+  StoreMembers(Cluster cluster, ProcessExits exits) {
     this.cluster = cluster;
-    this.provenDead = provenDead;
+    this.exits = exits;
   }
 
   /** Returns the store of a member, if it has one. */
@@ -136,13 +136,13 @@ final class StoreMembers {
   }
 
   /** Records that a process is reached again, so that it is not treated as dead any more. */
-  void reached(Member member) {
+  void onReachable(Member member) {
     declaredLost.remove(member.uniqueAddress());
   }
 
   /** Whether a process is proven dead, or was declared lost and cannot be reached. */
   boolean isDead(Member member) {
-    return provenDead.isProvenDead(member.uniqueAddress())
+    return exits.isProvenDead(member.uniqueAddress())
         || (declaredLost.contains(member.uniqueAddress()) && isUnreachable(member));
   }
 
@@ -163,7 +163,8 @@ final class StoreMembers {
     left.keySet().retainAll(roster.voters());
     Set<Voter> lost = new HashSet<>(left.keySet());
     for (Voter voter : roster.voters()) {
-      long since = present.contains(voter) ? now : absentSince.computeIfAbsent(voter, away -> now);
+      long since =
+          present.contains(voter) ? now : absentSince.computeIfAbsent(voter, absentVoter -> now);
       boolean isDead =
           lastOf(voter).filter(member -> isDead(member) || isReplaced(member)).isPresent();
       if (isDead || now - since > LOST_AFTER.toNanos()) {

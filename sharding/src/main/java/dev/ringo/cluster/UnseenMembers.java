@@ -12,19 +12,19 @@ import java.util.Set;
  */
 final class UnseenMembers {
 
-  /** The limit after which all seen addresses are forgotten. */
+  /** Maximum number of seen addresses; the set is cleared when it is exceeded. */
   private static final int MAX_SEEN = 10_000;
 
   private final Set<String> seen = new HashSet<>();
   private final Set<String> expected = new HashSet<>();
-  private int before;
-  private int present;
+  private int previousSize;
+  private int currentSize;
 
-  /** Expects the members that this node knew before its start, without itself. */
+  /** Expects the members that this node knew before its start, excluding itself. */
   synchronized void expect(Collection<String> others) {
     expected.addAll(others);
     expected.removeAll(seen);
-    before = others.size() + 1;
+    previousSize = others.size() + 1;
   }
 
   synchronized void update(Collection<String> members) {
@@ -33,7 +33,7 @@ final class UnseenMembers {
     }
     seen.addAll(members);
     expected.removeAll(members);
-    present = members.size();
+    currentSize = members.size();
   }
 
   /** Returns the given addresses that were members at some time since this node's start. */
@@ -51,7 +51,7 @@ final class UnseenMembers {
   }
 
   synchronized List<String> missing() {
-    if (present >= before) {
+    if (currentSize >= previousSize) {
       expected.clear();
     }
     return expected.stream().sorted().toList();

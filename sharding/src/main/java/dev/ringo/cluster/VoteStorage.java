@@ -37,7 +37,10 @@ public final class VoteStorage extends Setup {
   private static final String VOTES = "votes";
   private static final String FORMER_VOTERS = "former-voters";
 
-  /** The limit after which all entries are forgotten; present members are added again soon. */
+  /**
+   * Maximum size of each set, which is cleared when it is exceeded. Current members are soon
+   * re-added.
+   */
   private static final int MAX_KNOWN = 1_000;
 
   private volatile State state = State.NEW;
@@ -57,7 +60,7 @@ public final class VoteStorage extends Setup {
    */
   private volatile List<String> formerVoters = List.of();
 
-  /** A store of the cluster for which this store has left its own. */
+  /** The address of a store in the newer cluster that this store has left to join. */
   private final AtomicReference<Address> newerCluster = new AtomicReference<>();
 
   public VoteStorage() {}
@@ -66,7 +69,10 @@ public final class VoteStorage extends Setup {
     newerCluster.set(store);
   }
 
-  /** Returns, once, a store of the cluster for which this store has left its own. */
+  /**
+   * Returns and clears the address of a store in the newer cluster that this store has left to
+   * join.
+   */
   public Optional<Address> takeNewerCluster() {
     return Optional.ofNullable(newerCluster.getAndSet(null));
   }

@@ -55,9 +55,9 @@ final class HealthLog {
 
   private synchronized void log(ClusterHealth health) {
     if (health.state() == State.OK && logged != State.OK) {
-      LOG.info("Health: {}. {}", health.state().word(), health.summary());
+      LOG.info("Health: {}. {}", health.state().label(), health.summary());
     } else if (health.state() != logged) {
-      LOG.warn("Health: {}. {}", health.state().word(), health.summary());
+      LOG.warn("Health: {}. {}", health.state().label(), health.summary());
     }
     logged = health.state();
   }

@@ -24,16 +24,16 @@ final class Acknowledgements {
    * @param isForAll whether all replicas have to hold the log up to that index
    * @param round in which the ownership has to be confirmed; 0 if that is not necessary
    */
-  record Goal(long index, boolean isForAll, long round) {}
+  record Condition(long index, boolean isForAll, long round) {}
 
   private record Request(ActorRef<?> replyTo, long number) {}
 
-  private record Waiting(Goal goal, Runnable answer, long sinceNanos) {}
+  private record PendingReply(Condition condition, Runnable reply, long sinceNanos) {}
 
   private final ChunkContext chunk;
 
   /** Pending replies by request, oldest first. */
-  private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
+  private final Map<Object, PendingReply> waiting = new LinkedHashMap<>();
 
   private long confirmed;
 
@@ -45,47 +45,50 @@ final class Acknowledgements {
     return waiting.size();
   }
 
-  /** Answers a request when its goal is reached. Replaces an earlier attempt of the request. */
-  void add(ActorRef<?> replyTo, long request, Goal goal, Runnable answer) {
+  /** Sends the reply once its condition is met. Replaces an earlier attempt of the same request. */
+  void add(ActorRef<?> replyTo, long request, Condition condition, Runnable reply) {
     Request key = new Request(replyTo, request);
     waiting.remove(key);
-    if (isReached(goal)) {
-      answer.run();
+    if (isMet(condition)) {
+      reply.run();
     } else {
-      waiting.put(key, new Waiting(goal, answer, System.nanoTime()));
+      waiting.put(key, new PendingReply(condition, reply, System.nanoTime()));
     }
   }
 
-  /** Answers a read when the ownership is confirmed, or refuses it if too many wait. */
-  void addRead(OwnerMessage.Request read, Runnable answer) {
+  /** Replies to a read once the ownership is confirmed, or rejects it if too many are pending. */
+  void addRead(OwnerMessage.Request read, Runnable reply) {
     if (waiting.size() >= chunk.settings().maxPending()) {
       read.refuse(ReadStatus.BUSY, chunk.self());
     } else {
-      Goal goal = new Goal(0, false, chunk.ownership().read());
-      waiting.put(new Object(), new Waiting(goal, answer, System.nanoTime()));
+      Condition condition = new Condition(0, false, chunk.ownership().read());
+      waiting.put(new Object(), new PendingReply(condition, reply, System.nanoTime()));
     }
   }
 
-  private boolean isReached(Goal goal) {
+  private boolean isMet(Condition condition) {
     long committed = chunk.ownership().committed();
-    long reached = goal.isForAll() ? Math.min(committed, chunk.ownership().byAll()) : committed;
-    return goal.index() <= reached && goal.round() <= confirmed;
+    long reached =
+        condition.isForAll()
+            ? Math.min(committed, chunk.ownership().fullyReplicatedIndex())
+            : committed;
+    return condition.index() <= reached && condition.round() <= confirmed;
   }
 
   void confirmed(long round) {
     confirmed = round;
-    answer();
+    reply();
   }
 
   /** Sends the replies whose conditions are met. Must be called when the commit index advances. */
-  void answer() {
+  void reply() {
     waiting
         .values()
         .removeIf(
             one -> {
-              boolean isDue = isReached(one.goal());
+              boolean isDue = isMet(one.condition());
               if (isDue) {
-                one.answer().run();
+                one.reply().run();
               }
               return isDue;
             });
@@ -93,7 +96,7 @@ final class Acknowledgements {
 
   void expireOld() {
     long now = System.nanoTime();
-    Iterator<Waiting> oldest = waiting.values().iterator();
+    Iterator<PendingReply> oldest = waiting.values().iterator();
     while (oldest.hasNext() && now - oldest.next().sinceNanos() > TTL.toNanos()) {
       oldest.remove();
     }

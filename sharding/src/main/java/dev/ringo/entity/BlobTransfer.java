@@ -50,13 +50,13 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
   }
 
   /**
-   * A value on its way to the replicas of a chunk.
+   * A blob to transfer to the replicas of a chunk.
    *
    * @param number of the domain's newest known chunk
    * @param holder the node that has the value
    * @param alsoIn another chunk, if the holder has the value for its replica of that chunk
-   * @param forPut whether a client waits. Otherwise the transfer ends once a majority of the nodes
-   *     has failed
+   * @param forPut whether a client is waiting. Otherwise the transfer ends once a majority of the
+   *     nodes has failed
    */
   public record Task(
       DomainName domain,
@@ -75,10 +75,10 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
    */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** The time after which an owner that has not answered is asked again. */
+  /** Retry interval for an unresponsive owner. */
   private static final Duration OWNER_RETRY_INTERVAL = Duration.ofSeconds(1);
 
-  /** The time after which a replica's node that has not answered is asked again. */
+  /** Retry interval for an unresponsive replica node. */
   private static final Duration NODE_RETRY_INTERVAL = Duration.ofSeconds(2);
 
   private final Consumer<GetReplicaNodes> owners;
@@ -99,7 +99,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private final Set<NodeId> completeNodes = new HashSet<>();
   private final Set<NodeId> failedNodes = new HashSet<>();
-  private long askAgainNanos = System.nanoTime();
+  private long retryAtNanos = System.nanoTime();
 
   /** The last time at which no majority of the replicas had the value. */
   private long noMajorityNanos = System.nanoTime();
@@ -161,7 +161,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     if (now - task.deadlineNanos() >= 0) {
       return finish(isWithoutReplicas ? PutStatus.NO_REPLICA : PutStatus.UNAVAILABLE);
     }
-    if (now - askAgainNanos >= 0) {
+    if (now - retryAtNanos >= 0) {
       ask();
     }
     return check();
@@ -171,13 +171,13 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
    * Asks the owner, as the replicas may have moved, and all known nodes that are missing the value.
    */
   private void ask() {
-    askAgainIn(nodes.isEmpty() ? OWNER_RETRY_INTERVAL : NODE_RETRY_INTERVAL);
+    scheduleRetry(nodes.isEmpty() ? OWNER_RETRY_INTERVAL : NODE_RETRY_INTERVAL);
     owners.accept(new GetReplicaNodes(number, chunk(), onLocated));
     nodes.stream().filter(node -> !completeNodes.contains(node)).forEach(this::ask);
   }
 
-  private void askAgainIn(Duration pause) {
-    askAgainNanos = System.nanoTime() + pause.toNanos();
+  private void scheduleRetry(Duration delay) {
+    retryAtNanos = System.nanoTime() + delay.toNanos();
   }
 
   private ChunkId chunk() {
@@ -198,7 +198,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
   private Behavior<Command> onLocated(Located message) {
     ReplicaNodes replicas = message.replicas();
     if (replicas.refused().isPresent()) {
-      return refused(replicas.refused().get());
+      return onRefused(replicas.refused().get());
     } else if (replicas.request() != number) {
       return this;
     } else if (replicas.chunks() > number + 1) {
@@ -211,13 +211,13 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     return check();
   }
 
-  private Behavior<Command> refused(PutStatus why) {
-    if (why == PutStatus.NO_SUCH_DOMAIN || why == PutStatus.BUSY) {
-      return finish(why);
+  private Behavior<Command> onRefused(PutStatus reason) {
+    if (reason == PutStatus.NO_SUCH_DOMAIN || reason == PutStatus.BUSY) {
+      return finish(reason);
     }
     // The owner may be about to serve, or to create the next chunk.
-    isWithoutReplicas = why == PutStatus.NO_REPLICA;
-    askAgainIn(TICK);
+    isWithoutReplicas = reason == PutStatus.NO_REPLICA;
+    scheduleRetry(TICK);
     return this;
   }
 
@@ -255,8 +255,8 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
       boolean allHave =
           nodes.stream()
               .allMatch(node -> completeNodes.contains(node) || hosts.hostOn(node).isEmpty());
-      boolean isOver = allHave || !task.forPut() || now - noMajorityNanos > GRACE.toNanos();
-      return isOver ? finish(PutStatus.STORED) : this;
+      boolean isDone = allHave || !task.forPut() || now - noMajorityNanos > GRACE.toNanos();
+      return isDone ? finish(PutStatus.STORED) : this;
     }
     noMajorityNanos = now;
     long failed = nodes.stream().filter(failedNodes::contains).count();

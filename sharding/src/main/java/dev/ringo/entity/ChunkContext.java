@@ -78,9 +78,9 @@ record ChunkContext(
   }
 
   /** Registers a handler for replies of the given class. */
-  <T> ActorRef<T> onReply(Class<T> answers, Consumer<T> step) {
+  <T> ActorRef<T> onReply(Class<T> replyClass, Consumer<T> handler) {
     return actor.messageAdapter(
-        answers, answer -> new ChunkOwner.Answered(() -> step.accept(answer)));
+        replyClass, reply -> new ChunkOwner.Callback(() -> handler.accept(reply)));
   }
 
   /** Sends a request to a replica; returns false if the replica's node is unknown now. */
@@ -106,8 +106,8 @@ record ChunkContext(
 
   /** Whether the request would exceed the limits of this chunk or of the node. */
   boolean isBusy(int bytes, int pending) {
-    long already = ownership.uncommittedBytes();
-    return (already > 0 && already + bytes > settings.maxUncommittedBytes())
+    long uncommitted = ownership.uncommittedBytes();
+    return (uncommitted > 0 && uncommitted + bytes > settings.maxUncommittedBytes())
         || !limits.hasCapacityFor(bytes)
         || pending >= settings.maxPending();
   }

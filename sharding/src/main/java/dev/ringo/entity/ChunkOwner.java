@@ -34,11 +34,11 @@ import java.time.Duration;
  * ReplicaChild} per replica, and acknowledges a write when enough replicas have persisted it.
  *
  * <pre>
- *   IDLE ──a request──> SURVEYING ──copies found, or created──> OWNING (claims, recovers, serves)
+ *   IDLE ──a request──> SURVEYING ──replicas found / created──> OWNING (claims, recovers, serves)
  *     ^──no such chunk──┘   ^──lost the chunk, or no majority in time──┘
  * </pre>
  *
- * Requests that arrive before the chunk is served wait, with limits on their time and number.
+ * Requests that arrive before the chunk is served are held in a bounded queue with a timeout.
  */
 public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
@@ -75,7 +75,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    * A reply to a request of the ownership, wrapped in its handler. The handler ignores replies to
    * an earlier ownership.
    */
-  record Answered(Runnable step) implements OwnerMessage {}
+  record Callback(Runnable step) implements OwnerMessage {}
 
   /** A report from a replica child. Reports do not keep an idle entity from passivating. */
   record ChildReport(ChildId sender, ChildProtocol.Report report)
@@ -87,7 +87,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** A create after its lookup; {@code hasQuorum} if a majority of the catalog has answered. */
   private record LookedUp(CreateChunk create, boolean hasQuorum) implements OwnerMessage {}
 
-  record SurveyAnswered(ReplicaHost.FindReplicaReply answered) implements OwnerMessage {}
+  record SurveyReplied(ReplicaHost.FindReplicaReply reply) implements OwnerMessage {}
 
   enum Tick implements OwnerMessage, NotInfluenceReceiveTimeout {
     INSTANCE
@@ -114,9 +114,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private OwnedChunk owned;
 
   /** The idle time after which this entity is passivated. */
-  private Duration idleAfter;
+  private Duration idleTimeout;
 
-  /** The number of claims in a row that were too slow. */
+  /** Number of consecutive claims that timed out. */
   private int slowClaims;
 
   private long childrenStarted;
@@ -160,8 +160,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
         .onMessage(Request.class, this::onRequest)
         .onMessage(Reconcile.class, this::onReconcile)
         .onMessage(LookedUp.class, this::onLookedUp)
-        .onMessage(SurveyAnswered.class, this::onSurveyAnswered)
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(SurveyReplied.class, this::onSurveyReplied)
+        .onMessage(Callback.class, this::onCallback)
         .onMessage(ChildTerminated.class, this::onChildTerminated)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessageEquals(Idle.INSTANCE, this::onIdle)
@@ -172,7 +172,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onRequest(Request request) {
     closeIfRemoved();
-    if (owned != null && owned.serves()) {
+    if (owned != null && owned.isServing()) {
       serve(request);
     } else if (request instanceof CreateChunk create) {
       getContext()
@@ -180,18 +180,18 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
               catalog.refresh(create.info().domain()),
               (hasQuorum, failure) -> new LookedUp(create, failure == null && hasQuorum));
     } else {
-      await(request);
+      enqueue(request);
     }
-    tickSoon();
+    startTimer();
     return this;
   }
 
-  private Behavior<OwnerMessage> onReconcile(Reconcile ask) {
+  private Behavior<OwnerMessage> onReconcile(Reconcile request) {
     closeIfRemoved();
-    if (owned != null && owned.serves()) {
-      owned.reconcile(ask);
+    if (owned != null && owned.isServing()) {
+      owned.reconcile(request);
     }
-    if (owned == null || !owned.serves()) {
+    if (owned == null || !owned.isServing()) {
       waiting.requestReconcile();
     }
     if (owned != null) {
@@ -199,21 +199,21 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     } else {
       takeover.survey(waiting.creation());
     }
-    tickSoon();
+    startTimer();
     return this;
   }
 
   private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
-    if (owned != null && owned.serves()) {
+    if (owned != null && owned.isServing()) {
       owned.serve(message.create());
     } else if (waiting.add(message.create(), message.hasQuorum())) {
       surveyUnlessOwned();
     }
-    tickSoon();
+    startTimer();
     return this;
   }
 
-  private void await(Request request) {
+  private void enqueue(Request request) {
     if (waiting.add(request)) {
       surveyUnlessOwned();
     }
@@ -226,7 +226,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   /** Starts the timer, which stops when nothing is left to do: most chunks are idle. */
-  private void tickSoon() {
+  private void startTimer() {
     if (!timers.isTimerActive(Tick.INSTANCE)) {
       timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
     }
@@ -234,21 +234,21 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private void serve(Request request) {
     if (request instanceof PutBatch && !owned.isReadyForPuts()) {
-      await(request);
+      enqueue(request);
     } else {
       owned.serve(request);
     }
   }
 
-  private Behavior<OwnerMessage> onSurveyAnswered(SurveyAnswered message) {
+  private Behavior<OwnerMessage> onSurveyReplied(SurveyReplied message) {
     if (owned == null) {
-      ReplicaHost.FindReplicaReply answered = message.answered();
-      act(takeover.onReply(answered.survey(), answered.answer()));
+      ReplicaHost.FindReplicaReply reply = message.reply();
+      handleFinding(takeover.onReply(reply.survey(), reply.answer()));
     }
     return this;
   }
 
-  private void act(Takeover.Finding finding) {
+  private void handleFinding(Takeover.Finding finding) {
     if (finding instanceof Takeover.Claimable claimable && catalog.isRemoved(claimable.info())) {
       // The chunk was deleted or has expired, but its replicas are not dropped yet.
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
@@ -283,36 +283,36 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
               owned.info().id());
       waiting.requestReconcile();
       stepDown();
-      tickSoon();
+      startTimer();
     }
     return this;
   }
 
-  private Behavior<OwnerMessage> onAnswered(Answered message) {
+  private Behavior<OwnerMessage> onCallback(Callback message) {
     if (owned != null) {
       owned.step(message.step());
       advance();
     }
-    tickSoon();
+    startTimer();
     return this;
   }
 
   private void advance() {
     if (mustStepDown()) {
       stepDown();
-    } else if (owned.serves()) {
+    } else if (owned.isServing()) {
       owned.advance();
-      passivateAfter(owned.idleAfter());
+      passivateAfter(owned.idleTimeout());
       if (waiting.hasRequests()) {
-        catalog.publish(owned.info(), owned.info().chunksAtLeast());
+        catalog.publish(owned.info(), owned.info().minChunkCount());
         waiting.serve(owned.isReadyForPuts(), this::serve);
       }
     }
   }
 
   private void passivateAfter(Duration idle) {
-    if (!idle.equals(idleAfter)) {
-      idleAfter = idle;
+    if (!idle.equals(idleTimeout)) {
+      idleTimeout = idle;
       getContext().setReceiveTimeout(idle, Idle.INSTANCE);
     }
   }
@@ -323,8 +323,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   /**
-   * Ends the ownership: another owner claimed the chunk, or no majority of its replicas answers.
-   * Waiting requests are tried again or time out.
+   * Ends the ownership: another owner claimed the chunk, or no majority of its replicas responds.
+   * Waiting requests are retried or time out.
    */
   private void stepDown() {
     slowClaims = owned.wasTooSlow() ? slowClaims + 1 : 0;
@@ -346,18 +346,18 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onTick() {
     closeIfRemoved();
-    waiting.refuseOld();
+    waiting.refuseTimedOut();
     if (owned != null) {
       owned.tick();
       if (mustStepDown() || owned.isStuck()) {
         stepDown();
-      } else if (owned.serves()) {
+      } else if (owned.isServing()) {
         owned.advance();
       }
     } else if (!waiting.needsChunk()) {
       takeover.stop();
     } else {
-      act(takeover.tick(waiting.creation()));
+      handleFinding(takeover.tick(waiting.creation()));
     }
     if (!waiting.needsChunk() && (owned == null || !owned.isWaiting())) {
       timers.cancel(Tick.INSTANCE);
@@ -370,7 +370,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       passivate();
     } else {
       // Releases expired idempotency keys.
-      tickSoon();
+      startTimer();
     }
     return this;
   }

@@ -5,8 +5,8 @@ import dev.ringo.replica.OwnerMessage.Request;
 /** Serves client requests for an owned chunk: a domain's chunk or a table's partition. */
 interface ChunkService {
 
-  /** Starts the service: the ownership serves from now on. */
-  default void serving() {}
+  /** Called when the ownership starts serving. */
+  default void onServing() {}
 
   /** Whether writes can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts();
@@ -23,13 +23,13 @@ interface ChunkService {
   /** Whether clients wait for the replicas, or the service waits for something else. */
   boolean isWaiting();
 
-  /** Reacts to a higher committed index, or a higher index held by all replicas. */
-  void committed();
+  /** Called when the commit index, or the index held by all replicas, advances. */
+  void onCommitted();
 
-  /** Reacts to the confirmation of the ownership in a round, and in all earlier ones. */
-  void confirmed(long round);
+  /** Called when the ownership is confirmed for a round and all earlier ones. */
+  void onConfirmed(long round);
 
-  /** Drops requests that have waited long: their clients have asked again. */
+  /** Drops stale requests, which their clients have already retried. */
   void tick();
 
   /**
@@ -37,7 +37,7 @@ interface ChunkService {
    *
    * @return whether the replica may be dropped
    */
-  boolean mayDrop(ChunkOwner.Reconcile ask);
+  boolean mayDrop(ChunkOwner.Reconcile request);
 
   /**
    * Stops the service. Waiting clients get no reply, because the outcome of their writes is

@@ -19,7 +19,7 @@ public record CreateChunk(long request, ChunkInfo info, ActorRef<CreateReply> re
   }
 
   @Override
-  public void refuse(ReadStatus why, NodeName owner) {
+  public void refuse(ReadStatus reason, NodeName owner) {
     replyTo.tell(new CreateReply(request, CreateStatus.UNAVAILABLE, owner, 0, Optional.empty()));
   }
 

@@ -61,7 +61,7 @@ final class DeduplicationWindowLoader {
   private long bytes;
   private long last;
   private long lastPageNanos = System.nanoTime();
-  private long waitsSinceNanos = lastPageNanos;
+  private long waitingSinceNanos = lastPageNanos;
   private int waitedTicks;
 
   /** The ticks before a request is repeated. Never decreases: a duplicate delays the next page. */
@@ -87,11 +87,11 @@ final class DeduplicationWindowLoader {
     this.onPage =
         context.messageAdapter(
             IdentitiesRequest.Identified.class,
-            page -> new ChunkOwner.Answered(() -> received(page)));
+            page -> new ChunkOwner.Callback(() -> onPageReceived(page)));
   }
 
   /**
-   * Starts to read, unless that has begun already.
+   * Starts loading, unless it has already started.
    *
    * @param lastIndex last index of the log when it was taken over
    */
@@ -101,16 +101,16 @@ final class DeduplicationWindowLoader {
     }
     last = lastIndex;
     lastPageNanos = System.nanoTime();
-    waitsSinceNanos = lastPageNanos;
+    waitingSinceNanos = lastPageNanos;
     ask(holders);
   }
 
-  /** Returns the greatest age of an entry whose idempotency key may still count. */
+  /** Returns the maximum age of an entry whose idempotency key may still be valid. */
   static long retentionSeconds(DeduplicationWindow.Limits limits) {
     return limits.keySeconds() + MAX_CLOCK_SKEW_SECONDS;
   }
 
-  /** Returns the seconds of a monotonic clock. */
+  /** Returns the monotonic time in seconds. */
   static long elapsedSeconds() {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
   }
@@ -145,11 +145,13 @@ final class DeduplicationWindowLoader {
   /**
    * Returns the time of the last request that was not a retry: each replica gets the full timeout.
    */
-  long waitsSinceNanos() {
-    return waitsSinceNanos;
+  long waitingSinceNanos() {
+    return waitingSinceNanos;
   }
 
-  /** Asks again, perhaps another replica, if no page came for a while. Called at each tick. */
+  /**
+   * Retries, possibly with another replica, if no page has arrived recently. Called on each tick.
+   */
   void resume(List<ReplicaId> holders) {
     if (last > 0 && !isLoaded() && ++waitedTicks >= backoffTicks && !holders.isEmpty()) {
       backoffTicks = Math.min(2 * backoffTicks, MAX_TICKS);
@@ -166,7 +168,7 @@ final class DeduplicationWindowLoader {
     if (others.isEmpty() && isLate && !allowPartial) {
       allowPartial = true;
       // Restart the timeout.
-      waitsSinceNanos = System.nanoTime();
+      waitingSinceNanos = System.nanoTime();
     }
     List<ReplicaId> from = others.isEmpty() ? holders : others;
     source = from.get(ThreadLocalRandom.current().nextInt(from.size()));
@@ -176,7 +178,7 @@ final class DeduplicationWindowLoader {
   private void askSource() {
     waitedTicks = 0;
     if (asked.add(source)) {
-      waitsSinceNanos = System.nanoTime();
+      waitingSinceNanos = System.nanoTime();
     }
     long allFrom = Math.max(1, last - limits.entries() + 1);
     view.tell(
@@ -194,7 +196,7 @@ final class DeduplicationWindowLoader {
             onPage));
   }
 
-  void received(IdentitiesRequest.Identified page) {
+  void onPageReceived(IdentitiesRequest.Identified page) {
     boolean isNext = page.request() == request && last > 0 && !isLoaded() && page.first() == next;
     if (!isNext) {
       return;
@@ -202,8 +204,8 @@ final class DeduplicationWindowLoader {
     if (known == null) {
       known = new DeduplicationWindow(limits, page.newestBefore());
     }
-    // By now, a table's replica may have forgotten more ids, or another replica answers that knows
-    // fewer.
+    // A table's replica may have evicted more ids meanwhile, or the reply may come from a replica
+    // that retains fewer.
     known.raiseHorizon(page.newestBefore());
     page.identities().forEach(identity -> add(identity, page.keysFrom()));
     newestSecond = Math.max(newestSecond, page.newestBefore());
@@ -251,7 +253,10 @@ final class DeduplicationWindowLoader {
     return new DeduplicationWindow.Known(identity.id(), identity.contentHash(), identity.index());
   }
 
-  /** Returns the elapsed second when an entry was put, if its writer's clock and this one agree. */
+  /**
+   * Estimates when an entry was put, in monotonic seconds, assuming no clock skew between its
+   * writer and this node.
+   */
   static long estimatePutSecond(Identity identity, ClusterClock clock) {
     long age = clock.now().getEpochSecond() - identity.id().seconds();
     return elapsedSeconds() - Math.max(0, age);

@@ -135,20 +135,22 @@ final class EarlierIdempotencyKeys {
     /** The next index to read; 0 at the beginning. */
     private long from;
 
-    /** The number of failed attempts. Each attempt asks another node. */
-    private int failed;
+    /** The number of failed attempts. Each attempt uses a different node. */
+    private int failures;
 
     /** The reply timeout. It is short at first if the replicas may not be closed yet. */
-    private long millis;
+    private long timeoutMillis;
 
     Pages(ChunkInfo earlier) {
       this.earlier = earlier;
-      this.millis = earlier.number() == chunk.info().number() - 1 ? 50 : 400;
+      this.timeoutMillis = earlier.number() == chunk.info().number() - 1 ? 50 : 400;
     }
 
     CompletionStage<Sealed> read() {
-      boolean givesUp = failed >= ATTEMPTS_IF_OLD && chunk.deduplication().isOld();
-      if (givesUp || isObsolete() || catalog.policy(earlier.domain()).isExpired(earlier.number())) {
+      boolean shouldSkip = failures >= ATTEMPTS_IF_OLD && chunk.deduplication().isOld();
+      if (shouldSkip
+          || isObsolete()
+          || catalog.policy(earlier.domain()).isExpired(earlier.number())) {
         return CompletableFuture.completedFuture(new Sealed(found, false));
       }
       return ask()
@@ -157,8 +159,8 @@ final class EarlierIdempotencyKeys {
                 if (page.isPresent()) {
                   return add(page.get());
                 }
-                failed++;
-                millis = Math.min(4 * millis, MAX_TIMEOUT_MILLIS);
+                failures++;
+                timeoutMillis = Math.min(4 * timeoutMillis, MAX_TIMEOUT_MILLIS);
                 return view.after(RETRY_BACKOFF, this::read);
               });
     }
@@ -169,7 +171,7 @@ final class EarlierIdempotencyKeys {
       return nodes.isEmpty()
           ? CompletableFuture.completedFuture(Optional.empty())
           : view.<ReplicaReader.Command, Identified>ask(
-              nodes.get(failed % nodes.size()),
+              nodes.get(failures % nodes.size()),
               ReplicaReader.NAME,
               replyTo ->
                   new IdentitiesRequest(
@@ -182,7 +184,7 @@ final class EarlierIdempotencyKeys {
                       false,
                       earlier.number(),
                       replyTo),
-              Duration.ofMillis(millis));
+              Duration.ofMillis(timeoutMillis));
     }
 
     private CompletionStage<Sealed> add(Identified page) {

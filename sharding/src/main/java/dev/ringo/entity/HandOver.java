@@ -34,15 +34,15 @@ import org.slf4j.LoggerFactory;
 public final class HandOver implements Extension {
 
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration REPORT = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
   private static final ExtensionId<HandOver> ID = new OnePerSystem<>(HandOver::new);
 
   /**
    * Time for a watcher to see that no replica is left. A closed gateway alone could also mean a
    * timeout or a crash.
    */
-  private static final Duration LAST_REQUEST = Duration.ofSeconds(4);
+  private static final Duration WATCHER_GRACE = Duration.ofSeconds(4);
 
   private static final int MAX_NAMED = 5;
   private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
@@ -50,7 +50,7 @@ public final class HandOver implements Extension {
   private final ActorSystem<?> system;
   private final ClusterView view;
   private final LocalReplicaInventory local;
-  private final Duration limit;
+  private final Duration timeout;
 
   /** Whether a client has polled the progress, and may be waiting for completion. */
   private volatile boolean isWatched;
@@ -59,7 +59,7 @@ public final class HandOver implements Extension {
     this.system = system;
     this.view = ClusterView.get(system);
     this.local = LocalReplicaInventory.get(system);
-    this.limit = system.settings().config().getDuration("ringo.leave.timeout");
+    this.timeout = system.settings().config().getDuration("ringo.leave.timeout");
   }
 
   public static HandOver get(ActorSystem<?> system) {
@@ -74,12 +74,12 @@ public final class HandOver implements Extension {
   public static void install(ActorSystem<?> system) {
     Config config = system.settings().config();
     String phase = "akka.coordinated-shutdown.phases." + PHASE + ".timeout";
-    Duration limit = config.getDuration("ringo.leave.timeout");
-    if (config.getDuration(phase).compareTo(limit) <= 0) {
+    Duration timeout = config.getDuration("ringo.leave.timeout");
+    if (config.getDuration(phase).compareTo(timeout) <= 0) {
       throw new ConfigException.BadValue(
           config.getValue(phase).origin(),
           phase,
-          "must be longer than ringo.leave.timeout, which is " + limit.toSeconds() + " s");
+          "must be longer than ringo.leave.timeout, which is " + timeout.toSeconds() + " s");
     }
     CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-replicas", () -> get(system).begin());
   }
@@ -87,11 +87,11 @@ public final class HandOver implements Extension {
   private CompletionStage<Done> begin() {
     // The others have continued without a downed node, and take over nothing from it.
     boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
-    boolean comesBack =
+    boolean willRejoin =
         !isReason(CoordinatedShutdown.clusterLeavingReason())
             && !system.settings().config().getBoolean("ringo.leave.hand-over-on-shutdown");
     if (isDowned
-        || comesBack
+        || willRejoin
         || !Cluster.get(system).selfMember().status().equals(MemberStatus.up())) {
       return CompletableFuture.completedFuture(Done.done());
     }
@@ -104,27 +104,27 @@ public final class HandOver implements Extension {
     return CoordinatedShutdown.get(system).getShutdownReason().filter(reason::equals).isPresent();
   }
 
-  /** Waits until other nodes have all replicas, or {@code limit} has passed. */
+  /** Waits until other nodes have all replicas, or the timeout expires. */
   private Done handOver() {
     long started = System.nanoTime();
     long reported = started;
     while (!chunks().isEmpty() && !view.membership().ring().isEmpty()) {
       long now = System.nanoTime();
-      if (now - started > limit.toNanos()) {
+      if (now - started > timeout.toNanos()) {
         LOG.warn(
             "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",
             chunks().size(),
-            limit.toSeconds(),
+            timeout.toSeconds(),
             waitingFor());
         return Done.done();
-      } else if (now - reported > REPORT.toNanos()) {
+      } else if (now - reported > REPORT_INTERVAL.toNanos()) {
         reported = now;
         LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
       }
-      LockSupport.parkNanos(POLL.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
-      LockSupport.parkNanos(LAST_REQUEST.toNanos());
+      LockSupport.parkNanos(WATCHER_GRACE.toNanos());
     }
     return Done.done();
   }

@@ -65,9 +65,9 @@ final class OwnedChunk extends Replicators {
   private Epoch lostTo = Epoch.NONE;
 
   /**
-   * Claims a chunk, with all copies that were found.
+   * Claims a chunk, with all replicas that were found.
    *
-   * @param slowClaims the number of claims before it that were {@link #wasTooSlow too slow}
+   * @param slowClaims the number of preceding claims that were {@link #wasTooSlow too slow}
    * @param childIncarnations numbers the replica children across all ownerships of the entity
    */
   OwnedChunk(
@@ -102,7 +102,7 @@ final class OwnedChunk extends Replicators {
     return info;
   }
 
-  boolean serves() {
+  boolean isServing() {
     return ownership.phase() == Ownership.Phase.SERVING
         && (chunk.deduplication().isLoaded() || ownership.isSealed());
   }
@@ -114,38 +114,37 @@ final class OwnedChunk extends Replicators {
 
   /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
   boolean isStuck() {
-    return isLate() && !ownership.waitsForCapacity();
+    return isTimedOut() && !ownership.waitsForCapacity();
   }
 
   /** Whether the takeover timed out although a majority of the replicas is reachable. */
   boolean wasTooSlow() {
     Set<NodeId> reachable = chunk.view().membership().reachable();
     return ownership.phase() != Ownership.Phase.LOST
-        && !serves()
-        && isLate()
+        && !isServing()
+        && isTimedOut()
         && ownership
                 .replicas()
                 .reachedByMajority(replica -> reachable.contains(replica.node()) ? 1 : 0)
             > 0;
   }
 
-  private boolean isLate() {
+  private boolean isTimedOut() {
     long now = System.nanoTime();
-    if (serves()) {
+    if (isServing()) {
       return ownership.uncommittedBytes() > 0
           && now - progressNanos > chunk.settings().stalledAfter().toNanos();
     }
     boolean isReading = ownership.phase() == Ownership.Phase.SERVING;
-    long since = isReading ? chunk.deduplication().waitsSinceNanos() : startedNanos;
+    long since = isReading ? chunk.deduplication().waitingSinceNanos() : startedNanos;
     return now - since > takeoverTimeout.toNanos();
   }
 
   /**
-   * Returns the idle time after which the owner stops. Each owner leaves a run in the chunk's log,
-   * which all replicas keep in memory: an open chunk that is used now and then gets an owner that
-   * stays.
+   * Returns the idle timeout of the owner. It grows with the number of previous owners, because
+   * each adds an epoch run to the log, which all replicas keep in memory.
    */
-  Duration idleAfter() {
+  Duration idleTimeout() {
     long base = chunk.settings().idleAfter().toMillis();
     long longer =
         base
@@ -164,7 +163,7 @@ final class OwnedChunk extends Replicators {
 
   /** Whether clients wait for the owner, or the owner waits for replicas. */
   boolean isWaiting() {
-    return !serves()
+    return !isServing()
         || ownership.uncommittedBytes() > 0
         || service.isWaiting()
         || !placement.isSettled();
@@ -184,7 +183,7 @@ final class OwnedChunk extends Replicators {
     uncommitted = now;
   }
 
-  /** Takes the steps to close a full chunk that are possible now. */
+  /** Advances the rollover of a full chunk as far as possible. */
   void advance() {
     step(service::advance);
   }
@@ -203,7 +202,7 @@ final class OwnedChunk extends Replicators {
       drop(ask.replica());
     }
     // The replica may follow another owner.
-    if (ask.mustClose() && serves()) {
+    if (ask.mustClose() && isServing()) {
       step(service::seal);
     }
     step(placement::tick);
@@ -214,7 +213,7 @@ final class OwnedChunk extends Replicators {
     step(
         () -> {
           if (request instanceof CreateChunk create) {
-            answer(create);
+            replyToCreate(create);
           } else if (request instanceof GetTableInfo ask) {
             ask.replyTo()
                 .tell(
@@ -230,7 +229,7 @@ final class OwnedChunk extends Replicators {
     return ownership.replicas().members().size();
   }
 
-  private void answer(CreateChunk create) {
+  private void replyToCreate(CreateChunk create) {
     boolean same = create.info().creation() == info.creation();
     CreateReply reply =
         new CreateReply(
@@ -240,7 +239,7 @@ final class OwnedChunk extends Replicators {
             replicaCount(),
             same ? Optional.empty() : Optional.of(info));
     Catalog.get(chunk.actor().getSystem())
-        .publishAndAwait(info, info.chunksAtLeast())
+        .publishAndAwait(info, info.minChunkCount())
         .thenAccept(published -> create.replyTo().tell(reply));
   }
 
@@ -277,18 +276,18 @@ final class OwnedChunk extends Replicators {
   }
 
   @Override
-  public void serving() {
+  public void onServing() {
     LoadMeter.get(chunk.actor().getSystem()).totals().takeovers().increment();
     if (!ownership.isSealed()) {
       chunk.loadWindow();
     }
-    service.serving();
+    service.onServing();
     chunk
         .actor()
         .getLog()
         .debug("{} of {} is served, epoch {}", id, info.domain(), ownership.epoch());
-    ReplicaSetAt list = ownership.replicaSetAt();
-    if (list.forced().equals(list.position())) {
+    ReplicaSetAt replicaSet = ownership.replicaSetAt();
+    if (replicaSet.forced().equals(replicaSet.position())) {
       chunk
           .actor()
           .getLog()
@@ -310,13 +309,13 @@ final class OwnedChunk extends Replicators {
   @Override
   public void committed(long committed, long byAll) {
     progressNanos = System.nanoTime();
-    service.committed();
+    service.onCommitted();
     super.committed(committed, byAll);
   }
 
   @Override
-  public void confirmed(long round) {
-    service.confirmed(round);
+  public void onConfirmed(long round) {
+    service.onConfirmed(round);
   }
 
   /** Returns the epoch that the chunk was lost to, or {@link Epoch#NONE}. */
@@ -325,7 +324,7 @@ final class OwnedChunk extends Replicators {
   }
 
   @Override
-  public void lost(Epoch by) {
+  public void onLost(Epoch by) {
     lostTo = by;
     chunk.actor().getLog().debug("{} is owned by epoch {} now, not {}", id, by, ownership.epoch());
   }

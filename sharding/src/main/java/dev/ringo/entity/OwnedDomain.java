@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.entity.Acknowledgements.Goal;
+import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
@@ -60,7 +60,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public void serving() {
+  public void onServing() {
     // After a start, a replica does not know yet what is committed.
     chunk
         .local()
@@ -72,7 +72,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       ActorRef<OwnerMessage> self = chunk.actor().getSelf();
       earlierKeys
           .read()
-          .thenAccept(keys -> self.tell(new ChunkOwner.Answered(() -> appender.earlierKeys(keys))));
+          .thenAccept(keys -> self.tell(new ChunkOwner.Callback(() -> appender.earlierKeys(keys))));
     }
   }
 
@@ -120,7 +120,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       puts.add(
           put.replyTo(),
           put.request(),
-          new Goal(outcome.reached(), put.all(), 0),
+          new Condition(outcome.maxIndex(), put.all(), 0),
           () -> chunk.transport().tell(put.replyTo(), reply));
     }
   }
@@ -145,8 +145,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
             .inMemory(info.id())
             .filter(replica -> !get.isKeyListing() && reachable.contains(replica.replica()));
     if (local.isPresent()) {
-      Read read = get.by(local.get().replica(), upTo, chunks);
-      chunk.transport().tell(get.replyTo(), ReplicaReader.answer(local.get(), read, erasedKeys));
+      Read read = get.forReplica(local.get().replica(), upTo, chunks);
+      chunk.transport().tell(get.replyTo(), ReplicaReader.execute(local.get(), read, erasedKeys));
     } else if (reachable.isEmpty()) {
       get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
     } else {
@@ -157,7 +157,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
               .filter(replica -> replica.entries().damageCount() == 0)
               .map(PublishedReplica::replica);
       ReplicaId best = nearest(reachable, intactLocal);
-      chunk.ask(best, get.by(best, upTo, chunks));
+      chunk.ask(best, get.forReplica(best, upTo, chunks));
     }
   }
 
@@ -185,7 +185,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public void appended(long bytes) {
+  public void onAppended(long bytes) {
     sealing.appended(bytes);
   }
 
@@ -229,12 +229,12 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public void committed() {
-    puts.answer();
+  public void onCommitted() {
+    puts.reply();
   }
 
   @Override
-  public void confirmed(long round) {
+  public void onConfirmed(long round) {
     reads.confirmed(round);
   }
 

@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import dev.ringo.entity.Acknowledgements.Goal;
+import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
@@ -53,9 +53,10 @@ final class OwnedTable implements ChunkService {
     } else if (request instanceof TableWatchRequest watch && watch.waits()) {
       watch(watch);
     } else if (request instanceof TableRequest read) {
-      reads.addRead(read, () -> answer(read));
+      reads.addRead(read, () -> serveRead(read));
     } else if (request instanceof Read keys && keys.isKeyListing()) {
-      reads.addRead(keys, () -> forward(keys, (replica, upTo) -> keys.by(replica, upTo, 0)));
+      reads.addRead(
+          keys, () -> forward(keys, (replica, upTo) -> keys.forReplica(replica, upTo, 0)));
     } else {
       return false;
     }
@@ -69,21 +70,21 @@ final class OwnedTable implements ChunkService {
   private void watch(TableWatchRequest watch) {
     watchers.expireOld();
     if (watchers.size() < chunk.settings().maxPending()) {
-      Goal nextChange = new Goal(watch.from().nextChangeIndex(), false, 0);
+      Condition nextChange = new Condition(watch.from().nextChangeIndex(), false, 0);
       watchers.add(watch.replyTo(), watch.request(), nextChange, () -> forward(watch));
     }
   }
 
   @Override
-  public void confirmed(long round) {
+  public void onConfirmed(long round) {
     reads.confirmed(round);
     appender.confirmed(round);
   }
 
   @Override
-  public void committed() {
+  public void onCommitted() {
     appender.committed();
-    watchers.answer();
+    watchers.reply();
   }
 
   @Override
@@ -102,14 +103,14 @@ final class OwnedTable implements ChunkService {
     boolean mayDrop =
         ownership.mayDrop(replica, ask.promised(), ask.log(), ask.forced(), () -> false);
     if (ownership.isConflictingCreation(replica, ask.log())) {
-      QuarantineReplica.Conflict rival =
+      QuarantineReplica.Conflict conflict =
           new QuarantineReplica.Conflict(replica, chunk.info(), ownership.epoch());
       chunk
           .view()
           .tell(
               replica.node(),
               ReplicaHost.NAME,
-              new QuarantineReplica(ask.chunk(), Optional.of(rival)));
+              new QuarantineReplica(ask.chunk(), Optional.of(conflict)));
     }
     return mayDrop;
   }
@@ -117,12 +118,14 @@ final class OwnedTable implements ChunkService {
   /**
    * Answers a read: immediately from a replica on this node, as the values of keys are in memory.
    */
-  private void answer(TableRequest request) {
+  private void serveRead(TableRequest request) {
     long upTo = ownership.committed();
     Optional<PublishedReplica> local = chunk.localTable(upTo);
     if (request instanceof TableReadRequest read && local.isPresent()) {
       PublishedReplica replica = local.get();
-      chunk.transport().tell(read.replyTo(), read.by(replica.replica(), upTo).answer(replica));
+      chunk
+          .transport()
+          .tell(read.replyTo(), read.forReplica(replica.replica(), upTo).execute(replica));
     } else {
       forward(request);
     }
@@ -130,7 +133,7 @@ final class OwnedTable implements ChunkService {
 
   /** Passes a request to a replica with all committed entries, if possible the one on this node. */
   private void forward(TableRequest request) {
-    forward(request, request::by);
+    forward(request, request::forReplica);
   }
 
   private void forward(Request request, BiFunction<ReplicaId, Long, ReplicaReader.Command> by) {

@@ -31,7 +31,7 @@ public final class Owners implements Extension {
 
   private static final ExtensionId<Owners> ID = new OnePerSystem<>(Owners::new);
 
-  /** The period of the checks; the {@link PeriodicReplicaCheck}'s limit is for one second, too. */
+  /** Interval between checks. The limit of {@link PeriodicReplicaCheck} assumes one second. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   static final String REGION = "sharding/" + ChunkOwner.TYPE_KEY.name();

@@ -75,7 +75,7 @@ final class PeriodicReplicaCheck {
         continue;
       }
       // The catalog is rebuilt from the replicas that the nodes have.
-      catalog.publish(replica.info(), replica.info().chunksAtLeast());
+      catalog.publish(replica.info(), replica.info().minChunkCount());
       boolean isSuspect = local.suspect().remove(replica.info().id());
       boolean mustClose = expiry.mustClose(replica) || isLeftOpen(replica);
       if (mustClose || isSuspect || local.newer().isMissedBy(replica) || !isReconciled(replica)) {
@@ -101,7 +101,7 @@ final class PeriodicReplicaCheck {
         && !replica.isSealed()
         && catalog
             .find(replica.info().domain())
-            .filter(of -> of.chunks() > replica.chunks())
+            .filter(entry -> entry.chunks() > replica.chunks())
             .isPresent();
   }
 
@@ -116,10 +116,10 @@ final class PeriodicReplicaCheck {
   private void wakeOwnersOfLost() {
     lossReports.keySet().retainAll(local.suspect());
     for (ChunkId chunk : local.suspect()) {
-      boolean isOver =
+      boolean isDone =
           local.replicaOf(chunk).isPresent()
               || lossReports.merge(chunk, 1, Integer::sum) > MAX_LOSS_REPORTS;
-      if (isOver) {
+      if (isDone) {
         local.suspect().remove(chunk);
       } else {
         view.self()

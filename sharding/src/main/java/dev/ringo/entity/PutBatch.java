@@ -24,8 +24,8 @@ public record PutBatch(
     implements OwnerMessage.Request, DataMessage {
 
   @Override
-  public void refuse(ReadStatus why, NodeName owner) {
-    replyTo.tell(PutReply.of(this, owner, PutReply.refused(why)));
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(PutReply.of(this, owner, PutReply.refused(reason)));
   }
 
   @Override

@@ -9,7 +9,7 @@ import dev.ringo.rpc.Reply;
 /**
  * The reply to a {@link PutBatch}.
  *
- * @param statuses of the entries in order; a single one stands for all
+ * @param statuses of the entries in order; a single status applies to all
  * @param ids that the entries are stored under: where an idempotency key was known, the earlier id
  * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
  * @param chunks lower bound on the domain's chunk count
@@ -28,9 +28,9 @@ public record PutReply(
     return new PutReply(put.request(), owner, new PutStatus[] {status}, new long[0], 0, 0);
   }
 
-  /** Returns the status of entries whose owner does not serve. */
-  static PutStatus refused(ReadStatus why) {
-    return switch (why) {
+  /** Maps the reason why the owner is not serving to an entry status. */
+  static PutStatus refused(ReadStatus reason) {
+    return switch (reason) {
       case BUSY -> PutStatus.BUSY;
       case NO_REPLICA -> PutStatus.NO_REPLICA;
       case NO_SUCH_DOMAIN -> PutStatus.NO_SUCH_DOMAIN;

@@ -137,12 +137,12 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   }
 
   private Behavior<Message> onAppendReplied(AppendReplied message) {
-    replicator.received(message.response().reply());
+    replicator.onReply(message.response().reply());
     return scheduleRetry();
   }
 
   private Behavior<Message> onConfirmReplied(ConfirmReplied message) {
-    replicator.received(message.response().confirmed());
+    replicator.onReply(message.response().confirmed());
     return scheduleRetry();
   }
 
@@ -159,13 +159,13 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
       }
       scheduleWatchRenewal(retryInterval);
     }
-    replicator.received(response.reply());
+    replicator.onReply(response.reply());
     return scheduleRetry();
   }
 
   /** Claims the replica again: its node may restart with the same store. */
   private Behavior<Message> onReplicaTerminated() {
-    replicator.restarted();
+    replicator.onRestarted();
     return scheduleRetry();
   }
 

@@ -21,26 +21,26 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
-  private static final Duration LONG_MOVE = Duration.ofSeconds(10);
+  private static final Duration MOVE_PERMIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final Ownership ownership;
   private final ChunkInfo info;
   private final ClusterView view;
-  private final Connectivity contact;
+  private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
   private final Semaphore permits;
   private final ReplicaReconciler reconciler;
 
-  /** Whether a replica moves with one of the node's permits, and since when. */
+  /** Whether a replica move holds one of the node's permits, and since when. */
   private boolean isMoving;
 
-  private long movesSinceNanos;
+  private long movingSinceNanos;
 
   ReplicaPlacement(ChunkContext chunk) {
     this.ownership = chunk.ownership();
     this.info = chunk.info();
     this.view = chunk.view();
-    this.contact = Connectivity.get(chunk.actor().getSystem());
+    this.connectivity = Connectivity.get(chunk.actor().getSystem());
     this.settings = chunk.settings().reconciliation();
     this.permits = chunk.limits().moves();
     this.reconciler =
@@ -48,7 +48,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   }
 
   void tick() {
-    if (isMoving && now() - movesSinceNanos > LONG_MOVE.toNanos()) {
+    if (isMoving && now() - movingSinceNanos > MOVE_PERMIT_TIMEOUT.toNanos()) {
       // A replica that cannot catch up must not block the moves of other chunks.
       onMovesFinished();
     }
@@ -94,7 +94,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean mayBeExcluded(ReplicaId replica) {
-    return isRemoved(replica) || contact.reachesMajority(settings.stragglerAfter().dividedBy(2));
+    return isRemoved(replica)
+        || connectivity.reachesMajority(settings.stragglerAfter().dividedBy(2));
   }
 
   @Override
@@ -126,10 +127,11 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   @Override
   public boolean mayMoveTo(NodeId node) {
     boolean mayBegin =
-        (view.isSettled() || isAnyLeaving()) && contact.reaches(node, RingAllocation.MAX_PING_AGE);
+        (view.isSettled() || isAnyLeaving())
+            && connectivity.reaches(node, RingAllocation.MAX_PING_AGE);
     if (mayBegin && !isMoving && permits.tryAcquire()) {
       isMoving = true;
-      movesSinceNanos = now();
+      movingSinceNanos = now();
     }
     return mayBegin && isMoving;
   }

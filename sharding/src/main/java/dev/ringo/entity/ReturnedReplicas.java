@@ -40,20 +40,20 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
   private static final int MAX_NAMED = 5;
 
   /** The timeout for one value. A pull without progress ends much earlier. */
-  private static final Duration VALUE_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration BLOB_TIMEOUT = Duration.ofMinutes(5);
 
   /**
    * The timeout of a request, in units of {@code ringo.replication.resend-after}. It is long
    * because a replica has to read its disk first.
    */
-  private static final int RESENDS_WAITED = 30;
+  private static final int TIMEOUT_RESEND_INTERVALS = 30;
 
   private final ChunkContext chunk;
   private final ChunkId id;
   private final Owners owners;
   private final DivergentLogMerge merge;
   private final ActorRef<ReplicaReader.Fetched> onPage;
-  private final ActorRef<PutReply> onMoved;
+  private final ActorRef<PutReply> putReplyAdapter;
 
   /**
    * Blobs being transferred to a chunk ahead of their entries.
@@ -70,8 +70,8 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     this.id = chunk.info().id();
     this.owners = Owners.get(chunk.actor().getSystem());
     this.onPage = chunk.onReply(ReplicaReader.Fetched.class, this::mergePage);
-    this.onMoved = chunk.onReply(PutReply.class, this::moved);
-    long timeout = chunk.settings().resendAfter().multipliedBy(RESENDS_WAITED).toNanos();
+    this.putReplyAdapter = chunk.onReply(PutReply.class, this::onPutReply);
+    long timeout = chunk.settings().resendAfter().multipliedBy(TIMEOUT_RESEND_INTERVALS).toNanos();
     long firstRequest = ThreadLocalRandom.current().nextLong();
     this.merge =
         new DivergentLogMerge(
@@ -89,14 +89,15 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   private void mergePage(ReplicaReader.Fetched page) {
     if (chunk.ensureWindowLoaded()) {
-      unlessDamaged(() -> merge.fetched(page.request(), page.batches()));
+      unlessDamaged(() -> merge.onFetched(page.request(), page.batches()));
     } else {
       merge.pauseFor(BACKOFF.toNanos());
     }
   }
 
   /**
-   * Runs a step. If a damaged replica here cannot tell what is stored, a later report retries it.
+   * Runs a merge step. If corruption in the local replica prevents deduplication, a later report
+   * retries the step.
    */
   private void unlessDamaged(Runnable step) {
     try {
@@ -106,8 +107,8 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     }
   }
 
-  private void onBlobsTransferred(BlobBatch values) {
-    Set<String> failed = values.failed();
+  private void onBlobsTransferred(BlobBatch blobs) {
+    Set<String> failed = blobs.failed();
     if (!failed.isEmpty()) {
       chunk
           .actor()
@@ -117,19 +118,19 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
                   + " transferred to a majority of the replicas: {}. Their entries are kept there and"
                   + " will be retried",
               failed.size(),
-              values.from().node(),
+              blobs.from().node(),
               id,
               failed.stream().limit(MAX_NAMED).toList());
     }
-    unlessDamaged(() -> merge.onBlobsTransferred(values.request(), failed));
+    unlessDamaged(() -> merge.onBlobsTransferred(blobs.request(), failed));
   }
 
   /** Handles another chunk's reply. */
-  private void moved(PutReply reply) {
+  private void onPutReply(PutReply reply) {
     merge.onPutReply(reply.request(), reply.statuses());
   }
 
-  /** Stops the transfer of values, as the ownership is over. */
+  /** Stops the blob transfer when the ownership ends. */
   void close() {
     transfer.ifPresent(chunk.actor()::stop);
     transfer = Optional.empty();
@@ -177,37 +178,37 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   @Override
   public long chunkAfter(long number) {
-    RetentionPolicy rules = Catalog.get(chunk.actor().getSystem()).policy(chunk.info().domain());
-    return rules.live(number + 1, Long.MAX_VALUE).findFirst().orElseThrow();
+    RetentionPolicy policy = Catalog.get(chunk.actor().getSystem()).policy(chunk.info().domain());
+    return policy.live(number + 1, Long.MAX_VALUE).findFirst().orElseThrow();
   }
 
   @Override
   public void put(long request, long number, byte[] entries) {
     ChunkId to = ChunkId.of(number, chunk.info().domain());
-    owners.tell(new PutBatch(request, to, false, Origin.REPLICA, entries, onMoved));
+    owners.tell(new PutBatch(request, to, false, Origin.REPLICA, entries, putReplyAdapter));
   }
 
   @Override
-  public void transferBlobs(long request, long number, ReplicaId from, List<BlobRef> values) {
-    bring(new BlobBatch(request, number, from, new ArrayDeque<>(values), new HashSet<>()));
+  public void transferBlobs(long request, long number, ReplicaId from, List<BlobRef> blobs) {
+    transferNext(new BlobBatch(request, number, from, new ArrayDeque<>(blobs), new HashSet<>()));
   }
 
   /** Transfers the blobs one by one. */
-  private void bring(BlobBatch values) {
-    if (values.waiting().isEmpty()) {
-      onBlobsTransferred(values);
+  private void transferNext(BlobBatch blobs) {
+    if (blobs.waiting().isEmpty()) {
+      onBlobsTransferred(blobs);
       return;
     }
-    BlobRef next = values.waiting().removeFirst();
+    BlobRef next = blobs.waiting().removeFirst();
     BlobTransfer.Task task =
         new BlobTransfer.Task(
             chunk.info().domain(),
-            values.number(),
+            blobs.number(),
             next,
-            values.from().node(),
-            Optional.of(id).filter(local -> values.number() != chunk.info().number()),
+            blobs.from().node(),
+            Optional.of(id).filter(local -> blobs.number() != chunk.info().number()),
             false,
-            System.nanoTime() + VALUE_TIMEOUT.toNanos());
+            System.nanoTime() + BLOB_TIMEOUT.toNanos());
     ActorRef<OwnerMessage> self = chunk.actor().getSelf();
     transfer =
         Optional.of(
@@ -220,17 +221,17 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
                         task,
                         outcome ->
                             self.tell(
-                                new ChunkOwner.Answered(
-                                    () -> transferred(values, next, outcome))))));
+                                new ChunkOwner.Callback(
+                                    () -> onTransferred(blobs, next, outcome))))));
   }
 
-  private void transferred(BlobBatch values, BlobRef value, Optional<PutStatus> outcome) {
+  private void onTransferred(BlobBatch blobs, BlobRef value, Optional<PutStatus> outcome) {
     // Empty if the ownership is over.
     if (transfer.isPresent()) {
       if (!outcome.equals(Optional.of(PutStatus.STORED))) {
-        values.failed().add(value.name());
+        blobs.failed().add(value.name());
       }
-      bring(values);
+      transferNext(blobs);
     }
   }
 }

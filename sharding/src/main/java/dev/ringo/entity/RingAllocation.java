@@ -54,11 +54,11 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   public Future<ActorRef> allocateShard(
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
     return Future.successful(
-        wanted(shardId, view.membership(), byAddress(current.keySet()))
-            .orElseGet(() -> minLoaded(current)));
+        targetRegion(shardId, view.membership(), byAddress(current.keySet()))
+            .orElseGet(() -> leastLoaded(current)));
   }
 
-  private static Optional<ActorRef> wanted(
+  private static Optional<ActorRef> targetRegion(
       String shardId, Membership membership, Map<Address, ActorRef> regions) {
     if (membership.ring().isEmpty()) {
       return Optional.empty();
@@ -77,7 +77,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     return address.hasLocalScope() ? self : address;
   }
 
-  private static ActorRef minLoaded(Map<ActorRef, IndexedSeq<String>> regions) {
+  private static ActorRef leastLoaded(Map<ActorRef, IndexedSeq<String>> regions) {
     return regions.entrySet().stream()
         .min(Comparator.comparingInt(entry -> entry.getValue().size()))
         .orElseThrow()
@@ -93,7 +93,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     int free = maxConcurrentMoves - inFlight.size();
     Membership membership = view.membership();
     Map<Address, ActorRef> regions = byAddress(current.keySet());
-    if (free <= 0 || !membership.isStable() || !areAllOfMembers(regions.keySet(), membership)) {
+    if (free <= 0 || !membership.isStable() || !allBelongToMembers(regions.keySet(), membership)) {
       return Future.successful(Set.of());
     }
     Set<ActorRef> staying = new HashSet<>();
@@ -112,7 +112,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
                         .filter(shard -> !inFlight.contains(shard))
                         .filter(
                             shard ->
-                                wanted(shard, membership, regions)
+                                targetRegion(shard, membership, regions)
                                     .filter(region -> !region.equals(entry.getKey()))
                                     .isPresent()))
             .limit(free)
@@ -137,16 +137,16 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
         .removeIf(
             move ->
                 now - move.getValue() > MOVE_TIMEOUT.toNanos()
-                    || wanted(move.getKey(), membership, regions)
+                    || targetRegion(move.getKey(), membership, regions)
                         .filter(region -> current.get(region).contains(move.getKey()))
                         .isPresent());
   }
 
   /**
    * Whether all regions belong to members. A move would wait for the region of a node that is down
-   * but not removed yet. Its shards will move by themselves.
+   * but not removed yet. Its shards are reallocated automatically.
    */
-  private static boolean areAllOfMembers(Set<Address> regions, Membership membership) {
+  private static boolean allBelongToMembers(Set<Address> regions, Membership membership) {
     return membership.addresses().values().stream()
         .map(UniqueAddress::address)
         .collect(Collectors.toSet())

@@ -34,7 +34,7 @@ final class Sealing {
   /** Bytes of user data that this ownership has appended. */
   private long appended;
 
-  private long askNanos = System.nanoTime();
+  private long retryAtNanos = System.nanoTime();
 
   /** A random number, so that replies to an earlier ownership of this entity are ignored. */
   private final long request = ThreadLocalRandom.current().nextLong();
@@ -44,11 +44,11 @@ final class Sealing {
     this.info = chunk.info();
     this.ownership = chunk.ownership();
     this.catalog = Catalog.get(chunk.actor().getSystem());
-    this.onCreated = chunk.onReply(CreateReply.class, this::created);
+    this.onCreated = chunk.onReply(CreateReply.class, this::onCreateReply);
   }
 
-  void appended(long more) {
-    appended += more;
+  void appended(long bytes) {
+    appended += bytes;
     // A next chunk exists, so this one was sealed: the seal was lost with a majority of the
     // replicas.
     if (!ownership.isSealed() && isListed()) {
@@ -66,8 +66,8 @@ final class Sealing {
     if (ownership.isSealCommitted() && !ownership.hasNext()) {
       if (isListed()) {
         ownership.next();
-      } else if (System.nanoTime() - askNanos >= 0) {
-        askNanos = System.nanoTime() + RETRY_BACKOFF.toNanos();
+      } else if (System.nanoTime() - retryAtNanos >= 0) {
+        retryAtNanos = System.nanoTime() + RETRY_BACKOFF.toNanos();
         chunk
             .actor()
             .getLog()
@@ -90,7 +90,7 @@ final class Sealing {
   }
 
   /** Records that the next chunk exists. After any other reply, the request is retried. */
-  private void created(CreateReply reply) {
+  private void onCreateReply(CreateReply reply) {
     boolean isTable = reply.existing().filter(ChunkInfo::isTable).isPresent();
     boolean exists =
         reply.request() == request && reply.status() != CreateStatus.UNAVAILABLE && !isTable;

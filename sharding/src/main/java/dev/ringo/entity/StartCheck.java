@@ -41,7 +41,7 @@ final class StartCheck {
   private final Set<NodeId> checked = new HashSet<>();
 
   /** Whether all replicas of this node were read from the disk. */
-  private boolean isRead;
+  private boolean isLoaded;
 
   private long checks;
 
@@ -54,8 +54,8 @@ final class StartCheck {
   void check() {
     NodeId self = view.self().orElseThrow().id();
     Set<NodeId> onRing = view.membership().ring().hosts().keySet();
-    isRead = isRead || (onRing.contains(self) && areAllRead(self));
-    if (isRead && onRing.contains(self)) {
+    isLoaded = isLoaded || (onRing.contains(self) && areAllLoaded(self));
+    if (isLoaded && onRing.contains(self)) {
       List<NodeId> others =
           onRing.stream()
               .filter(node -> !node.equals(self))
@@ -83,7 +83,7 @@ final class StartCheck {
     local.longer().retainOnly(reachable);
   }
 
-  private boolean areAllRead(NodeId self) {
+  private boolean areAllLoaded(NodeId self) {
     return view.<ReplicaHost.Command, Boolean>await(
             self, ReplicaHost.NAME, ReplicaHost.AreAllLoaded::new, REPLY_TIMEOUT)
         .orElse(false);

@@ -20,13 +20,13 @@ final class SurveyedNodes implements Takeover.Nodes {
 
   private final ClusterView view;
   private final ChunkId chunk;
-  private final ActorRef<ReplicaHost.FindReplicaReply> onAnswer;
+  private final ActorRef<ReplicaHost.FindReplicaReply> replyAdapter;
 
   SurveyedNodes(ActorContext<OwnerMessage> context, ChunkId chunk) {
     this.view = ClusterView.get(context.getSystem());
     this.chunk = chunk;
-    this.onAnswer =
-        context.messageAdapter(ReplicaHost.FindReplicaReply.class, ChunkOwner.SurveyAnswered::new);
+    this.replyAdapter =
+        context.messageAdapter(ReplicaHost.FindReplicaReply.class, ChunkOwner.SurveyReplied::new);
   }
 
   @Override
@@ -41,7 +41,8 @@ final class SurveyedNodes implements Takeover.Nodes {
 
   @Override
   public void ask(NodeId node, long survey, Optional<Epoch> epoch) {
-    view.tell(node, ReplicaHost.NAME, new ReplicaHost.FindReplica(chunk, survey, epoch, onAnswer));
+    view.tell(
+        node, ReplicaHost.NAME, new ReplicaHost.FindReplica(chunk, survey, epoch, replyAdapter));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.entity.Acknowledgements.Goal;
+import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.TableConditionCheck.Newest;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
@@ -78,7 +78,7 @@ final class TableAppender {
     this.chunk = chunk;
     this.ownership = chunk.ownership();
     this.pending = new Acknowledgements(chunk);
-    this.onVersions = chunk.onReply(TableValues.class, this::versionsRead);
+    this.onVersions = chunk.onReply(TableValues.class, this::onVersionsRead);
   }
 
   boolean isWaiting() {
@@ -144,13 +144,13 @@ final class TableAppender {
     return items.size() == write.conditions().length;
   }
 
-  private void versionsRead(TableValues values) {
+  private void onVersionsRead(TableValues values) {
     Parked waiting = parked.get(values.request());
-    boolean isUseful =
+    boolean isValid =
         waiting != null
             && values.status() == ReadStatus.OK
             && values.values().size() == waiting.items().size();
-    if (!isUseful) {
+    if (!isValid) {
       return;
     }
     parked.remove(values.request());
@@ -180,7 +180,7 @@ final class TableAppender {
       reached = Math.max(reached, item.index);
     }
     WrittenEntry.append(ownership, write.entries(), items);
-    answer(write, items, reached, hasConflict);
+    sendReply(write, items, reached, hasConflict);
   }
 
   private void evaluate(Item item, TableStatus admission, Function<TableKey, Newest> committed) {
@@ -217,7 +217,7 @@ final class TableAppender {
    * Answers a write. A conflict is a read: the entry that caused it must be committed, and the
    * ownership confirmed after the write arrived.
    */
-  private void answer(TableWrite write, List<Item> items, long reached, boolean hasConflict) {
+  private void sendReply(TableWrite write, List<Item> items, long reached, boolean hasConflict) {
     TableStatus[] statuses = items.stream().map(item -> item.status).toArray(TableStatus[]::new);
     long[] duplicates =
         LongStream.range(0, items.size()).filter(item -> items.get((int) item).isKnown()).toArray();
@@ -234,16 +234,16 @@ final class TableAppender {
       write.replyTo().tell(reply);
       return;
     }
-    Goal goal = new Goal(reached, false, hasConflict ? ownership.read() : 0);
+    Condition replyCondition = new Condition(reached, false, hasConflict ? ownership.read() : 0);
     pending.add(
         write.replyTo(),
         write.request(),
-        goal,
+        replyCondition,
         () -> chunk.transport().tell(write.replyTo(), reply));
   }
 
   void committed() {
-    pending.answer();
+    pending.reply();
     forgetSettled();
   }
 

@@ -28,7 +28,7 @@ final class TableConditionCheck {
   private final Map<TableKey, Newest> own = new LinkedHashMap<>();
 
   /**
-   * Returns the entry that contradicts a condition; empty if the condition holds.
+   * Returns the entry that violates a condition; empty if the condition holds.
    *
    * @param condition see {@link TableWrite}
    * @param committed finds the newest committed entry of a key

@@ -32,7 +32,7 @@ public enum TableStatus {
   @CodecTag(9)
   NO_REPLICA;
 
-  /** Returns the status of entries whose owner does not serve. */
+  /** Maps the reason why the owner is not serving to an entry status. */
   static TableStatus of(ReadStatus refusal) {
     return switch (refusal) {
       case BUSY -> BUSY;

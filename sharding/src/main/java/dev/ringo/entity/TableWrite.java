@@ -23,8 +23,8 @@ public record TableWrite(
   public static final long ABSENT = 0;
 
   @Override
-  public void refuse(ReadStatus why, NodeName owner) {
-    replyTo.tell(TableWritten.of(this, owner, TableStatus.of(why)));
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(TableWritten.of(this, owner, TableStatus.of(reason)));
   }
 
   @Override

@@ -6,9 +6,9 @@ import dev.ringo.rpc.Reply;
 import java.util.Arrays;
 
 /**
- * The answer to a {@link TableWrite}.
+ * The reply to a {@link TableWrite}.
  *
- * @param statuses of the entries in order; a single one stands for all
+ * @param statuses of the entries in order; a single status applies to all
  * @param versions of the stored entries; after a conflict, the version of the key, 0 if it has no
  *     value
  * @param duplicates ascending positions in the write of the entries that were already in the log
@@ -29,7 +29,7 @@ public record TableWritten(
         write.request(), owner, new TableStatus[] {status}, new long[0], new long[0], 0);
   }
 
-  /** Whether the log had an entry before the write arrived. Takes its position in the write. */
+  /** Whether the entry at the given position in the write was already in the log. */
   public boolean wasKnown(int item) {
     return Arrays.binarySearch(duplicates, item) >= 0;
   }

@@ -132,9 +132,12 @@ final class WaitingRequests {
         .filter(create -> catalog.findByChunk(chunk).isEmpty());
   }
 
-  /** Passes the waiting requests to {@code server} in their order; puts only if it takes them. */
+  /**
+   * Passes the waiting requests to {@code server} in order. Puts stay queued unless it is ready for
+   * them.
+   */
   void serve(boolean isReadyForPuts, Consumer<Request> server) {
-    for (int left = queue.size(); left > 0; left--) {
+    for (int remaining = queue.size(); remaining > 0; remaining--) {
       if (isReadyForPuts || !(queue.getFirst().request() instanceof PutBatch)) {
         server.accept(removeFirst());
       } else {
@@ -150,10 +153,10 @@ final class WaitingRequests {
   }
 
   /**
-   * Refuses requests that have waited too long. The chunk stays needed until they are repeated: a
-   * slow survey would never end if it began again for each attempt.
+   * Refuses requests that have waited too long. The chunk stays needed until they are retried: a
+   * slow survey would never finish if it restarted for each attempt.
    */
-  void refuseOld() {
+  void refuseTimedOut() {
     long limit = settings.replyTimeout().toNanos();
     while (!queue.isEmpty() && System.nanoTime() - queue.getFirst().sinceNanos() > limit) {
       removeFirst().refuse(ReadStatus.UNAVAILABLE, self);
@@ -163,9 +166,11 @@ final class WaitingRequests {
 
   /** Refuses all requests, as no member of the cluster has a replica. */
   void refuseAsNotFound() {
-    // Missing nodes can have created a table on all nodes only if they are at least half of them.
-    int fewest = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
-    boolean mayExist = catalog.findByChunk(chunk).isPresent() || view.mayBeMissingDomains(fewest);
+    // A table replicated to all nodes can be unknown here only if at least half of the nodes are
+    // missing.
+    int minReplicas = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
+    boolean mayExist =
+        catalog.findByChunk(chunk).isPresent() || view.mayBeMissingDomains(minReplicas);
     refuseAll(mayExist ? ReadStatus.NO_REPLICA : ReadStatus.NO_SUCH_DOMAIN);
   }
 
@@ -174,9 +179,9 @@ final class WaitingRequests {
         .anyMatch(name -> ChunkId.of(0, catalog.current(name)).equals(chunk));
   }
 
-  void refuseAll(ReadStatus why) {
+  void refuseAll(ReadStatus reason) {
     while (!queue.isEmpty()) {
-      removeFirst().refuse(why, self);
+      removeFirst().refuse(reason, self);
     }
   }
 }

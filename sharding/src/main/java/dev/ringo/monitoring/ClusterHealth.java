@@ -68,14 +68,14 @@ public record ClusterHealth(
     /** No domain can be read or written. */
     UNAVAILABLE("unavailable");
 
-    private final String word;
+    private final String label;
 
-    State(String word) {
-      this.word = word;
+    State(String label) {
+      this.label = label;
     }
 
-    public String word() {
-      return word;
+    public String label() {
+      return label;
     }
   }
 
@@ -100,9 +100,9 @@ public record ClusterHealth(
   public record Moving(NodeName node, CatchUpProgress replica) {}
 
   /** Combines the members' reports with the nodes that the calling member considers missing. */
-  public static ClusterHealth of(List<MemberReport> members, List<MissingNode> missedHere) {
+  public static ClusterHealth of(List<MemberReport> members, List<MissingNode> missingLocally) {
     List<NodeHealth> reports = members.stream().flatMap(m -> m.health().stream()).toList();
-    List<MissingNode> missingNodes = missingNodes(members, reports, missedHere);
+    List<MissingNode> missingNodes = missingNodes(members, reports, missingLocally);
     List<NodeName> unreachable =
         members.stream()
             .filter(m -> m.onRing() && (!m.reachable() || m.health().isEmpty()))
@@ -177,9 +177,10 @@ public record ClusterHealth(
 
   /** Returns the nodes that any member reports as missing, except those that responded. */
   private static List<MissingNode> missingNodes(
-      List<MemberReport> members, List<NodeHealth> reports, List<MissingNode> missedHere) {
+      List<MemberReport> members, List<NodeHealth> reports, List<MissingNode> missingLocally) {
     Map<String, MissingNode> missing = new TreeMap<>();
-    Stream.concat(missedHere.stream(), reports.stream().flatMap(one -> one.missingNodes().stream()))
+    Stream.concat(
+            missingLocally.stream(), reports.stream().flatMap(one -> one.missingNodes().stream()))
         .forEach(
             node ->
                 missing.merge(node.name(), node, (a, b) -> a.since().isBefore(b.since()) ? a : b));
@@ -223,7 +224,7 @@ public record ClusterHealth(
     return members.stream()
         .flatMap(
             member ->
-                member.health().flatMap(health -> health.disk().trouble()).stream()
+                member.health().flatMap(health -> health.disk().diskError()).stream()
                     .map(reason -> new ReadOnlyNode(member.node(), reason)))
         .toList();
   }

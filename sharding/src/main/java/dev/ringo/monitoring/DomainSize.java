@@ -4,7 +4,8 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.ring.DomainName;
 
 /**
- * The entries of a domain, or the keys of a table, and their bytes, in one copy of each chunk.
+ * The entries of a domain, or the keys of a table, and their bytes, counting one replica of each
+ * chunk.
  *
  * @param bytes of keys and values
  * @param chunks number of chunks counted

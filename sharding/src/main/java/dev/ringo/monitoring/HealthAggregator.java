@@ -75,22 +75,22 @@ final class HealthAggregator {
   void add(PublishedReplica replica) {
     ChunkId chunk = replica.info().id();
     boolean wanted = ring.placement(chunk, replica.info().replicationFactor()).contains(self);
-    boolean counts = replica.replicas().contains(replica.replica());
+    boolean isMember = replica.replicas().contains(replica.replica());
     if (representsChunk(replica, isReachable)) {
       countChunk(replica);
     }
     // A replica that is catching up is useless without a source replica.
-    if (counts || replica.replicas().members().stream().anyMatch(isReachable)) {
+    if (isMember || replica.replicas().members().stream().anyMatch(isReachable)) {
       held.set(AbsentChunks.bitOf(chunk));
     }
-    boolean late = isLagging.test(replica);
+    boolean lagging = isLagging.test(replica);
     behind += replica.lag();
-    if (counts && (late || mayBeAbandoned.test(replica))) {
+    if (isMember && (lagging || mayBeAbandoned.test(replica))) {
       incomplete++;
     }
     if (!wanted) {
       leaving++;
-    } else if (!counts || late) {
+    } else if (!isMember || lagging) {
       countCatchingUp(replica);
     }
     if (owned.contains(chunk) && !ring.isEmpty() && !ring.ownerOf(chunk.shard()).equals(self)) {

@@ -39,7 +39,7 @@ public final class HealthHost {
 
   /** A request to a node about its replicas. */
   public sealed interface HealthRequest extends ControlMessage {
-    void answer(HealthHost host);
+    void respond(HealthHost host);
   }
 
   /**
@@ -49,7 +49,7 @@ public final class HealthHost {
    */
   public record GetHealth(boolean fresh, ActorRef<NodeHealth> replyTo) implements HealthRequest {
     @Override
-    public void answer(HealthHost host) {
+    public void respond(HealthHost host) {
       replyTo.tell(host.health.get(fresh));
     }
   }
@@ -57,20 +57,19 @@ public final class HealthHost {
   /**
    * Asks for the sizes of domains, counting the chunks that this node's replicas represent.
    *
-   * @param after the last domain to omit, in the order of names; empty to omit none before {@code
-   *     last}
+   * @param after exclusive lower bound on the domain name; empty for none
    */
   public record GetSizes(Optional<DomainName> after, DomainName last, ActorRef<DomainSizes> replyTo)
       implements HealthRequest {
 
     private boolean covers(DomainName domain) {
-      String name = domain.given().latin1();
-      return after.filter(before -> name.compareTo(before.given().latin1()) <= 0).isEmpty()
-          && name.compareTo(last.given().latin1()) <= 0;
+      String name = domain.baseName().latin1();
+      return after.filter(before -> name.compareTo(before.baseName().latin1()) <= 0).isEmpty()
+          && name.compareTo(last.baseName().latin1()) <= 0;
     }
 
     @Override
-    public void answer(HealthHost host) {
+    public void respond(HealthHost host) {
       replyTo.tell(
           new DomainSizes(
               host.sizes.get(false).stream().filter(size -> covers(size.domain())).toList()));
@@ -81,7 +80,7 @@ public final class HealthHost {
   public record GetSize(DomainName internalName, long first, ActorRef<DomainSizes> replyTo)
       implements HealthRequest {
     @Override
-    public void answer(HealthHost host) {
+    public void respond(HealthHost host) {
       long chunks = host.catalog.find(internalName).map(CatalogEntry::chunks).orElse(0L);
       Stream<PublishedReplica> replicas =
           LongStream.range(first, chunks)
@@ -104,7 +103,7 @@ public final class HealthHost {
   private final Catalog catalog;
   private final StoreHealth store;
   private final NodeId self;
-  private final LaggingReplicas late = new LaggingReplicas();
+  private final LaggingReplicas lagging = new LaggingReplicas();
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
   private final Cached<List<DomainSize>> sizes = new Cached<>(this::sumSizes);
@@ -125,13 +124,13 @@ public final class HealthHost {
           HealthHost host = new HealthHost(context.getSystem());
           return Behaviors.receiveMessage(
               request -> {
-                request.answer(host);
+                request.respond(host);
                 return Behaviors.same();
               });
         });
   }
 
-  /** A sum over all replicas, computed again on demand if it is too old. */
+  /** A cached aggregate over all replicas, recomputed on demand when stale. */
   static final class Cached<T> {
 
     private final Supplier<T> sum;
@@ -156,7 +155,7 @@ public final class HealthHost {
 
   private NodeHealth sum() {
     Membership membership = view.membership();
-    late.retainOnly(chunk -> local.replicaOf(chunk).isPresent());
+    lagging.retainOnly(chunk -> local.replicaOf(chunk).isPresent());
     HealthAggregator sum =
         new HealthAggregator(
             self,
@@ -165,7 +164,7 @@ public final class HealthHost {
             member -> isReachable(membership, member),
             local.owned().chunks(),
             replica ->
-                late.isLagging(replica, System.nanoTime()) || local.longer().areAheadOf(replica),
+                lagging.isLagging(replica, System.nanoTime()) || local.longer().areAheadOf(replica),
             local.newer()::mayBeMissedBy);
     local.after(Optional.empty()).stream()
         // Replicas of expired chunks count until all nodes know that these have expired.

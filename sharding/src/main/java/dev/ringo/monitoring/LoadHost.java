@@ -23,9 +23,9 @@ public final class LoadHost {
 
   static Behavior<GetLoad> create(LoadMeter meter) {
     return Behaviors.receiveMessage(
-        ask -> {
-          int spans = Math.max(1, Math.min(ask.spans(), ask.span().retained()));
-          ask.replyTo().tell(meter.report(ask.span(), spans));
+        request -> {
+          int spans = Math.max(1, Math.min(request.spans(), request.span().retained()));
+          request.replyTo().tell(meter.report(request.span(), spans));
           return Behaviors.same();
         });
   }

@@ -25,7 +25,7 @@ public final class LoadMeter implements Extension {
   /**
    * Creates an empty meter.
    *
-   * @param millis the clock, in milliseconds since 1970
+   * @param millis the clock, in milliseconds since the epoch
    */
   LoadMeter(LongSupplier millis) {
     this.millis = millis;
@@ -62,10 +62,10 @@ public final class LoadMeter implements Extension {
   }
 
   /**
-   * Counts a get whose first values were found, or whose key has none.
+   * Counts a successful get, including one that found no values.
    *
    * @param nanos the latency
-   * @param bytes of these values
+   * @param bytes size of the first page
    */
   public void get(long nanos, long bytes) {
     totals.gets().increment();
@@ -77,8 +77,8 @@ public final class LoadMeter implements Extension {
         });
   }
 
-  /** Counts further values of a key. */
-  public void more(long bytes) {
+  /** Counts the bytes of a subsequent page of a get. */
+  public void addBytesOut(long bytes) {
     totals.bytesOut().add(bytes);
     count(bucket -> bucket.bytesOut.add(bytes));
   }

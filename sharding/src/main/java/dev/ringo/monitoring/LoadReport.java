@@ -6,7 +6,7 @@ import dev.ringo.rpc.ControlMessage;
  * The load that one node received from clients. All arrays have one number for each {@link
  * LoadSpan}, the oldest first.
  *
- * @param end of the last span, in seconds since 1970
+ * @param end of the last span, in epoch seconds
  * @param puts values that were stored
  * @param gets that were answered
  * @param errors valid puts and gets that failed

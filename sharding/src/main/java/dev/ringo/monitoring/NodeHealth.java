@@ -12,21 +12,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of a node's copies. One reachable copy speaks for its chunk, so that each chunk is
- * counted on one node.
+ * The state of a node's replicas. One reachable replica represents each chunk, so that the chunk is
+ * counted on exactly one node.
  *
- * @param known chunks in the catalog, counted before the copies
- * @param chunks for which a copy on this node speaks
- * @param incomplete of these, chunks with too few reachable copies; also copies that lack entries
- * @param unavailable of these, chunks without a reachable majority, which take no entries
- * @param forced of these, chunks that continued without a majority, so a missing node may have more
- * @param replicasWanted the most copies that one of these chunks should have
- * @param catchingUp incomplete copies on this node
- * @param leaving copies on this node that the ring places elsewhere
- * @param misplacedOwners owners on this node that the ring places elsewhere
- * @param behind entries that the copies on this node lack
- * @param moving the incomplete copies that lack most entries, the worst first
- * @param badSince the bad states of this node's copies and disk, and the time when each began
+ * @param known chunks in the catalog, counted before the replicas
+ * @param chunks chunks that a local replica represents
+ * @param incomplete represented chunks that are under-replicated, plus local replicas that are
+ *     missing entries
+ * @param unavailable represented chunks without a reachable majority, which reject writes
+ * @param forced represented chunks that underwent forced recovery, so that a missing node may have
+ *     more entries
+ * @param replicasWanted the highest replication factor of the represented chunks
+ * @param catchingUp local replicas that are catching up
+ * @param leaving local replicas that the ring places elsewhere
+ * @param misplacedOwners local owners that the ring places elsewhere
+ * @param behind total lag of the local replicas, in entries
+ * @param moving the replicas with the highest lag, worst first
+ * @param badSince when this node entered each of its current unhealthy states
  */
 public record NodeHealth(
     long known,
@@ -49,13 +51,13 @@ public record NodeHealth(
 
   public static final int MAX_MOVING = 20;
 
-  /** Returns the bad states that the replicas and the disk are in. */
+  /** Returns the unhealthy states that the replicas and the disk are in. */
   Set<State> badStates() {
     Set<State> states = EnumSet.noneOf(State.class);
     if (unavailable > 0) {
       states.add(State.SOME_UNAVAILABLE);
     }
-    if (disk.trouble().isPresent()) {
+    if (disk.diskError().isPresent()) {
       states.add(State.READ_ONLY);
     }
     if (incomplete > 0 || disk.damaged() > 0 || disk.differing() > 0) {

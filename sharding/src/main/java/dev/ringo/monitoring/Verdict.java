@@ -64,9 +64,10 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   private static Verdict replicationVerdict(ClusterHealth health) {
-    String few = count(health.incomplete(), "chunk is", "chunks are") + " under-replicated";
+    String underReplicated =
+        count(health.incomplete(), "chunk is", "chunks are") + " under-replicated";
     if (!health.unreachable().isEmpty()) {
-      String away =
+      String unresponsive =
           "%s of %s %s not answer"
               .formatted(
                   health.unreachable().size(),
@@ -75,16 +76,17 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
       return new Verdict(
           State.UNDER_REPLICATED,
           Advice.restart(health),
-          away + (health.incomplete() > 0 ? "; " + few + "." : "."));
+          unresponsive + (health.incomplete() > 0 ? "; " + underReplicated + "." : "."));
     } else if (health.incomplete() > 0) {
-      String why =
+      String detail =
           health.nodes() < health.replicasWanted()
               ? ": %s nodes are required, and there %s."
                   .formatted(health.replicasWanted(), are(health.nodes()))
               : health.catchingUp() > 0
                   ? "; " + count(health.catchingUp(), "is", "are") + " catching up."
                   : ".";
-      return new Verdict(State.UNDER_REPLICATED, underReplicationAdvice(health), few + why);
+      return new Verdict(
+          State.UNDER_REPLICATED, underReplicationAdvice(health), underReplicated + detail);
     } else if (health.damaged() > 0) {
       return new Verdict(
           State.UNDER_REPLICATED,
@@ -135,7 +137,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     return nodes == 1 ? "is 1" : "are " + nodes;
   }
 
-  private static String count(long number, String one, String several) {
-    return String.format(Locale.ROOT, "%,d ", number) + (number == 1 ? one : several);
+  private static String count(long number, String singular, String plural) {
+    return String.format(Locale.ROOT, "%,d ", number) + (number == 1 ? singular : plural);
   }
 }

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks of one blob, read from the nodes that have it, and checked. If a node has a wrong
- * block or none, or does not answer, the next node is asked. A node with a damaged file is asked
- * once to repair it. Thread-safe.
+ * Fetches and verifies the blocks of one blob. If a node returns a corrupt block or none, or does
+ * not respond, the next node is tried. A node with a corrupt file is asked once to repair it.
+ * Thread-safe.
  */
 final class BlobBlocks {
 
@@ -48,7 +48,7 @@ final class BlobBlocks {
   /** Nodes that are asked before all others. */
   private volatile List<NodeId> first;
 
-  /** The number of the node that gave the last block, and is asked first for the next one. */
+  /** Index of the node that supplied the last block, which is tried first for the next one. */
   private final AtomicInteger preferred = new AtomicInteger();
 
   /**
@@ -79,12 +79,12 @@ final class BlobBlocks {
     this.showsDamage = showsDamage;
   }
 
-  void startWith(List<NodeId> more) {
-    first = more;
+  void startWith(List<NodeId> preferredNodes) {
+    first = preferredNodes;
   }
 
-  /** Returns the time after which a block that is requested now is asked of the next node. */
-  Duration waitForNode() {
+  /** Returns the current delay before a block request is hedged to the next node. */
+  Duration hedgeDelay() {
     return Duration.ofNanos(Math.min(waitNanos, MAX_TIMEOUTS * timeout.toNanos()));
   }
 
@@ -113,24 +113,24 @@ final class BlobBlocks {
   }
 
   private CompletionStage<Void> askAll(
-      int block, List<NodeId> among, int from, int failures, CompletableFuture<byte[]> found) {
-    if (failures == among.size()) {
+      int block, List<NodeId> candidates, int from, int failures, CompletableFuture<byte[]> found) {
+    if (failures == candidates.size()) {
       return CompletableFuture.completedFuture(null);
     }
     int asked = from + failures;
-    return ask(among.get(asked % among.size()), block, found)
+    return ask(candidates.get(asked % candidates.size()), block, found)
         .thenCompose(
             done -> {
               if (found.isDone()) {
                 return CompletableFuture.completedFuture(null);
               }
               preferred.compareAndSet(asked, asked + 1);
-              return askAll(block, among, from, failures + 1, found);
+              return askAll(block, candidates, from, failures + 1, found);
             });
   }
 
-  private void checkIfDamaged(NodeId node, BlockRead wrong) {
-    if (showsDamage.test(node, wrong) && checked.add(node)) {
+  private void checkIfDamaged(NodeId node, BlockRead invalidReply) {
+    if (showsDamage.test(node, invalidReply) && checked.add(node)) {
       LOG.warn("{} of {} is damaged on {}", value, pull.chunk(), node);
       BlobHost.Check check = new BlobHost.Check(pull.chunk(), value, system.ignoreRef());
       nodes.hostOn(node).ifPresent(host -> host.tell(check));
@@ -148,8 +148,8 @@ final class BlobBlocks {
     }
     long from = value.startOf(block);
     int length = value.lengthOf(block);
-    long began = System.nanoTime();
-    CompletableFuture<BlockRead> answer =
+    long startNanos = System.nanoTime();
+    CompletableFuture<BlockRead> reply =
         DataTransport.get(system)
             .<BlobHost.Command, BlockRead>ask(
                 host.get(),
@@ -160,13 +160,13 @@ final class BlobBlocks {
             .toCompletableFuture()
             .copy();
     // An unanswered request must not keep the block of another node in memory.
-    var unused = found.whenComplete((bytes, failure) -> answer.cancel(false));
-    return answer
+    var unused = found.whenComplete((bytes, failure) -> reply.cancel(false));
+    return reply
         .thenAcceptAsync(
             read -> {
               if (value.matchesBlock(block, read.bytes())) {
-                long took = System.nanoTime() - began;
-                waitNanos = took > timeout.toNanos() ? 2 * took : timeout.toNanos();
+                long elapsedNanos = System.nanoTime() - startNanos;
+                waitNanos = elapsedNanos > timeout.toNanos() ? 2 * elapsedNanos : timeout.toNanos();
                 found.complete(read.bytes());
               } else {
                 checkIfDamaged(node, read);

@@ -121,7 +121,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     /** The node has the blob, complete, checked and on the disk. */
     @CodecTag(0)
     COMPLETE,
-    /** No other node could give the blob. */
+    /** No other node could supply the blob. */
     @CodecTag(1)
     NOT_FOUND,
     /** This node could not write the blob. */
@@ -237,33 +237,34 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .build();
   }
 
-  private Behavior<Command> onReadBlock(ReadBlock ask) {
-    readers.tell(ask);
+  private Behavior<Command> onReadBlock(ReadBlock request) {
+    readers.tell(request);
     return this;
   }
 
-  private Behavior<ReadBlock> read(ReadBlock ask) {
-    BlockRead answer = new BlockRead(ask.request(), new byte[0], false);
+  private Behavior<ReadBlock> read(ReadBlock request) {
+    BlockRead reply = new BlockRead(request.request(), new byte[0], false);
     try {
       BlobFiles.Block block =
-          files.readBlock(ask.chunk(), ask.alsoIn(), ask.name(), ask.from(), ask.length());
-      answer = new BlockRead(ask.request(), block.bytes(), block.partial());
+          files.readBlock(
+              request.chunk(), request.alsoIn(), request.name(), request.from(), request.length());
+      reply = new BlockRead(request.request(), block.bytes(), block.partial());
     } catch (IOException | IllegalArgumentException e) {
-      LOG.warn("{} of {} cannot be read: {}", ask.name(), ask.chunk(), e.toString());
+      LOG.warn("{} of {} cannot be read: {}", request.name(), request.chunk(), e.toString());
     }
-    transport.tellBulk(ask.replyTo(), answer);
+    transport.tellBulk(request.replyTo(), reply);
     return Behaviors.same();
   }
 
   private Behavior<Command> onPull(Pull pull) {
-    Optional<PullQueue.PendingPull> same = pulls.find(pull.chunk(), pull.value().name());
-    if (same.isEmpty() && holds(pull)) {
+    Optional<PullQueue.PendingPull> existing = pulls.find(pull.chunk(), pull.value().name());
+    if (existing.isEmpty() && holds(pull)) {
       pull.replyTo().tell(pulled(pull, Outcome.COMPLETE));
       return this;
     } else if (!pulls.add(pull)) {
       pull.replyTo().tell(pulled(pull, Outcome.NOT_FOUND));
     }
-    same.map(value -> value.running).ifPresent(running -> running.startWith(pull.from()));
+    existing.map(value -> value.running).ifPresent(running -> running.startWith(pull.from()));
     startPulls();
     return this;
   }
@@ -297,11 +298,11 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
             });
   }
 
-  private Behavior<Command> onPullFinished(PullFinished ended) {
-    Optional<PullQueue.PendingPull> done = pulls.complete(ended.chunk(), ended.name());
+  private Behavior<Command> onPullFinished(PullFinished finished) {
+    Optional<PullQueue.PendingPull> done = pulls.complete(finished.chunk(), finished.name());
     if (done.isPresent()) {
-      Pulled answer = pulled(done.get().pull, ended.outcome());
-      done.get().requesters.forEach(requester -> transport.tell(requester, answer));
+      Pulled reply = pulled(done.get().pull, finished.outcome());
+      done.get().requesters.forEach(requester -> transport.tell(requester, reply));
       startPulls();
     }
     return this;
@@ -310,10 +311,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   /** Checks each blob only once at a time, and limits the number of checks in flight. */
   private Behavior<Command> onCheck(Check check) {
     PullQueue.Key key = new PullQueue.Key(check.chunk(), check.value().name());
-    Checking same = checking.get(key);
-    if (same != null && same.requesters().size() < MAX_REQUESTERS) {
-      same.requesters().add(check.replyTo());
-    } else if (same == null && checking.size() < MAX_CHECKS) {
+    Checking existing = checking.get(key);
+    if (existing != null && existing.requesters().size() < MAX_REQUESTERS) {
+      existing.requesters().add(check.replyTo());
+    } else if (existing == null && checking.size() < MAX_CHECKS) {
       checking.put(key, new Checking(check, new LinkedHashSet<>(Set.of(check.replyTo()))));
       checker.tell(check);
     } else {
@@ -333,13 +334,13 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onCheckFinished(CheckFinished ended) {
-    Check check = ended.check();
-    if (ended.isIntact().orElse(false) || files.isErased(check.chunk(), check.value().name())) {
-      checked(check, State.INTACT);
+  private Behavior<Command> onCheckFinished(CheckFinished finished) {
+    Check check = finished.check();
+    if (finished.isIntact().orElse(false) || files.isErased(check.chunk(), check.value().name())) {
+      completeCheck(check, State.INTACT);
       return this;
-    } else if (ended.isIntact().isEmpty()) {
-      checked(check, State.DAMAGED);
+    } else if (finished.isIntact().isEmpty()) {
+      completeCheck(check, State.DAMAGED);
       return this;
     }
     try {
@@ -349,7 +350,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       }
     } catch (IOException e) {
       LOG.warn("{} of {} cannot be repaired: {}", check.value(), check.chunk(), e.toString());
-      checked(check, State.DAMAGED);
+      completeCheck(check, State.DAMAGED);
       return this;
     }
     return onPull(new Pull(check.chunk(), List.of(), check.value(), List.of(), false, onRepaired));
@@ -364,7 +365,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       if (isComplete) {
         LOG.info("{} of {} was repaired", check.value(), check.chunk());
       }
-      checked(check, isComplete ? State.REPAIRED : State.DAMAGED);
+      completeCheck(check, isComplete ? State.REPAIRED : State.DAMAGED);
       if (files.isErased(check.chunk(), check.value().name())) {
         files.delete(check.chunk(), check.value().name());
       }
@@ -372,13 +373,13 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     return this;
   }
 
-  private void checked(Check check, State state) {
+  private void completeCheck(Check check, State state) {
     Checking done = checking.remove(new PullQueue.Key(check.chunk(), check.value().name()));
-    Checked answer = new Checked(check.chunk(), check.value().name(), state);
-    done.requesters().forEach(requester -> requester.tell(answer));
+    Checked reply = new Checked(check.chunk(), check.value().name(), state);
+    done.requesters().forEach(requester -> requester.tell(reply));
   }
 
-  /** Starts a cleaning, unless one is in flight. */
+  /** Starts an orphan cleanup. The next one is scheduled when it finishes. */
   private Behavior<Command> onTick() {
     getContext()
         .pipeToSelf(

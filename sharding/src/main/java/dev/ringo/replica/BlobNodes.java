@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The nodes that may have a blob, and the actors that answer for them. Thread-safe. */
+/** The nodes that may have a blob, and the actors that serve their blobs. Thread-safe. */
 public interface BlobNodes {
 
   /** Returns the actor that serves the blobs of a node, if the node is a member. */
   Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node);
 
-  /** Returns all reachable nodes, first those on which the ring wants the chunk's replicas. */
+  /** Returns all reachable nodes, first those on which the ring places the chunk's replicas. */
   List<NodeId> nearest(ChunkId chunk);
 
-  /** Returns some nodes and then all others that are reachable, each once. */
+  /** Returns the given nodes followed by all other reachable nodes, without duplicates. */
   default List<NodeId> startingWith(List<NodeId> first, ChunkId chunk) {
     Set<NodeId> nodes = new LinkedHashSet<>(first);
     nodes.addAll(nearest(chunk));

@@ -25,20 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pull of one blob from other nodes to a file, a few blocks at a time. If the node has the blob
- * in another place, the file is linked instead.
+ * Pulls one blob from other nodes into a file, a few blocks at a time. If the node already has the
+ * blob elsewhere, that file is hard-linked instead.
  */
 final class BlobPull {
 
   private static final Logger LOG = LoggerFactory.getLogger(BlobPull.class);
 
-  /** Number of blocks that are requested at the same time, and the time for a node's reply. */
+  /** Maximum number of block requests in flight. */
   private static final int WINDOW = 4;
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(8);
 
   /**
-   * Time that other nodes have for a block after the wait for the first, before the pull gives up.
+   * Additional time for other nodes to supply a block after the hedge delay, before the pull fails.
    */
   private static final Duration FALLBACK_TIMEOUT = Duration.ofSeconds(12);
 
@@ -55,15 +55,18 @@ final class BlobPull {
     this.pull = pull;
     value = pull.value();
     file = files.fileOf(pull.chunk(), value.name());
-    blocks = new BlobBlocks(system, nodes, REPLY_TIMEOUT, pull, (node, wrong) -> isDamaged(wrong));
+    blocks =
+        new BlobBlocks(
+            system, nodes, REPLY_TIMEOUT, pull, (node, invalidReply) -> isDamaged(invalidReply));
   }
 
   /**
-   * Whether a wrong block is from a replica of this chunk. Other replicas may still lack the blob.
+   * Whether an invalid block comes from a complete file in a replica of this chunk. Other replicas
+   * may not have the blob yet.
    */
-  private boolean isDamaged(BlobHost.BlockRead wrong) {
-    return wrong.bytes().length > 0
-        && !wrong.partial()
+  private boolean isDamaged(BlobHost.BlockRead invalidReply) {
+    return invalidReply.bytes().length > 0
+        && !invalidReply.partial()
         && !pull.forPut()
         && pull.alsoIn().isEmpty();
   }
@@ -73,13 +76,13 @@ final class BlobPull {
   }
 
   /**
-   * Gets the blob. If no node gives some of the blocks, the others stay for the next pull. Blocks
-   * its thread.
+   * Pulls the blob. If some blocks are unavailable, the fetched ones are kept for the next pull.
+   * Blocks its thread.
    */
   Outcome run() {
     try {
       if (!tryLinkReceived() && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
-        get();
+        download();
       }
       return Outcome.COMPLETE;
     } catch (IOException | RuntimeException e) {
@@ -119,7 +122,7 @@ final class BlobPull {
     }
   }
 
-  private void get() throws IOException {
+  private void download() throws IOException {
     try (PartFile part = files.openPart(pull.chunk(), value)) {
       try {
         files.checkSpaceFor(part.missingBytes());
@@ -134,14 +137,14 @@ final class BlobPull {
 
   private void write(PartFile part) throws IOException {
     Iterator<Integer> missing = part.missing().iterator();
-    Deque<Block> asked = new ArrayDeque<>();
-    while (missing.hasNext() || !asked.isEmpty()) {
-      while (missing.hasNext() && asked.size() < WINDOW) {
+    Deque<Block> inFlight = new ArrayDeque<>();
+    while (missing.hasNext() || !inFlight.isEmpty()) {
+      while (missing.hasNext() && inFlight.size() < WINDOW) {
         int number = missing.next();
-        Duration timeout = blocks.waitForNode().plus(FALLBACK_TIMEOUT);
-        asked.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
+        Duration timeout = blocks.hedgeDelay().plus(FALLBACK_TIMEOUT);
+        inFlight.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
       }
-      Block next = asked.remove();
+      Block next = inFlight.remove();
       byte[] bytes =
           next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
       // Other blobs may have used up the space meanwhile.

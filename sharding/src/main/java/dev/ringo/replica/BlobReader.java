@@ -14,7 +14,7 @@ import java.util.List;
 /** The reader that streams blobs from the nodes that have them. Thread-safe. */
 public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
 
-  /** Blocks that a stream holds or has asked for, at most. */
+  /** Maximum number of blocks that a stream has buffered or in flight. */
   private static final int WINDOW = 4;
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
@@ -40,7 +40,7 @@ public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
                               .get(block)
                               .thenApply(bytes -> slice(value.startOf(block), bytes, from, to)));
             })
-        .mapMaterializedValue(begun -> NotUsed.getInstance());
+        .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
   private static ByteString slice(long start, byte[] bytes, long from, long to) {
@@ -55,11 +55,13 @@ public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
         nodes,
         REPLY_TIMEOUT,
         new BlobHost.Pull(chunk, List.of(), value, replicas, false, system.ignoreRef()),
-        (node, wrong) -> isDamaged(wrong, replicas.contains(node)));
+        (node, invalidReply) -> isDamaged(invalidReply, replicas.contains(node)));
   }
 
-  /** Whether a wrong reply shows damage. Only nodes with a replica must have the block. */
-  private static boolean isDamaged(BlockRead wrong, boolean isReplica) {
-    return wrong.bytes().length > 0 ? !wrong.partial() : isReplica;
+  /**
+   * Whether an invalid reply indicates corruption. Only nodes with a replica must have the block.
+   */
+  private static boolean isDamaged(BlockRead invalidReply, boolean isReplica) {
+    return invalidReply.bytes().length > 0 ? !invalidReply.partial() : isReplica;
   }
 }

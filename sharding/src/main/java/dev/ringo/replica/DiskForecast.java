@@ -6,8 +6,8 @@ import java.util.Optional;
  * A forecast of when a disk will be full.
  *
  * @param availableBytes bytes that are left for values
- * @param bytesPerDay growth of the used bytes per day, negative if the disk gets emptier; empty in
- *     the first hour
+ * @param bytesPerDay growth of the used bytes per day, negative if usage is shrinking; empty in the
+ *     first hour
  */
 public record DiskForecast(long availableBytes, Optional<Long> bytesPerDay) {
 

@@ -37,11 +37,13 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** The node's directory; empty if the node stores its replicas in memory. */
   private final Optional<Path> node;
 
-  /** Versions cannot identify these: two sides of a partition may have used the same ones. */
+  /**
+   * Versions cannot identify these: two sides of a network partition may have used the same ones.
+   */
   private final Set<Erasure> unfinished = new HashSet<>();
 
   private volatile long newest;
-  private volatile long learned;
+  private volatile long generation;
 
   private ErasedKeys(ActorSystem<?> system) {
     boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
@@ -67,15 +69,15 @@ public final class ErasedKeys extends ErasureList implements Extension {
     boolean isNew = super.add(erasure);
     if (isNew) {
       unfinished.add(erasure);
-      learned++;
+      generation++;
     }
     newest = Math.max(newest, erasure.version());
     return isNew;
   }
 
-  /** Returns a number that rises with each erasure that covers more entries. */
-  public long learned() {
-    return learned;
+  /** Returns a counter that increases whenever a new or extended erasure is added. */
+  public long generation() {
+    return generation;
   }
 
   /** Returns the newest version that was read from the table of erasures. */
@@ -89,8 +91,10 @@ public final class ErasedKeys extends ErasureList implements Extension {
   }
 
   /** Returns the version up to which the erasures are complete in all replicas of this node. */
-  public synchronized long done() {
-    return unfinished.stream().mapToLong(open -> open.version() - 1).reduce(newest, Math::min);
+  public synchronized long completedVersion() {
+    return unfinished.stream()
+        .mapToLong(erasure -> erasure.version() - 1)
+        .reduce(newest, Math::min);
   }
 
   /** Returns the erasures whose entries may still be in replicas of this node. */
@@ -129,9 +133,9 @@ public final class ErasedKeys extends ErasureList implements Extension {
     if (!has(chunk.domain())) {
       return entries;
     }
-    Stream<byte[]> left =
+    Stream<byte[]> filtered =
         entries.stream().map(entry -> isErased(chunk, entry) ? new byte[0] : entry);
-    return (keepPositions ? left : left.filter(entry -> entry.length > 0)).toList();
+    return (keepPositions ? filtered : filtered.filter(entry -> entry.length > 0)).toList();
   }
 
   private boolean isErased(ChunkInfo chunk, byte[] entry) {

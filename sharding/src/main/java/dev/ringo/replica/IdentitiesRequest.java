@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A request to one replica for the identities of the entries in its log.
  *
- * @param replica the replica that is asked. If empty, any closed replica on the node answers, with
- *     the entries that have an idempotency key
+ * @param replica the target replica. If empty, any closed replica on the node answers, with the
+ *     entries that have an idempotency key
  * @param from the first index; 0 for the first one that matters
- * @param allFrom index before which only entries with an idempotency key are wanted
+ * @param allFrom index before which only entries with an idempotency key are returned
  * @param keySeconds age in seconds after which an idempotency key expires
  * @param allowPartial whether to answer even if some of the entries are damaged
  * @param request returned with the reply
@@ -50,10 +50,10 @@ public record IdentitiesRequest(
    *
    * @param first the index that was asked for
    * @param keysFrom index before which idempotency keys are too old to count
-   * @param newestBefore the newest second in the ids of the entries before {@code allFrom}
-   * @param through the last index that was looked at
+   * @param newestBefore the latest epoch second in the ids of the entries before {@code allFrom}
+   * @param through the last index that was scanned
    * @param bytes size of all user data in the log
-   * @param isComplete whether these are all the wanted identities up to {@code through}
+   * @param isComplete whether these are all the requested identities up to {@code through}
    */
   public record Identified(
       long request,
@@ -66,55 +66,55 @@ public record IdentitiesRequest(
       boolean isComplete)
       implements DataMessage {}
 
-  /** Answers if the replica is the one that is asked. Otherwise the owner tries another replica. */
-  void answer(PublishedReplica target, Instant now) {
+  /** Replies if the request is addressed to this replica. Otherwise the owner tries another one. */
+  void reply(PublishedReplica target, Instant now) {
     if (replica.isEmpty() && target.isClosed()) {
-      answer(target, ofAll(target.committed()), now);
+      reply(target, ofAll(target.committed()), now);
     } else if (replica.equals(Optional.of(target.replica())) && upTo <= target.log().last()) {
-      answer(target, this, now);
+      reply(target, this, now);
     }
   }
 
-  private void answer(PublishedReplica target, IdentitiesRequest entries, Instant now) {
+  private void reply(PublishedReplica target, IdentitiesRequest entries, Instant now) {
     try {
-      Identified answer =
+      Identified reply =
           target.info().isTable()
               ? identify(target.table(), entries)
               : identify(target.stored(), entries, now);
-      if (answer.isComplete() || allowPartial) {
-        replyTo.tell(answer);
+      if (reply.isComplete() || allowPartial) {
+        replyTo.tell(reply);
       }
     } catch (DamagedEntryException e) {
       LOG.debug("{} of {} is damaged: {}", target.replica(), chunk, e.getMessage());
     }
   }
 
-  /** Returns the identities of a table's entries, and the newest second of forgotten ids. */
-  private static Identified identify(TableLog log, IdentitiesRequest ask) {
-    long from = ask.from() == 0 ? ask.allFrom() : ask.from();
-    StoredLog.Identities identities = log.identities(from, ask.upTo(), MAX_IDENTITIES);
+  /** Returns the identities of a table's entries, and the latest timestamp of the evicted ids. */
+  private static Identified identify(TableLog log, IdentitiesRequest query) {
+    long from = query.from() == 0 ? query.allFrom() : query.from();
+    StoredLog.Identities identities = log.identities(from, query.upTo(), MAX_IDENTITIES);
     return new Identified(
-        ask.request(),
+        query.request(),
         identities.list(),
-        ask.from(),
+        query.from(),
         0,
-        log.newestSecondBefore(ask.allFrom()),
+        log.newestSecondBefore(query.allFrom()),
         identities.through(),
         log.entryBytes(),
         true);
   }
 
-  private static Identified identify(StoredLog log, IdentitiesRequest ask, Instant now) {
-    long keysFrom = log.firstWithin(ask.keySeconds(), now);
-    long start = Math.min(ask.allFrom(), keysFrom);
-    long from = ask.from() == 0 ? start : ask.from();
+  private static Identified identify(StoredLog log, IdentitiesRequest query, Instant now) {
+    long keysFrom = log.firstWithin(query.keySeconds(), now);
+    long start = Math.min(query.allFrom(), keysFrom);
+    long from = query.from() == 0 ? start : query.from();
     StoredLog.Identities identities =
-        log.identities(from, ask.allFrom(), ask.upTo(), MAX_IDENTITIES);
-    long before = ask.allFrom() - 1;
+        log.identities(from, query.allFrom(), query.upTo(), MAX_IDENTITIES);
+    long before = query.allFrom() - 1;
     return new Identified(
-        ask.request(),
+        query.request(),
         identities.list(),
-        ask.from(),
+        query.from(),
         keysFrom,
         log.newestSecond(before),
         identities.through(),

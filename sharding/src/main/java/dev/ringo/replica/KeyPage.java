@@ -27,8 +27,8 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
   }
 
   /**
-   * Joins the first keys of several chunks. Ends after the last known key of a chunk that has more,
-   * as these may come before the next keys of the others.
+   * Merges the first keys of several chunks. Ends after the last known key of a chunk that has
+   * more, as these may come before the next keys of the others.
    *
    * @param max maximum number of keys in the page
    */
@@ -46,7 +46,7 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
     return new KeyPage(keys, end != null);
   }
 
-  /** Returns the page with more keys whose last key is the lowest. */
+  /** Among the pages that have more keys, returns the one with the lowest last key. */
   public static Optional<KeyPage> firstToEnd(List<KeyPage> pages) {
     return pages.stream()
         .filter(KeyPage::hasMore)

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 /** The replicas that this actor system stores; none if its member does not have the role for it. */
 public final class LocalReplicaInventory implements Extension {
 
-  /** As many as {@code ringo.store.dispatcher} has threads. */
+  /** Equals the thread count of {@code ringo.store.dispatcher}. */
   private static final int DISK_READERS = 8;
 
   private static final ExtensionId<LocalReplicaInventory> ID =
@@ -41,7 +41,7 @@ public final class LocalReplicaInventory implements Extension {
   private final NewerReplicaSets newer = new NewerReplicaSets();
   private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
   private final Optional<NodeStore> self;
-  private volatile Optional<LocalBlobs> values = Optional.empty();
+  private volatile Optional<LocalBlobs> blobs = Optional.empty();
 
   /** Null before the start. */
   private volatile StorageLimit limit;
@@ -69,14 +69,14 @@ public final class LocalReplicaInventory implements Extension {
     if (store.onDisk()) {
       // Fails here if the directory cannot be used.
       FileJournal.open(system);
-      values =
+      blobs =
           Optional.of(LocalBlobs.start(system, store.node(), LocalReplicaInventory::blobNamesIn));
     }
     limit = limit(system, store, maxBytes);
     ActorRef<ReplicaHost.Command> host =
         system.systemActorOf(
             ReplicaHost.create(
-                new NodeResources(store, published, limit, values),
+                new NodeResources(store, published, limit, blobs),
                 owned.chunks(),
                 suspect,
                 Catalog.get(system)::isRetired),
@@ -102,8 +102,9 @@ public final class LocalReplicaInventory implements Extension {
     if (!store.onDisk()) {
       return new StorageLimit(maxBytes, false);
     }
-    long kept = system.settings().config().getBytes("ringo.store.min-free-space");
-    return new StorageLimit(maxBytes, true, Optional.of(FileJournal.directory(system)), kept);
+    long reservedBytes = system.settings().config().getBytes("ringo.store.min-free-space");
+    return new StorageLimit(
+        maxBytes, true, Optional.of(FileJournal.directory(system)), reservedBytes);
   }
 
   /** Returns the names of the blobs that the entries in a replica's directory need. */
@@ -111,7 +112,7 @@ public final class LocalReplicaInventory implements Extension {
     if (BlobFiles.hasQuarantinedReplica(directory)) {
       throw new IOException("a replica is quarantined, and its replacement may need them");
     }
-    return EventReader.existsIn(directory) ? EntryReader.valuesOf(directory) : Set.of();
+    return EventReader.existsIn(directory) ? EntryReader.blobNamesOf(directory) : Set.of();
   }
 
   /** Returns why this node rejects new values; empty if it has capacity. */
@@ -119,8 +120,8 @@ public final class LocalReplicaInventory implements Extension {
     return Optional.ofNullable(limit).flatMap(StorageLimit::fullReason);
   }
 
-  public Optional<LocalBlobs> values() {
-    return values;
+  public Optional<LocalBlobs> blobs() {
+    return blobs;
   }
 
   /** Returns a live view of this node's replicas after a chunk, in the order of the chunks' ids. */
@@ -138,8 +139,8 @@ public final class LocalReplicaInventory implements Extension {
   }
 
   /**
-   * Returns the chunks whose replica here may be wrong, behind or lost, so that the periodic check
-   * has to wake their owners.
+   * Returns the chunks whose local replica may be stale, lagging or lost, so that the periodic
+   * check has to wake their owners.
    */
   public Set<ChunkId> suspect() {
     return suspect;

@@ -30,46 +30,53 @@ import java.util.function.Predicate;
  */
 final class LocalReplicas {
 
-  private static final Duration START_AGAIN = Duration.ofSeconds(1);
-  private static final Duration ERASE_AGAIN = Duration.ofSeconds(5);
+  private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+  private static final Duration DELETE_RETRY_DELAY = Duration.ofSeconds(5);
 
-  /** Number of failed reads after which the events themselves, and not an index, are damaged. */
-  private static final int GIVES_UP_AFTER = 3;
+  /**
+   * Number of failed recoveries after which the events, rather than an index, are assumed to be
+   * corrupt.
+   */
+  private static final int MAX_CORRUPT_RECOVERIES = 3;
 
   private static final String QUARANTINE = "quarantine-";
-  private static final Props FOR_TABLES = DispatcherSelector.fromConfig("ringo.table.dispatcher");
+  private static final Props TABLE_DISPATCHER =
+      DispatcherSelector.fromConfig("ringo.table.dispatcher");
 
   private final ActorContext<ReplicaHost.Command> context;
   private final NodeResources node;
-  private final PromiseStore keeper;
-  private final Set<ChunkId> doubted;
-  private final Predicate<ChunkInfo> hasEnded;
+  private final PromiseStore promiseStore;
+  private final Set<ChunkId> suspect;
+  private final Predicate<ChunkInfo> isRetired;
   private final ActorRef<Replica.Recovered> onRecovered;
   private final ActorRef<Replica.Dropping> onDropping;
   private final TableSettings settings;
   private final StoreHealth health;
   private final ReplicaInventory inventory = new ReplicaInventory();
 
-  /** The end of the erasures so far. They take turns, as all writes of the node wait for each. */
-  private CompletionStage<Void> erasures = CompletableFuture.completedFuture(null);
+  /**
+   * Completes when all queued deletions are done. They run sequentially, because each blocks all
+   * writes of the node.
+   */
+  private CompletionStage<Void> deletions = CompletableFuture.completedFuture(null);
 
   /**
-   * @param doubted receives the chunks whose replica here is lost
-   * @param hasEnded see {@link ReplicaHost#create}
+   * @param suspect receives the chunks whose local replica is lost
+   * @param isRetired see {@link ReplicaHost#create}
    */
   LocalReplicas(
       ActorContext<ReplicaHost.Command> context,
       NodeResources node,
-      PromiseStore keeper,
-      Set<ChunkId> doubted,
-      Predicate<ChunkInfo> hasEnded) {
+      PromiseStore promiseStore,
+      Set<ChunkId> suspect,
+      Predicate<ChunkInfo> isRetired) {
     this.context = context;
     this.node = node;
-    this.keeper = keeper;
-    this.doubted = doubted;
-    this.hasEnded = hasEnded;
-    onRecovered = Step.onMessage(context, Replica.Recovered.class, this::recovered);
-    onDropping = Step.onMessage(context, Replica.Dropping.class, this::dropped);
+    this.promiseStore = promiseStore;
+    this.suspect = suspect;
+    this.isRetired = isRetired;
+    onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
+    onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
     health = StoreHealth.get(context.getSystem());
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
   }
@@ -143,7 +150,7 @@ final class LocalReplicas {
     }
   }
 
-  /** Starts a replica whose replica does not count before it is read. */
+  /** Starts a replica's actor, and marks the replica as unread until it has recovered. */
   private void restart(ChunkId chunk) {
     health.unread(chunk, true);
     start(chunk);
@@ -152,19 +159,19 @@ final class LocalReplicas {
   private void start(ChunkId chunk) {
     ActorRef<ReplicaHost.Command> host = context.getSelf();
     Consumer<Boolean> onUnreadable =
-        isDamaged -> host.tell(new Step(() -> unreadable(chunk, isDamaged)));
+        isDamaged -> host.tell(new Step(() -> handleUnreadable(chunk, isDamaged)));
     Behavior<Replica.Command> behavior =
         isTable(chunk)
             ? TableReplica.create(node, chunk, settings, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
-    Props threads = isTable(chunk) && node.store().onDisk() ? FOR_TABLES : Props.empty();
-    ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), threads);
-    // The notice of the end may overtake earlier messages of the replica, so it is queued again.
-    context.watchWith(replica, new Step(() -> host.tell(new Step(() -> ended(chunk)))));
+    Props props = isTable(chunk) && node.store().onDisk() ? TABLE_DISPATCHER : Props.empty();
+    ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), props);
+    // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.
+    context.watchWith(replica, new Step(() -> host.tell(new Step(() -> onTerminated(chunk)))));
     inventory.row(chunk).actor = replica;
   }
 
-  private void recovered(Replica.Recovered replica) {
+  private void handleRecovered(Replica.Recovered replica) {
     ChunkId chunk = replica.chunk();
     if (replica.exists()) {
       finishRecovery(chunk);
@@ -181,13 +188,13 @@ final class LocalReplicas {
     }
   }
 
-  /** Whether all replicas have read their events from before this start, or failed to. */
-  boolean areRead() {
+  /** Whether all replicas that existed at startup have recovered, or failed to. */
+  boolean areAllLoaded() {
     return !inventory.hasPendingRecoveries();
   }
 
-  /** Goes on after a replica has stopped: erases it, renames its files, or starts it again. */
-  private void ended(ChunkId chunk) {
+  /** Handles the termination of a replica's actor: deletes, quarantines or restarts the replica. */
+  private void onTerminated(ChunkId chunk) {
     ReplicaLifecycle previous = state(chunk);
     ReplicaLifecycle next = previous.afterTermination(node.published().remove(chunk) != null);
     inventory.transition(chunk, next);
@@ -196,7 +203,7 @@ final class LocalReplicas {
       case RESTARTED -> restart(chunk);
       case RECOVERY_BACKOFF, RESTART_BACKOFF ->
           context.scheduleOnce(
-              START_AGAIN, context.getSelf(), new Step(() -> recover(chunk, isTable(chunk))));
+              RESTART_DELAY, context.getSelf(), new Step(() -> recover(chunk, isTable(chunk))));
       case QUARANTINING -> {
         health.unread(chunk, false);
         rename(chunk);
@@ -216,7 +223,7 @@ final class LocalReplicas {
 
   private void deleteLeftovers(ChunkId chunk) {
     context.pipeToSelf(
-        node.eraseLeftovers(context.getSystem(), chunk, persistenceIdOf(chunk)),
+        node.deleteLeftovers(context.getSystem(), chunk, persistenceIdOf(chunk)),
         (done, failure) -> new Step(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
   }
 
@@ -228,12 +235,12 @@ final class LocalReplicas {
     }
   }
 
-  /** Drops a replica again if the node stopped before it had erased the replica's files. */
+  /** Drops a replica again if the node stopped before it had deleted the replica's files. */
   void dropIfGone(ChunkId chunk) {
     PublishedReplica replica = node.published().get(chunk);
-    if (keeper.isLoaded()
+    if (promiseStore.isLoaded()
         && replica != null
-        && keeper.promises().isGone(chunk, replica.replica())) {
+        && promiseStore.promises().isGone(chunk, replica.replica())) {
       tell(chunk, new Replica.Drop(replica.promised(), false, onDropping));
     }
   }
@@ -243,7 +250,7 @@ final class LocalReplicas {
     tell(chunk, new Replica.Drop(epoch, true, onDropping));
   }
 
-  private void dropped(Replica.Dropping dropping) {
+  private void handleDropping(Replica.Dropping dropping) {
     ChunkId chunk = dropping.chunk().id();
     node.published().remove(chunk);
     if (dropping.keepsFiles()) {
@@ -253,12 +260,12 @@ final class LocalReplicas {
     Promises.Gone gone = new Promises.Gone(chunk, dropping.replica(), dropping.promised());
     if (state(chunk) == ReplicaLifecycle.QUARANTINE_STOPPING) {
       // The quarantine came first and keeps the files, but the epoch grant must still be recorded.
-      keeper.promise(gone, () -> {});
+      promiseStore.promise(gone, () -> {});
       return;
     }
     inventory.transition(chunk, ReplicaLifecycle.DROPPING);
     inventory.row(chunk).droppedChunk = dropping.chunk();
-    keeper.promise(gone, () -> onDropRecorded(chunk));
+    promiseStore.promise(gone, () -> onDropRecorded(chunk));
     context.getLog().debug("Dropped replica {} of {}", dropping.replica(), chunk);
   }
 
@@ -274,44 +281,50 @@ final class LocalReplicas {
     ActorSystem<?> system = context.getSystem();
     String id = persistenceIdOf(chunk);
     boolean isTable = isTable(chunk);
-    erasures =
-        erasures
+    deletions =
+        deletions
             .exceptionally(failed -> null)
             .thenCompose(next -> node.store().erase(system, id, isTable))
-            .thenCompose(done -> node.eraseValues(system, chunk, isTable));
-    context.pipeToSelf(erasures, (done, failure) -> new Step(() -> erased(info, failure)));
+            .thenCompose(done -> node.deleteBlobs(system, chunk, isTable));
+    context.pipeToSelf(deletions, (done, failure) -> new Step(() -> onDeleted(info, failure)));
   }
 
-  /** Tries again if the disk failed or is full: no other replica can be made before. */
-  private void erased(ChunkInfo info, Throwable failure) {
+  /**
+   * Retries a failed deletion, because no new replica of the chunk can be created until it
+   * succeeds.
+   */
+  private void onDeleted(ChunkInfo info, Throwable failure) {
     ChunkId chunk = info.id();
     if (failure == null) {
       inventory.transition(chunk, ReplicaLifecycle.ABSENT);
-      keeper.forget(info, any -> hasEnded.test(any) && !state(any.id()).isPendingDeletion());
+      promiseStore.forget(info, any -> isRetired.test(any) && !state(any.id()).isPendingDeletion());
       return;
     }
-    context.getLog().warn("Could not delete the dropped replica of {}: {}", chunk, failure.toString());
-    context.scheduleOnce(ERASE_AGAIN, context.getSelf(), new Step(() -> deleteDropped(chunk)));
+    context
+        .getLog()
+        .warn("Could not delete the dropped replica of {}: {}", chunk, failure.toString());
+    context.scheduleOnce(
+        DELETE_RETRY_DELAY, context.getSelf(), new Step(() -> deleteDropped(chunk)));
   }
 
-  /** Starts a quarantine after several reads that found damage. The replica goes on trying. */
-  private void unreadable(ChunkId chunk, boolean isDamaged) {
+  /** Starts a quarantine after several recoveries found corruption. The replica keeps retrying. */
+  private void handleUnreadable(ChunkId chunk, boolean isDamaged) {
     // The node's start check must not wait for this replica, which may stay unreadable.
     finishRecovery(chunk);
     health.unread(chunk, true);
     if (!isDamaged
         || !node.store().onDisk()
-        || !keeper.isLoaded()
-        || ++inventory.row(chunk).corruptRecoveries % GIVES_UP_AFTER != 0) {
+        || !promiseStore.isLoaded()
+        || ++inventory.row(chunk).corruptRecoveries % MAX_CORRUPT_RECOVERIES != 0) {
       return;
     }
-    Optional<ReplicaId> made = keeper.promises().createdFor(chunk);
-    if (made.isEmpty() && keeper.promises().hadReplica(chunk)) {
-      // The file is left of a dropped replica, so it has nothing that others have to vouch for.
+    Optional<ReplicaId> created = promiseStore.promises().createdFor(chunk);
+    if (created.isEmpty() && promiseStore.promises().hadReplica(chunk)) {
+      // The file is a leftover of a dropped replica, so no other replica needs to be consulted.
       quarantine(chunk);
-    } else if (made.isPresent() && context.getChild(QUARANTINE + chunk).isEmpty()) {
+    } else if (created.isPresent() && context.getChild(QUARANTINE + chunk).isEmpty()) {
       context.spawn(
-          Quarantine.create(chunk, made.get(), isTable(chunk), context.getSelf()),
+          Quarantine.create(chunk, created.get(), isTable(chunk), context.getSelf()),
           QUARANTINE + chunk,
           DispatcherSelector.fromConfig("ringo.store.dispatcher"));
     }
@@ -331,10 +344,10 @@ final class LocalReplicas {
     context.pipeToSelf(
         FileJournal.quarantine(
             context.getSystem(), persistenceIdOf(chunk), name, SealedIndexStore.FILES),
-        (done, failure) -> new Step(() -> renamed(chunk, name, failure)));
+        (done, failure) -> new Step(() -> onRenamed(chunk, name, failure)));
   }
 
-  private void renamed(ChunkId chunk, String name, Throwable failure) {
+  private void onRenamed(ChunkId chunk, String name, Throwable failure) {
     if (failure != null) {
       context.getLog().error("{} cannot be quarantined: {}", chunk, failure.toString());
       inventory.transition(chunk, ReplicaLifecycle.RUNNING);
@@ -344,7 +357,10 @@ final class LocalReplicas {
     }
     inventory.transition(chunk, ReplicaLifecycle.ABSENT);
     health.quarantined();
-    context.getLog().error("The replica of {} was quarantined as {}; its large values are retained", chunk, name);
+    context
+        .getLog()
+        .error(
+            "The replica of {} was quarantined as {}; its large values are retained", chunk, name);
     markLostIfCreated(chunk);
   }
 
@@ -352,25 +368,25 @@ final class LocalReplicas {
    * Marks as lost a replica that was created here and never dropped, because its files are gone.
    */
   void markLostIfCreated(ChunkId chunk) {
-    Optional<ReplicaId> made = keeper.promises().createdFor(chunk);
+    Optional<ReplicaId> created = promiseStore.promises().createdFor(chunk);
     // While leftover files are being deleted, the loss is left to the owner's next retry.
-    if (made.isEmpty() || state(chunk).isPendingDeletion()) {
+    if (created.isEmpty() || state(chunk).isPendingDeletion()) {
       return;
     }
     context
         .getLog()
         .error(
             "The files of replica {} of {} are lost, unless the node stopped while creating"
-            + " them",
-            made.get(),
+                + " them",
+            created.get(),
             chunk);
     inventory.transition(chunk, ReplicaLifecycle.RECORDING_LOSS);
-    keeper.promise(
-        new Promises.Gone(chunk, made.get(), keeper.promises().floorOf(chunk)),
+    promiseStore.promise(
+        new Promises.Gone(chunk, created.get(), promiseStore.promises().floorOf(chunk)),
         () -> {
           inventory.transition(chunk, ReplicaLifecycle.ABSENT);
           // The owner does not know of the loss, and may have to be woken.
-          doubted.add(chunk);
+          suspect.add(chunk);
         });
   }
 }

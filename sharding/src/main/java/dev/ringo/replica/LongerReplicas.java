@@ -9,15 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * The replicas on other nodes that were longer than the replicas here when they were last compared,
- * after this node's start. Thread-safe.
+ * Tracks remote replicas that were ahead of the local ones when last compared after startup.
+ * Thread-safe.
  */
 public final class LongerReplicas {
 
   private final Function<ChunkId, Optional<PublishedReplica>> local;
 
   /** The last indexes of each node's longer replicas. */
-  private final Map<NodeId, Map<ChunkId, Long>> ends = new ConcurrentHashMap<>();
+  private final Map<NodeId, Map<ChunkId, Long>> lastIndexesByNode = new ConcurrentHashMap<>();
 
   LongerReplicas(Function<ChunkId, Optional<PublishedReplica>> local) {
     this.local = local;
@@ -25,22 +25,23 @@ public final class LongerReplicas {
 
   /** Replaces the last indexes of a node's longer replicas. */
   public void update(NodeId node, Map<ChunkId, Long> lastIndexes) {
-    ends.compute(node, (same, before) -> lastIndexes.isEmpty() ? null : Map.copyOf(lastIndexes));
+    lastIndexesByNode.compute(
+        node, (same, before) -> lastIndexes.isEmpty() ? null : Map.copyOf(lastIndexes));
   }
 
   /** Forgets the replicas of all other nodes. */
   public void retainOnly(Collection<NodeId> nodes) {
-    ends.keySet().retainAll(nodes);
+    lastIndexesByNode.keySet().retainAll(nodes);
   }
 
-  /** Whether a replica here has not reached the end of a longer one yet. */
+  /** Whether a local replica has not reached the end of a longer one yet. */
   public boolean areAheadOf(PublishedReplica replica) {
-    return ends.values().stream().anyMatch(ofNode -> lags(replica, ofNode));
+    return lastIndexesByNode.values().stream().anyMatch(ofNode -> lags(replica, ofNode));
   }
 
-  /** Whether some replica here has not reached the end of the replica on a node yet. */
+  /** Whether any local replica still lags behind its counterpart on the given node. */
   public boolean areOn(NodeId node) {
-    Map<ChunkId, Long> ofNode = ends.getOrDefault(node, Map.of());
+    Map<ChunkId, Long> ofNode = lastIndexesByNode.getOrDefault(node, Map.of());
     return ofNode.keySet().stream()
         .flatMap(chunk -> local.apply(chunk).stream())
         .anyMatch(replica -> lags(replica, ofNode));

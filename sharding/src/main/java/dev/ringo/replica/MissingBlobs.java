@@ -37,10 +37,10 @@ final class MissingBlobs {
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
   private final ChunkId chunk;
-  private final Optional<LocalBlobs> values;
+  private final Optional<LocalBlobs> blobs;
   private final ActorRef<BlobHost.Pulled> onPulled;
 
-  /** The names of the requested values, with the times of the requests. */
+  /** The names of the blobs being pulled, with the times of the requests. */
   private final Map<String, Long> pulling = new HashMap<>();
 
   /** The backoff after the disk was full; null if it has space. */
@@ -48,15 +48,15 @@ final class MissingBlobs {
 
   private long fullSince;
 
-  /** The newest append, which waits for the values; null if none waits. */
+  /** The newest append that is waiting for blobs; null if there is none. */
   private Replica.Append waiting;
 
   /**
-   * @param values empty on a node without a disk, which accepts no entries with blobs
+   * @param blobs empty on a node without a disk, which accepts no entries with blobs
    */
-  MissingBlobs(ChunkId chunk, Optional<LocalBlobs> values, ActorRef<BlobHost.Pulled> onPulled) {
+  MissingBlobs(ChunkId chunk, Optional<LocalBlobs> blobs, ActorRef<BlobHost.Pulled> onPulled) {
     this.chunk = chunk;
-    this.values = values;
+    this.blobs = blobs;
     this.onPulled = onPulled;
   }
 
@@ -69,7 +69,7 @@ final class MissingBlobs {
       waiting = null;
       return false;
     }
-    if (values.isEmpty() && waiting == null) {
+    if (blobs.isEmpty() && waiting == null) {
       LOG.error(
           "{} has large values, which require a disk, and this node has none: its replica"
               + " will lag",
@@ -83,12 +83,9 @@ final class MissingBlobs {
     List<NodeId> nodes = replicas.members().stream().map(ReplicaId::node).toList();
     for (BlobRef value : missing) {
       Long since = pulling.get(value.name());
-      if (values.isPresent() && (since == null || now - since > RETRY_INTERVAL.toNanos())) {
+      if (blobs.isPresent() && (since == null || now - since > RETRY_INTERVAL.toNanos())) {
         pulling.put(value.name(), now);
-        values
-            .get()
-            .host()
-            .tell(new BlobHost.Pull(chunk, List.of(), value, nodes, false, onPulled));
+        blobs.get().host().tell(new BlobHost.Pull(chunk, List.of(), value, nodes, false, onPulled));
       }
     }
     return true;
@@ -113,12 +110,12 @@ final class MissingBlobs {
   }
 
   private boolean isLocal(BlobRef value) {
-    return values.isPresent() && values.get().files().holds(chunk, value);
+    return blobs.isPresent() && blobs.get().files().holds(chunk, value);
   }
 
   private static Duration nextBackoff(Duration backoff) {
-    Duration twice = backoff.multipliedBy(2);
-    return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
+    Duration doubled = backoff.multipliedBy(2);
+    return doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
   }
 
   /** Records the end of a pull. Returns the waiting append if it has all its blobs now. */

@@ -28,12 +28,12 @@ public final class NewerReplicaSets {
     return isMissed;
   }
 
-  /** Records that the replicas here were compared with those of all nodes that can be reached. */
+  /** Records that the local replicas were compared with those of all reachable nodes. */
   public void markAllCompared() {
     areAllCompared = true;
   }
 
-  /** Whether the replicas here were compared with those of the other nodes since the start. */
+  /** Whether the local replicas were compared with those of the other nodes since startup. */
   public boolean isComplete() {
     return areAllCompared;
   }
@@ -47,7 +47,7 @@ public final class NewerReplicaSets {
     return replicaSets.containsKey(replica.info().id());
   }
 
-  /** Whether a replica here has missed a known replica set, or may not have been compared yet. */
+  /** Whether a local replica has missed a known replica set, or may not have been compared yet. */
   public boolean mayBeMissedBy(PublishedReplica replica) {
     return !areAllCompared || isMissedBy(replica);
   }

@@ -33,7 +33,8 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       @JsonProperty("store") String store) {}
 
   /**
-   * Creates the directory of a new node, for its user and group alone. Fails if it exists already.
+   * Creates the directory of a new node, accessible only to its user and group. Fails if it exists
+   * already.
    */
   public static NodeDirectory create(Path parent, NodeId node) throws IOException {
     Path path = parent.resolve(node.toString());
@@ -44,10 +45,10 @@ public record NodeDirectory(Path path, NodeId node, long store) {
     } catch (FileAlreadyExistsException e) {
       throw new IOException(path + " already exists", e);
     }
-    return inEmpty(path, node);
+    return initialize(path, node);
   }
 
-  private static NodeDirectory inEmpty(Path path, NodeId node) throws IOException {
+  private static NodeDirectory initialize(Path path, NodeId node) throws IOException {
     long store = ThreadLocalRandom.current().nextLong();
     Contents contents = new Contents(FORMAT, node.toString(), Long.toHexString(store));
     CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(contents));
@@ -127,10 +128,10 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       }
     }
     try {
-      return inEmpty(path, NodeId.parse(name));
+      return initialize(path, NodeId.parse(name));
     } catch (IllegalArgumentException e) {
-      String what = " is not a node directory, whose name must be 32 hex digits";
-      throw new IOException(path + what + ": create one with './ringo create-node'", e);
+      String problem = " is not a node directory, whose name must be 32 hex digits";
+      throw new IOException(path + problem + ": create one with './ringo create-node'", e);
     }
   }
 

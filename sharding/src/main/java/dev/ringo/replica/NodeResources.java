@@ -13,23 +13,23 @@ import java.util.concurrent.CompletionStage;
  * @param store the store of the replicas' events
  * @param published the published states of the replicas; thread-safe
  * @param limit the limit of the node's stored bytes, to which each replica adds its own
- * @param values the blob store; empty if the node has no disk
+ * @param blobs the blob store; empty if the node has no disk
  */
 record NodeResources(
     NodeStore store,
     NavigableMap<ChunkId, PublishedReplica> published,
     StorageLimit limit,
-    Optional<LocalBlobs> values) {
+    Optional<LocalBlobs> blobs) {
 
-  /** Deletes what is left of a replica that was erased before this start. */
-  public CompletionStage<Void> eraseLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
-    return eraseValues(system, chunk, TableReplica.chunkOf(id).isPresent())
+  /** Deletes the leftovers of a replica that was deleted before startup. */
+  public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
+    return deleteBlobs(system, chunk, TableReplica.chunkOf(id).isPresent())
         .thenCompose(done -> store.deleteEmpty(system, id));
   }
 
-  public CompletionStage<Void> eraseValues(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
+  public CompletionStage<Void> deleteBlobs(ActorSystem<?> system, ChunkId chunk, boolean isTable) {
     return CompletableFuture.runAsync(
-        () -> values.filter(here -> !isTable).ifPresent(here -> here.files().erase(chunk)),
-        system.dispatchers().lookup(NodeStore.VALUE_THREADS));
+        () -> blobs.filter(local -> !isTable).ifPresent(local -> local.files().erase(chunk)),
+        system.dispatchers().lookup(NodeStore.BLOB_DISPATCHER));
   }
 }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 record NodeStore(NodeId node, long id, boolean onDisk) {
 
   /** The threads that delete files of replicas. */
-  public static final DispatcherSelector VALUE_THREADS =
+  public static final DispatcherSelector BLOB_DISPATCHER =
       DispatcherSelector.fromConfig("ringo.value.dispatcher");
 
   String journal() {
@@ -48,9 +48,9 @@ record NodeStore(NodeId node, long id, boolean onDisk) {
   }
 
   /**
-   * Deletes all events and snapshots of a replica that was dropped and has stopped. The rest must
-   * be readable after a crash: a domain's replica loses its index first, as no snapshot is used
-   * without it; a table's replica loses its snapshot last, as its events need it.
+   * Deletes all events and snapshots of a replica that was dropped and has stopped. What remains
+   * must be readable after a crash: a domain's replica loses its index first, as no snapshot is
+   * used without it; a table's replica loses its snapshot last, as its events need it.
    */
   public CompletionStage<Void> erase(ActorSystem<?> system, String persistenceId, boolean isTable) {
     if (!onDisk) {
@@ -85,7 +85,7 @@ record NodeStore(NodeId node, long id, boolean onDisk) {
             throw new UncheckedIOException(e);
           }
         },
-        system.dispatchers().lookup(VALUE_THREADS));
+        system.dispatchers().lookup(BLOB_DISPATCHER));
   }
 
   /** Returns the store of a replica's entries, which the replica has to close. */

@@ -21,9 +21,9 @@ import java.util.OptionalInt;
  * A request to the node of a chunk's owner for the committed values of keys, in a table's partition
  * or in a chunk of a domain.
  *
- * @param max how many values of each key of a domain are wanted; empty for a table
- * @param closedBytes how many bytes of each key are wanted from a closed replica, which answers
- *     without its owner; empty if the chunk is open
+ * @param max maximum number of values per key; empty for a table
+ * @param closedBytes maximum bytes per key from a closed replica, which replies without its owner;
+ *     empty if the chunk is open
  */
 public record OwnedReadRequest(
     ChunkId chunk,
@@ -60,7 +60,7 @@ public record OwnedReadRequest(
     this(chunk, keys, request, replyTo, max, OptionalInt.empty());
   }
 
-  /** Creates a request for at most so many values and bytes of each key. */
+  /** Creates a request to a closed replica, with value and byte limits per key. */
   public static OwnedReadRequest ofClosedReplica(
       ChunkId chunk,
       List<byte[]> keys,
@@ -93,11 +93,11 @@ public record OwnedReadRequest(
   /**
    * Returns the reply.
    *
-   * @param owned the state of the chunk's log; empty if its owner is not on this node, or if a
-   *     closed replica is wanted
+   * @param owned the state of the chunk's log; empty if its owner is not on this node, or if the
+   *     request is for a closed replica
    * @param replica the replica of the chunk on this node; null if there is none
    */
-  OwnedReadReply answer(Optional<OwnedLog> owned, PublishedReplica replica, ErasedKeys erased) {
+  OwnedReadReply execute(Optional<OwnedLog> owned, PublishedReplica replica, ErasedKeys erased) {
     if (closedBytes.isPresent()
         && replica != null
         && replica.isClosed()
@@ -110,7 +110,7 @@ public record OwnedReadRequest(
             ? Optional.empty()
             : owned.flatMap(
                 log -> ReadBasis.of(log, replica.replica(), replica.promised(), replica.log()));
-    if (basis.isEmpty() || !canAnswer(replica, owned.get())) {
+    if (basis.isEmpty() || !canServe(replica, owned.get())) {
       return new OwnedValues(request, Optional.empty(), List.of());
     }
     long committed = owned.get().committed();
@@ -126,23 +126,23 @@ public record OwnedReadRequest(
   /**
    * Whether the replica can find keys quickly, and no later chunk may have more of their values.
    */
-  private static boolean canAnswer(PublishedReplica replica, OwnedLog owned) {
+  private static boolean canServe(PublishedReplica replica, OwnedLog owned) {
     return replica.info().isTable()
         ? replica.table().isComplete()
         : !replica.info().noindex() && (!replica.isSealed() || replica.seal() > owned.committed());
   }
 
   private List<ReadReply> entries(
-      PublishedReplica replica, Optional<ReplicaId> asked, long committed, ErasedKeys erased) {
+      PublishedReplica replica, Optional<ReplicaId> target, long committed, ErasedKeys erased) {
     List<ReadReply> replies = new ArrayList<>(keys.size());
-    int wanted = max.orElse(MAX_VALUES_PER_KEY);
-    int maxPerKey = closedBytes.isPresent() ? wanted : Math.min(wanted, MAX_VALUES_PER_KEY);
+    int requested = max.orElse(MAX_VALUES_PER_KEY);
+    int maxPerKey = closedBytes.isPresent() ? requested : Math.min(requested, MAX_VALUES_PER_KEY);
     long bytes = 0;
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     for (byte[] key : keys) {
       Read read =
           new Read(
-              asked,
+              target,
               chunk,
               Selection.ofKey(key, TimeSpan.ALWAYS),
               1,
@@ -152,7 +152,7 @@ public record OwnedReadRequest(
               replica.info().number() + 1,
               request,
               null);
-      ReadReply reply = ReplicaReader.answer(replica, read, erased);
+      ReadReply reply = ReplicaReader.execute(replica, read, erased);
       for (byte[] frame : reply.frames()) {
         bytes += frame.length;
       }
@@ -160,7 +160,7 @@ public record OwnedReadRequest(
         break;
       }
       replies.add(reply);
-      if (System.nanoTime() - began > MAX_NANOS) {
+      if (System.nanoTime() - startNanos > MAX_NANOS) {
         break;
       }
     }

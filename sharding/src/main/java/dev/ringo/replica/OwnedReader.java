@@ -51,16 +51,15 @@ public final class OwnedReader {
               Executor reader = replica == null || replica.info().isTable() ? Runnable::run : disk;
               reader.execute(
                   () -> {
-                    // The log has to be looked up first, or the replica may lack the newest
-                    // entries.
-                    // Reads of a closed replica must not keep the chunk's owner alive.
+                    // The log has to be looked up first, or the replica may be missing the newest
+                    // entries. Reads of a closed replica must not keep the chunk's owner alive.
                     Optional<OwnedLog> log =
                         read.closedBytes().isPresent()
                             ? Optional.empty()
                             : owned.read(read.chunk());
                     PublishedReplica newest = published.apply(read.chunk());
-                    OwnedReadReply answer = read.answer(log, newest, ErasedKeys.get(system));
-                    DataTransport.get(system).tell(read.replyTo(), answer);
+                    OwnedReadReply reply = read.execute(log, newest, ErasedKeys.get(system));
+                    DataTransport.get(system).tell(read.replyTo(), reply);
                   });
               return Behaviors.same();
             });

@@ -21,9 +21,9 @@ public interface OwnerMessage {
      *
      * @param owner the node that refuses the request
      */
-    void refuse(ReadStatus why, NodeName owner);
+    void refuse(ReadStatus reason, NodeName owner);
 
-    /** Returns the bytes that the request takes while it waits. */
+    /** Returns the memory that the request occupies while queued, in bytes. */
     default long bytes() {
       return 0;
     }

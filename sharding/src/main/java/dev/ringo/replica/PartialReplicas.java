@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class PartialReplicas {
 
-  /** Time without an append after which the oldest replica counts as the newest. */
+  /** Time without an append after which the oldest replica loses its priority. */
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private record Partial(long bytes, long lastRequestNanos) {}

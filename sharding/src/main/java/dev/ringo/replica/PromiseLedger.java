@@ -40,7 +40,7 @@ public final class PromiseLedger
 
   sealed interface Command {}
 
-  /** Writes facts to the disk, and answers with a {@link Persisted} for the number of each. */
+  /** Persists facts, and replies with a {@link Persisted} for each sequence number. */
   record Persist(Map<Long, Fact> facts) implements Command {}
 
   /** Writes a snapshot and deletes the events before it, which replaces their damaged file. */
@@ -55,7 +55,7 @@ public final class PromiseLedger
 
   record Persisted(long number) implements LedgerReply {}
 
-  /** The ledger could not be read, and tries again. */
+  /** The ledger could not be read; recovery is retried. */
   record Unreadable(Throwable failure) implements LedgerReply {}
 
   /** Thrown if some events are only in a snapshot, and there is no snapshot. */
@@ -92,7 +92,7 @@ public final class PromiseLedger
   private static final int SNAPSHOT_EVERY = 5_000;
 
   /** A no-op fact, for when there are no promises. */
-  private static final Fact NO_OP = Gone.forEnded(new ChunkId(new RingPosition(0, 0)));
+  private static final Fact NO_OP = Gone.forRetired(new ChunkId(new RingPosition(0, 0)));
 
   private final ActorContext<Command> context;
   private final ActorRef<LedgerReply> owner;
@@ -168,7 +168,7 @@ public final class PromiseLedger
     return newCommandHandlerBuilder()
         .forAnyState()
         .onCommand(Persist.class, this::onPersist)
-        .onCommand(Rewrite.class, (promises, renew) -> onRewrite(promises))
+        .onCommand(Rewrite.class, (promises, rewrite) -> onRewrite(promises))
         .build();
   }
 
@@ -224,7 +224,7 @@ public final class PromiseLedger
         .build();
   }
 
-  /** Starts the count again: after a failure, Akka replays the events to the same object. */
+  /** Resets the count: after a failure, Akka replays the events to the same object. */
   private void onRestart(Promises promises) {
     replayed = 0;
     isRecovered = false;

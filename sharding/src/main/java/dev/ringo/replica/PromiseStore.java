@@ -29,9 +29,9 @@ final class PromiseStore {
    * Number of earlier chunks whose records are discarded along with a deleted chunk's, in case they
    * had moved.
    */
-  private static final int EARLIER = 1_000;
+  private static final int MAX_EARLIER_CHUNKS = 1_000;
 
-  private record Pending(Fact fact, Runnable then) {}
+  private record Pending(Fact fact, Runnable callback) {}
 
   private final Promises promises;
 
@@ -49,7 +49,7 @@ final class PromiseStore {
 
   private long lastSequence;
 
-  /** The number of the last promise that the ledger was asked to write; 0 if it has none to do. */
+  /** The last sequence number of the write in flight; 0 if there is none. */
   private long writing;
 
   PromiseStore(Promises promises, Optional<ActorRef<PromiseLedger.Command>> ledger) {
@@ -76,13 +76,13 @@ final class PromiseStore {
    *
    * @return the promise's sequence number, for {@link #continueWithoutWaiting}
    */
-  long promise(Fact fact, Runnable then) {
+  long promise(Fact fact, Runnable callback) {
     // The promise takes effect now, but no reply may depend on it until it is persisted.
     promises.apply(fact);
     if (ledger.isEmpty()) {
-      then.run();
+      callback.run();
     } else {
-      waiting.put(++lastSequence, new Pending(fact, then));
+      waiting.put(++lastSequence, new Pending(fact, callback));
       if (writing == 0) {
         write();
       }
@@ -96,20 +96,20 @@ final class PromiseStore {
   }
 
   /** Loads the promises from before this start. */
-  void received(PromiseLedger.Loaded loaded) {
+  void onLedgerReply(PromiseLedger.Loaded loaded) {
     loaded.facts().forEach(promises::apply);
     isLoaded = true;
     // The ledger may have failed, and lost a request.
     write();
   }
 
-  void received(PromiseLedger.Persisted persisted) {
+  void onLedgerReply(PromiseLedger.Persisted persisted) {
     late.remove(persisted.number());
     Optional<Pending> written = Optional.ofNullable(waiting.remove(persisted.number()));
     if (persisted.number() == writing) {
       write();
     }
-    written.ifPresent(pending -> pending.then().run());
+    written.ifPresent(pending -> pending.callback().run());
   }
 
   /**
@@ -119,17 +119,17 @@ final class PromiseStore {
     Optional<Pending> next = Optional.ofNullable(waiting.remove(number));
     next.filter(any -> late.size() < MAX_WAITING)
         .ifPresent(pending -> late.put(number, pending.fact()));
-    next.ifPresent(pending -> pending.then().run());
+    next.ifPresent(pending -> pending.callback().run());
   }
 
-  /** Forgets the promises for a chunk and earlier ones of its domain, if they have ended. */
-  void forget(ChunkInfo last, Predicate<ChunkInfo> hasEnded) {
-    LongStream.rangeClosed(Math.max(0, last.number() - EARLIER), last.number())
+  /** Forgets the promises for a chunk and earlier ones of its domain, if they are retired. */
+  void forget(ChunkInfo last, Predicate<ChunkInfo> isRetired) {
+    LongStream.rangeClosed(Math.max(0, last.number() - MAX_EARLIER_CHUNKS), last.number())
         .mapToObj(last::at)
-        .filter(hasEnded)
+        .filter(isRetired)
         .map(ChunkInfo::id)
         .filter(promises::hadReplica)
-        .forEach(chunk -> promise(Promises.Gone.forEnded(chunk), () -> {}));
+        .forEach(chunk -> promise(Promises.Gone.forRetired(chunk), () -> {}));
   }
 
   /** Rewrites the promises because their file is damaged. */
@@ -137,7 +137,7 @@ final class PromiseStore {
     ledger.ifPresent(actor -> actor.tell(PromiseLedger.Rewrite.INSTANCE));
   }
 
-  /** Lets the ledger write the promises that have waited longest. */
+  /** Sends the oldest pending promises to the ledger. */
   private void write() {
     Map<Long, Fact> next = new LinkedHashMap<>(late);
     waiting.entrySet().stream()

@@ -16,14 +16,14 @@ import dev.ringo.storage.log.TableLog;
  * the replica writes it, before each reply.
  *
  * @param promised the epoch that the replica follows
- * @param commit index up to which the replica knows its log to be committed
+ * @param committed index up to which the replica knows its log to be committed
  * @param ownersCommitted commit index of the owner, in its last append. The replica should have all
  *     entries up to there
  * @param seal index of the seal, after which there are no data; 0 if there is none. It may not be
  *     committed
  * @param isClosed whether the seal is committed and the next chunk exists, so that the replica may
  *     answer without an owner
- * @param started second since 1970 in which the replica started
+ * @param started when the replica started, in epoch seconds
  */
 public record PublishedReplica(
     ReplicaId replica,
@@ -75,7 +75,7 @@ public record PublishedReplica(
 
   /**
    * Whether the chunk had a forced recovery, so that a forgotten replica may have entries that this
-   * replica lacks.
+   * replica is missing.
    */
   public boolean hadForcedRecovery() {
     return !replicaSetAt.forced().equals(LogPosition.ORIGIN);

@@ -41,23 +41,26 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
 
   sealed interface Command {}
 
-  private enum Ask implements Command {
+  private enum Poll implements Command {
     INSTANCE
   }
 
-  private record Answer(FindReplicaReply answered) implements Command {}
+  private record Replied(FindReplicaReply reply) implements Command {}
 
   private final ChunkId chunk;
   private final ClusterView view;
   private final Duration lostAfter;
   private final ActorRef<ReplicaHost.Command> host;
-  private final ActorRef<FindReplicaReply> onAnswer;
+  private final ActorRef<FindReplicaReply> onReply;
   private final boolean isTable;
   private final OtherReplicas otherReplicas;
   private final Catalog catalog;
   private long round;
 
-  /** The chunk's properties, from the file or from the catalog, which forgets them at its end. */
+  /**
+   * The chunk's properties, from the file or from the catalog, which drops them when the chunk is
+   * removed.
+   */
   private Optional<ChunkInfo> info;
 
   private Quarantine(
@@ -76,8 +79,8 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     info = infoInFile();
     Config config = context.getSystem().settings().config();
     lostAfter = config.getDuration("ringo.replication.forced-recovery-after");
-    onAnswer = context.messageAdapter(FindReplicaReply.class, Answer::new);
-    context.getSelf().tell(Ask.INSTANCE);
+    onReply = context.messageAdapter(FindReplicaReply.class, Replied::new);
+    context.getSelf().tell(Poll.INSTANCE);
   }
 
   static Behavior<Command> create(
@@ -120,47 +123,50 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessageEquals(Ask.INSTANCE, this::onAsk)
-        .onMessage(Answer.class, this::onAnswer)
+        .onMessageEquals(Poll.INSTANCE, this::onPoll)
+        .onMessage(Replied.class, this::onReply)
         .build();
   }
 
-  /** Decides by the replies since the last round, or begins another round. */
-  private Behavior<Command> onAsk() {
+  /** Decides based on the last round's replies, or starts another round. */
+  private Behavior<Command> onPoll() {
     info = info.or(() -> catalog.findByChunk(chunk).flatMap(domain -> domain.find(chunk)));
-    boolean isGone = info.filter(catalog::isRemoved).isPresent();
-    if (!isGone && !isTable && otherReplicas.wasExcludedByForcedRecovery()) {
-      String what =
+    boolean isRemoved = info.filter(catalog::isRemoved).isPresent();
+    if (!isRemoved && !isTable && otherReplicas.wasExcludedByForcedRecovery()) {
+      String warning =
           "The replica of {} cannot be read, and may have values that no other replica has";
-      getContext().getLog().error(what + ": it is left in place", chunk);
+      getContext().getLog().error(warning + ": it is left in place", chunk);
       return Behaviors.stopped();
-    } else if (isGone || otherReplicas.haveAll(this::isLost)) {
+    } else if (isRemoved || otherReplicas.haveAll(this::isLost)) {
       host.tell(new ReplicaHost.QuarantineReplica(chunk));
       return Behaviors.stopped();
     }
     if (round == 1 && otherReplicas.others().isEmpty()) {
-      String what =
+      String warning =
           "The replica of {} cannot be read, and no other replica is known: it is left in"
               + " place";
-      getContext().getLog().error(what, chunk);
+      getContext().getLog().error(warning, chunk);
     }
     otherReplicas.clearReplies();
     round++;
-    getContext().scheduleOnce(POLL_INTERVAL, getContext().getSelf(), Ask.INSTANCE);
-    ReplicaHost.FindReplica ask =
-        new ReplicaHost.FindReplica(chunk, round, Optional.empty(), onAnswer);
-    view.membership().addresses().keySet().forEach(node -> view.tell(node, ReplicaHost.NAME, ask));
+    getContext().scheduleOnce(POLL_INTERVAL, getContext().getSelf(), Poll.INSTANCE);
+    ReplicaHost.FindReplica request =
+        new ReplicaHost.FindReplica(chunk, round, Optional.empty(), onReply);
+    view.membership()
+        .addresses()
+        .keySet()
+        .forEach(node -> view.tell(node, ReplicaHost.NAME, request));
     return this;
   }
 
-  private Behavior<Command> onAnswer(Answer answer) {
-    FindReplicaReply answered = answer.answered();
-    if (answered.survey() == round && answered.answer().found().isPresent()) {
-      if (otherReplicas.unreadable().equals(answered.answer().replica())) {
+  private Behavior<Command> onReply(Replied message) {
+    FindReplicaReply reply = message.reply();
+    if (reply.survey() == round && reply.answer().found().isPresent()) {
+      if (otherReplicas.unreadable().equals(reply.answer().replica())) {
         return Behaviors.stopped();
       }
-      ReplicaSetAt theirs = answered.answer().found().get().replicaSet();
-      otherReplicas.onReply(answered.answer().replica(), theirs, answered.damaged());
+      ReplicaSetAt theirs = reply.answer().found().get().replicaSet();
+      otherReplicas.onReply(reply.answer().replica(), theirs, reply.damaged());
     }
     return this;
   }

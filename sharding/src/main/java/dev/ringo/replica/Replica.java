@@ -102,9 +102,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
    * Notification that entries were erased in the replica's file.
    *
    * @param bytes size of each erased entry, by file offset; empty if the entries are not known
-   * @param beganNanos the {@link System#nanoTime} before the file was changed
+   * @param startNanos the {@link System#nanoTime} before the file was changed
    */
-  public record Erased(Map<Long, Long> bytes, long beganNanos) implements Command {
+  public record Erased(Map<Long, Long> bytes, long startNanos) implements Command {
     public static final Erased UNKNOWN = new Erased(Map.of(), 0);
   }
 
@@ -154,14 +154,14 @@ public final class Replica extends ReplicaActor<ReplicaState> {
       Consumer<Boolean> onUnreadable) {
     super(persistenceIdOf(chunk), context, node, chunk, onUnreadable);
     this.entries = node.store().entries(context.getSystem(), persistenceIdOf(chunk).id());
-    this.index = node.store().onDisk() ? Optional.of(indexKeeper()) : Optional.empty();
+    this.index = node.store().onDisk() ? Optional.of(createIndexStore()) : Optional.empty();
     this.erasedKeys = ErasedKeys.get(context.getSystem());
     this.missingBlobs =
         new MissingBlobs(
-            chunk, node.values(), context.messageAdapter(BlobHost.Pulled.class, BlobPulled::new));
+            chunk, node.blobs(), context.messageAdapter(BlobHost.Pulled.class, BlobPulled::new));
   }
 
-  private SealedIndexStore indexKeeper() {
+  private SealedIndexStore createIndexStore() {
     ActorSystem<?> system = context.getSystem();
     return new SealedIndexStore(
         EntryFile.of(system, persistenceIdOf(chunk).id()),
@@ -202,8 +202,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  ReplicaState restore(Object kept) {
-    ReplicaSnapshot snapshot = (ReplicaSnapshot) kept;
+  ReplicaState restore(Object stored) {
+    ReplicaSnapshot snapshot = (ReplicaSnapshot) stored;
     IndexFile file = index.flatMap(SealedIndexStore::index).orElseThrow();
     boolean hasAll =
         file.entries() + snapshot.offsetsAfterSeal().length == snapshot.log().log().last();
@@ -222,20 +222,20 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   @Override
   public CommandHandler<Command, PersistedEvent, ReplicaState> commandHandler() {
     return commands()
-        .onCommand(Close.class, (state, close) -> persist(state.log().closing(), this::closed))
+        .onCommand(Close.class, (state, close) -> persist(state.log().closeEvent(), this::onClosed))
         .onCommand(IndexBuilt.class, this::onIndexBuilt)
         .onCommand(IndexDamaged.class, (state, damaged) -> onIndexDamaged())
         .onCommand(BlobPulled.class, this::onBlobPulled)
         .onCommand(Erased.class, this::onErased)
-        .onCommand(AwaitAppends.class, (state, ask) -> onAwaitAppends(ask))
+        .onCommand(AwaitAppends.class, (state, request) -> onAwaitAppends(request))
         .build();
   }
 
   /** Does not reply while an index file with erased keys is being written; the sender retries. */
-  private Effect<PersistedEvent, ReplicaState> onAwaitAppends(AwaitAppends ask) {
+  private Effect<PersistedEvent, ReplicaState> onAwaitAppends(AwaitAppends request) {
     return hasIndexErasedKeys
         ? Effect().none()
-        : Effect().none().thenRun(state -> ask.replyTo().tell(Done.getInstance()));
+        : Effect().none().thenRun(state -> request.replyTo().tell(Done.getInstance()));
   }
 
   @Override
@@ -249,7 +249,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private Effect<PersistedEvent, ReplicaState> onErased(ReplicaState state, Erased erased) {
     hasIndexErasedKeys = index.filter(SealedIndexStore::isBuilding).isPresent();
     // A replica that read its file during the erasure has counted only some of the entries.
-    boolean areCounted = !erased.bytes().isEmpty() && erased.beganNanos() - recoveredNanos > 0;
+    boolean areCounted = !erased.bytes().isEmpty() && erased.startNanos() - recoveredNanos > 0;
     if (areCounted && state.entries().indexInMemory().isPresent()) {
       state.erased(erased.bytes());
       publish(state);
@@ -309,17 +309,17 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  void appended(ReplicaState state) {
+  void onAppended(ReplicaState state) {
     // Long keys could fill the memory before an incomplete replica gets its seal, which frees it.
     if (!isPartial) {
       state.sortKeys();
     }
-    if (state.log().closing().isPresent()) {
+    if (state.log().closeEvent().isPresent()) {
       context.getSelf().tell(Close.INSTANCE);
     }
   }
 
-  private void closed(ReplicaState state) {
+  private void onClosed(ReplicaState state) {
     publish(state);
     buildIndex(state);
   }
@@ -332,8 +332,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           .indexInMemory()
           .flatMap(open -> index.get().build(open, state.log().end().seal()))
           .ifPresent(
-              making ->
-                  context.pipeToSelf(making, (made, failure) -> new IndexBuilt(made, failure)));
+              building ->
+                  context.pipeToSelf(building, (built, failure) -> new IndexBuilt(built, failure)));
     }
   }
 
@@ -343,7 +343,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
       return readWithoutIndex(state);
     }
     if (message.failure() != null) {
-      index.orElseThrow().failed(message.failure());
+      index.orElseThrow().onBuildFailed(message.failure());
     } else {
       index.orElseThrow().built(message.index());
       state.sealed(message.index());

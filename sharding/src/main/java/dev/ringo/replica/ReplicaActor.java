@@ -141,9 +141,9 @@ abstract class ReplicaActor<S extends StoredReplicaState>
         });
   }
 
-  final Effect<PersistedEvent, S> persist(Optional<Event> event, Consumer<S> then) {
+  final Effect<PersistedEvent, S> persist(Optional<Event> event, Consumer<S> callback) {
     if (event.isEmpty()) {
-      return Effect().none().thenRun(then::accept);
+      return Effect().none().thenRun(callback::accept);
     }
     PersistedEvent persisted = new PersistedEvent(event.get());
     return Effect()
@@ -151,7 +151,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
         .thenRun(
             (S after) -> {
               after.onPersisted();
-              then.accept(after);
+              callback.accept(after);
             });
   }
 
@@ -170,7 +170,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
           Protocol.AppendReply reply = after.log().reply(command.append(), node.limit().isFull());
           publish(after);
           transport.tell(command.replyTo(), new AppendReply(reply));
-          appended(after);
+          onAppended(after);
         });
   }
 
@@ -181,7 +181,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
 
   /** Rejects an append for lack of capacity and publishes the replica's lag. */
   final void rejectForCapacity(S state, Append command) {
-    state.log().refused(command.append());
+    state.log().onRefused(command.append());
     publish(state);
     command.replyTo().tell(new AppendReply(new Protocol.StoreFull(command.append().epoch())));
   }
@@ -203,7 +203,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     return false;
   }
 
-  void appended(S state) {}
+  void onAppended(S state) {}
 
   private Effect<PersistedEvent, S> onDrop(S state, Drop command) {
     if (!state.log().mayBeDroppedBy(command.epoch())) {

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  *
  * @param suspect receives the chunks whose owner claims a different replica from the one the node
  *     has
- * @param hasEnded see {@link ReplicaHost#create}
+ * @param isRetired see {@link ReplicaHost#create}
  */
 record ReplicaClaims(
     ActorContext<ReplicaHost.Command> context,
@@ -33,22 +33,22 @@ record ReplicaClaims(
     PromiseStore promiseStore,
     LocalReplicas replicas,
     Set<ChunkId> suspect,
-    Predicate<ChunkInfo> hasEnded) {
+    Predicate<ChunkInfo> isRetired) {
 
   /** How long a reply waits for its reservation to be persisted. */
   private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
 
-  void find(FindReplica ask) {
-    ChunkId chunk = ask.chunk();
+  void find(FindReplica request) {
+    ChunkId chunk = request.chunk();
     boolean isLost = !replicas.has(chunk) && promiseStore.promises().createdFor(chunk).isPresent();
     if (!promiseStore.canPromise() || replicas.state(chunk).withholdsReplies()) {
       return;
     } else if (isLost) {
       replicas.markLostIfCreated(chunk);
-    } else if (ask.creation().isPresent() && !replicas.has(chunk)) {
-      reserve(ask, ask.creation().get());
+    } else if (request.creation().isPresent() && !replicas.has(chunk)) {
+      reserve(request, request.creation().get());
     } else {
-      answer(ask);
+      reply(request);
     }
   }
 
@@ -57,13 +57,13 @@ record ReplicaClaims(
    * unwritable disk would block every creation. If persisting times out, the reservation is kept in
    * memory and may be lost on restart.
    */
-  private void reserve(FindReplica ask, Epoch epoch) {
-    Promises.Reserved reserved = new Promises.Reserved(ask.chunk(), epoch);
+  private void reserve(FindReplica request, Epoch epoch) {
+    Promises.Reserved reserved = new Promises.Reserved(request.chunk(), epoch);
     if (promiseStore.isWaiting(reserved)) {
       // A retry. Writing again would make the subsequent claim wait for a second write.
       return;
     }
-    long sequence = promiseStore.promise(reserved, () -> answer(ask));
+    long sequence = promiseStore.promise(reserved, () -> reply(request));
     if (node.store().onDisk()) {
       context.scheduleOnce(
           DISK_TIMEOUT,
@@ -72,10 +72,10 @@ record ReplicaClaims(
     }
   }
 
-  private void answer(FindReplica ask) {
+  private void reply(FindReplica request) {
     Optional<PublishedReplica> localReplica =
-        Optional.ofNullable(node.published().get(ask.chunk()));
-    if (localReplica.isEmpty() && replicas.has(ask.chunk())) {
+        Optional.ofNullable(node.published().get(request.chunk()));
+    if (localReplica.isEmpty() && replicas.has(request.chunk())) {
       // The replica has not read its events yet, or not persisted its first claim.
       return;
     }
@@ -84,13 +84,13 @@ record ReplicaClaims(
         localReplica
             .map(PublishedReplica::replica)
             .orElseGet(
-                () -> promiseStore.promises().creatable(ask.chunk(), store.node(), store.id()));
+                () -> promiseStore.promises().creatable(request.chunk(), store.node(), store.id()));
     Optional<Found> found =
-        localReplica.map(here -> new Found(here.info(), here.replicaSetAt(), here.promised()));
-    Survey.Answer answer =
-        new Survey.Answer(replica, found, promiseStore.promises().floorOf(ask.chunk()));
-    int damaged = localReplica.map(here -> here.entries().damageCount()).orElse(0);
-    ask.replyTo().tell(new FindReplicaReply(ask.survey(), answer, damaged));
+        localReplica.map(local -> new Found(local.info(), local.replicaSetAt(), local.promised()));
+    Survey.Answer reply =
+        new Survey.Answer(replica, found, promiseStore.promises().floorOf(request.chunk()));
+    int damaged = localReplica.map(local -> local.entries().damageCount()).orElse(0);
+    request.replyTo().tell(new FindReplicaReply(request.survey(), reply, damaged));
   }
 
   void claim(ClaimReplica command) {
@@ -106,7 +106,7 @@ record ReplicaClaims(
         promiseStore.promises().refusal(claim, node.store().id(), hasReplica);
     if (refusal.isPresent()) {
       refuse(command, refusal.get());
-    } else if (!hasReplica && hasEnded.test(claim.info()) && isExpectedToExist(claim)) {
+    } else if (!hasReplica && isRetired.test(claim.info()) && isExpectedToExist(claim)) {
       refuse(command, new Protocol.ReplicaGone(claim.epoch()));
     } else if (hasReplica) {
       Optional.ofNullable(node.published().get(chunk))
@@ -125,18 +125,18 @@ record ReplicaClaims(
    * Quarantines a replica from a conflicting creation of a table. Keeps an in-memory replica, whose
    * values would be destroyed, and a replica of a domain or of a table with other parameters.
    */
-  void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict rival) {
-    ChunkId chunk = rival.served().id();
+  void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict conflict) {
+    ChunkId chunk = conflict.served().id();
     PublishedReplica localReplica = node.published().get(chunk);
     if (node.store().onDisk()
         && localReplica != null
-        && localReplica.info().equals(rival.served())
-        && promiseStore.promises().createdFor(chunk).equals(Optional.of(rival.replica()))) {
-      String what =
+        && localReplica.info().equals(conflict.served())
+        && promiseStore.promises().createdFor(chunk).equals(Optional.of(conflict.replica()))) {
+      String message =
           "Two parts of the cluster created the table {}: quarantining the local replica of"
               + " {}";
-      context.getLog().error(what, localReplica.info().domain(), chunk);
-      replicas.quarantineConflicting(chunk, rival.epoch());
+      context.getLog().error(message, localReplica.info().domain(), chunk);
+      replicas.quarantineConflicting(chunk, conflict.epoch());
     }
   }
 
@@ -158,7 +158,7 @@ record ReplicaClaims(
   }
 
   private void refuse(ClaimReplica command, ClaimReply reply) {
-    ActorRef<Replica.Append> nobody = context.getSystem().deadLetters();
-    command.replyTo().tell(new Replica.ClaimReply(reply, nobody));
+    ActorRef<Replica.Append> deadLetters = context.getSystem().deadLetters();
+    command.replyTo().tell(new Replica.ClaimReply(reply, deadLetters));
   }
 }

@@ -67,30 +67,30 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /**
    * Asks for the replicas on this node in the order of their chunks' ids.
    *
-   * @param of the domain whose replicas are wanted; empty for all replicas
+   * @param of the domain whose replicas to list; empty for all replicas
    * @param after the chunk of the last replica in the previous reply; empty for the first replicas
    */
   public record ListReplicas(
       Optional<DomainName> of, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo)
       implements Command {}
 
-  /** Some replicas; {@code more} if others may follow. */
+  /** A page of replicas; {@code more} if others may follow. */
   public record ReplicaList(List<ReplicaStatus> replicas, boolean more) implements ControlMessage {
 
     /**
      * The state of a replica.
      *
      * @param list the newest replica set that it knows
-     * @param open whether the chunk may take more entries
+     * @param open whether the chunk accepts more entries
      * @param counts whether the replica is in that set. If not, it is catching up or about to be
      *     dropped
      * @param owner whether the chunk's owner is on this node, and serves requests
      * @param last last index of the replica's log
-     * @param commit index up to which the replica knows its log to be committed
+     * @param committed index up to which the replica knows its log to be committed
      * @param behind number of committed entries that the replica does not have yet
-     * @param blockedAt index of an entry that another replica wants and that is damaged here; 0 if
+     * @param blockedAt index of an entry that another replica needs and that is damaged here; 0 if
      *     there is none
-     * @param started second since 1970 in which the replica started
+     * @param started when the replica started, in epoch seconds
      * @param roots results of the replica's last scrubs, the newest first
      */
     public record ReplicaStatus(
@@ -117,9 +117,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   public record ForReplica(ChunkId chunk, Replica.Command command) implements Command {}
 
   /**
-   * Puts the files of a copy aside, as the copy may be given up.
+   * Quarantines the files of a replica that may be abandoned.
    *
-   * @param conflict empty for an unreadable copy
+   * @param conflict empty for an unreadable replica
    */
   public record QuarantineReplica(ChunkId chunk, Optional<Conflict> conflict) implements Command {
 
@@ -133,7 +133,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
   }
 
-  /** Asks whether all replicas from before the node's start are read. For senders on the node. */
+  /** Asks whether all replicas that existed at startup are loaded. For local senders only. */
   public record AreAllLoaded(ActorRef<Boolean> replyTo) implements Command {}
 
   public record GetStats(ActorRef<NodeStats> replyTo) implements Command {}
@@ -179,15 +179,15 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       NodeResources node,
       Set<ChunkId> owned,
       Set<ChunkId> suspect,
-      Predicate<ChunkInfo> hasEnded) {
+      Predicate<ChunkInfo> isRetired) {
     super(context);
     this.node = node;
     promiseStore =
         node.store().onDisk()
             ? new PromiseStore(new Promises(), Optional.of(ledger()))
             : new PromiseStore(NodeMemory.get(context.getSystem()).promises(), Optional.empty());
-    replicas = new LocalReplicas(context, node, promiseStore, suspect, hasEnded);
-    claims = new ReplicaClaims(context, node, promiseStore, replicas, suspect, hasEnded);
+    replicas = new LocalReplicas(context, node, promiseStore, suspect, isRetired);
+    claims = new ReplicaClaims(context, node, promiseStore, replicas, suspect, isRetired);
     report = new ReplicaReport(node, owned, StoreHealth.get(context.getSystem()));
     replicas.startAll();
   }
@@ -203,15 +203,18 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    *
    * @param owned the chunks that owners on this node serve; thread-safe
    * @param suspect receives the chunks whose replica here may be wrong or lost; thread-safe
-   * @param hasEnded whether a chunk is so old that no owner may create it any more. The node
+   * @param isRetired whether a chunk is so old that no owner may create it any more. The node
    *     forgets its dropped replicas then, and refuses to create replicas that owners expect to
    *     exist
    */
   public static Behavior<Command> create(
-      NodeResources node, Set<ChunkId> owned, Set<ChunkId> suspect, Predicate<ChunkInfo> hasEnded) {
+      NodeResources node,
+      Set<ChunkId> owned,
+      Set<ChunkId> suspect,
+      Predicate<ChunkInfo> isRetired) {
     return Behaviors.supervise(
             Behaviors.<Command>setup(
-                context -> new ReplicaHost(context, node, owned, suspect, hasEnded)))
+                context -> new ReplicaHost(context, node, owned, suspect, isRetired)))
         .onFailure(SupervisorStrategy.resume());
   }
 
@@ -222,8 +225,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(ClaimReplica.class, handler(claims::claim))
         .onMessage(DropReplica.class, handler(replicas::drop))
         .onMessage(ListReplicas.class, handler(list -> list.replyTo().tell(report.list(list))))
-        .onMessage(GetStats.class, handler(ask -> ask.replyTo().tell(report.stats())))
-        .onMessage(AreAllLoaded.class, handler(ask -> ask.replyTo().tell(replicas.areRead())))
+        .onMessage(GetStats.class, handler(request -> request.replyTo().tell(report.stats())))
+        .onMessage(
+            AreAllLoaded.class, handler(request -> request.replyTo().tell(replicas.areAllLoaded())))
         .onMessage(Reload.class, handler(message -> replicas.reload(message.chunk())))
         .onMessage(
             ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
@@ -247,11 +251,11 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   private void onLedgerReply(PromiseLedger.LedgerReply reply) {
-    if (reply instanceof PromiseLedger.Loaded remembered) {
-      promiseStore.received(remembered);
+    if (reply instanceof PromiseLedger.Loaded loaded) {
+      promiseStore.onLedgerReply(loaded);
       List.copyOf(node.published().keySet()).forEach(replicas::dropIfGone);
-    } else if (reply instanceof PromiseLedger.Persisted noted) {
-      promiseStore.received(noted);
+    } else if (reply instanceof PromiseLedger.Persisted persisted) {
+      promiseStore.onLedgerReply(persisted);
     } else if (reply instanceof PromiseLedger.Unreadable unreadable) {
       lostPromises.onUnreadable(getContext().getSystem(), unreadable.failure());
     }

@@ -55,20 +55,20 @@ public final class ReplicaReader {
   /**
    * Asks for entries.
    *
-   * @param replica the replica that is asked. Empty for the owner, or for any replica on a node:
-   *     this answers, up to the index that it knows to be committed, if it {@link
+   * @param replica the target replica. Empty for the owner, or for any replica on a node: that
+   *     replica replies, up to the index that it knows to be committed, if it {@link
    *     PublishedReplica#canServeWithoutOwner}
    * @param from the first index, {@code upTo} the last; 0 for all that is acknowledged
    * @param maxEntries maximum number of entries in the reply
    * @param maxBytes maximum size of the entries in the reply. No entries with a {@code next} other
-   *     than 0 mean that the entry there alone is larger, or that those before it are not wanted
+   *     than 0 mean that the entry there alone is larger, or that those before it were filtered out
    * @param chunks minimum number of chunks in the domain, for the reply; 0 if it is not known
    * @param request returned with the reply
    */
   public record Read(
       Optional<ReplicaId> replica,
       ChunkId chunk,
-      Selection wanted,
+      Selection selection,
       long from,
       long upTo,
       int maxEntries,
@@ -81,12 +81,12 @@ public final class ReplicaReader {
     /** Creates a request to the owner for the first of all acknowledged entries. */
     public static Read first(
         ChunkId chunk,
-        Selection wanted,
+        Selection selection,
         int max,
         int bytes,
         long request,
         ActorRef<ReadReply> replyTo) {
-      return new Read(Optional.empty(), chunk, wanted, 1, 0, max, bytes, 0, request, replyTo);
+      return new Read(Optional.empty(), chunk, selection, 1, 0, max, bytes, 0, request, replyTo);
     }
 
     /**
@@ -95,11 +95,11 @@ public final class ReplicaReader {
      * @param last last index to read, which the replica must have
      * @param knownChunks minimum number of chunks in the domain
      */
-    public Read by(ReplicaId replica, long last, long knownChunks) {
+    public Read forReplica(ReplicaId replica, long last, long knownChunks) {
       return new Read(
           Optional.of(replica),
           chunk,
-          wanted,
+          selection,
           from,
           last,
           maxEntries,
@@ -109,14 +109,14 @@ public final class ReplicaReader {
           replyTo);
     }
 
-    /** Whether sorted keys are wanted, which may take long even in memory. */
+    /** Whether this lists keys in sorted order, which can be slow even in memory. */
     public boolean isKeyListing() {
-      return wanted.kind() == Selection.Kind.KEYS;
+      return selection.kind() == Selection.Kind.KEYS;
     }
 
     @Override
-    public void refuse(ReadStatus why, NodeName owner) {
-      replyTo.tell(ReadReply.failed(request, why));
+    public void refuse(ReadStatus reason, NodeName owner) {
+      replyTo.tell(ReadReply.failed(request, reason));
     }
   }
 
@@ -141,9 +141,9 @@ public final class ReplicaReader {
   /**
    * The reply to a read.
    *
-   * @param frames the entries, each a whole frame, as {@link Selection.Kind} says
+   * @param frames the entries, each a complete frame, as {@link Selection.Kind} says
    * @param next the index from which to continue, or 1 after keys; 0 if there are no more
-   * @param upTo the last index that was looked at
+   * @param upTo the last index that was scanned
    * @param chunks minimum number of chunks in the domain. Includes later chunks than this one only
    *     if this one is sealed, and then it has no entries after {@code upTo}
    * @param mayBeIncomplete whether a forgotten replica may come back with more entries
@@ -191,7 +191,7 @@ public final class ReplicaReader {
     }
   }
 
-  /** Some of the entries that a {@link Fetch} asked for, from the first on. */
+  /** A prefix of the entries that a {@link Fetch} requested. */
   public record Fetched(long request, List<Batch> batches) implements DataMessage {}
 
   /** The threads that may wait for a disk or sort many keys. The others serve connections, too. */
@@ -286,22 +286,22 @@ public final class ReplicaReader {
   private Behavior<Command> onRead(Read read) {
     ReadReply reply =
         replicaOf(read.chunk(), read.replica())
-            .map(replica -> answer(replica, read, ErasedKeys.get(system)))
+            .map(replica -> execute(replica, read, ErasedKeys.get(system)))
             .orElseGet(() -> ReadReply.failed(read.request(), ReadStatus.NO_REPLICA));
     tell(read.replyTo(), reply);
     return Behaviors.same();
   }
 
   /**
-   * Returns this node's replica of a chunk, if it is the replica that is asked, or any may answer.
+   * Returns this node's replica of a chunk, if the request is addressed to it or to any replica.
    */
-  private Optional<PublishedReplica> replicaOf(ChunkId chunk, Optional<ReplicaId> asked) {
+  private Optional<PublishedReplica> replicaOf(ChunkId chunk, Optional<ReplicaId> target) {
     return Optional.ofNullable(published.apply(chunk))
-        .filter(replica -> asked.isEmpty() || asked.get().equals(replica.replica()));
+        .filter(replica -> target.isEmpty() || target.get().equals(replica.replica()));
   }
 
-  /** Reads a replica. Omits entries that are erased, but still in the replica for a moment. */
-  public static ReadReply answer(PublishedReplica replica, Read read, ErasedKeys erased) {
+  /** Reads a replica. Omits entries that are erased but not yet physically removed. */
+  public static ReadReply execute(PublishedReplica replica, Read read, ErasedKeys erased) {
     boolean isTable = replica.info().isTable();
     if (isTable && !read.isKeyListing()) {
       return ReadReply.failed(read.request(), ReadStatus.NO_SUCH_DOMAIN);
@@ -320,27 +320,27 @@ public final class ReplicaReader {
       if (!isTable && read.isKeyListing() && !replica.stored().hasSortedKeys(upTo)) {
         return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
       }
-      boolean keepPositions = read.wanted().kind() != Selection.Kind.KEY;
+      boolean keepPositions = read.selection().kind() != Selection.Kind.KEY;
       long from = read.from();
       StoredLog.Found found;
-      List<byte[]> left;
+      List<byte[]> visible;
       do {
         found =
             isTable
-                ? replica.table().keys(read.wanted(), upTo, max, bytes)
-                : replica.stored().find(read.wanted(), from, upTo, max, bytes);
+                ? replica.table().keys(read.selection(), upTo, max, bytes)
+                : replica.stored().find(read.selection(), from, upTo, max, bytes);
         // Keys are not omitted, as an erased key may have later values.
-        left =
+        visible =
             read.isKeyListing()
                 ? found.frames()
                 : erased.without(replica.info(), found.frames(), keepPositions);
         from = found.next();
         // An empty reply would mean that the next entry is too large for it.
-      } while (left.isEmpty() && !found.frames().isEmpty() && from > 0);
+      } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
       return new ReadReply(
           read.request(),
           ReadStatus.OK,
-          left,
+          visible,
           found.next(),
           upTo,
           isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks(),
@@ -353,28 +353,28 @@ public final class ReplicaReader {
   private Behavior<Command> onReadTable(TableReadRequest read) {
     TableValues values =
         replicaOf(read.chunk(), read.replica())
-            .map(read::answer)
+            .map(read::execute)
             .orElseGet(() -> TableValues.failed(read.request(), ReadStatus.NO_REPLICA));
     tell(read.replyTo(), values);
     return Behaviors.same();
   }
 
-  private Behavior<Command> onScanTable(TableScanRequest ask) {
-    scans.tell(new TableScans.Ask(ask));
+  private Behavior<Command> onScanTable(TableScanRequest request) {
+    scans.tell(new TableScans.PageRequested(request));
     return Behaviors.same();
   }
 
-  private Behavior<Command> onWatchTable(TableWatchRequest ask) {
-    if (ask.isExpensive(published.apply(ask.chunk()))) {
-      listings.tell(ask);
+  private Behavior<Command> onWatchTable(TableWatchRequest request) {
+    if (request.isExpensive(published.apply(request.chunk()))) {
+      listings.tell(request);
     } else {
-      sendChanges(ask);
+      sendChanges(request);
     }
     return Behaviors.same();
   }
 
-  private Behavior<TableWatchRequest> sendChanges(TableWatchRequest ask) {
-    ask.replyTo().tell(ask.answer(published.apply(ask.chunk())));
+  private Behavior<TableWatchRequest> sendChanges(TableWatchRequest request) {
+    request.replyTo().tell(request.execute(published.apply(request.chunk())));
     return Behaviors.same();
   }
 
@@ -402,7 +402,7 @@ public final class ReplicaReader {
     try {
       return replica.stored().read(fetch.from(), upTo, LocalLog.MAX_READ_BYTES);
     } catch (DamagedEntryException e) {
-      replica.stored().damage().wanted(fetch.from());
+      replica.stored().damage().markRequested(fetch.from());
       return List.of();
     }
   }
@@ -410,7 +410,7 @@ public final class ReplicaReader {
   private Behavior<Command> onIdentify(IdentitiesRequest identify) {
     PublishedReplica replica = published.apply(identify.chunk());
     if (replica != null) {
-      identify.answer(replica, ClusterClock.get(system).now());
+      identify.reply(replica, ClusterClock.get(system).now());
     }
     return Behaviors.same();
   }

@@ -83,9 +83,9 @@ public final class ReplicaState extends StoredReplicaState {
 
   /** Whether to take a snapshot now. A replica takes only one, after its chunk is closed. */
   boolean shouldSnapshot() {
-    boolean takes = log().isClosed() && !hasSnapshot;
-    hasSnapshot |= takes;
-    return takes;
+    boolean isDue = log().isClosed() && !hasSnapshot;
+    hasSnapshot |= isDue;
+    return isDue;
   }
 
   @Override

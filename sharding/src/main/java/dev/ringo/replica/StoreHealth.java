@@ -29,7 +29,7 @@ public final class StoreHealth implements Extension {
   /**
    * The state of a node's disk.
    *
-   * @param trouble message about why the disk cannot be written now, or cannot be read where a
+   * @param diskError message about why the disk cannot be written now, or cannot be read where a
    *     replica has to be repaired; empty if it can
    * @param freeBytes bytes that the node may still write
    * @param repaired damaged locations that were repaired since the start
@@ -38,7 +38,7 @@ public final class StoreHealth implements Extension {
    * @param quarantined replicas that were quarantined since the start
    */
   public record Report(
-      Optional<String> trouble,
+      Optional<String> diskError,
       long freeBytes,
       long totalBytes,
       long repaired,
@@ -51,7 +51,7 @@ public final class StoreHealth implements Extension {
     /** Returns this report, with the given problem if it has none. */
     public Report orTrouble(Optional<String> other) {
       return new Report(
-          trouble.or(() -> other),
+          diskError.or(() -> other),
           freeBytes,
           totalBytes,
           repaired,
@@ -72,7 +72,7 @@ public final class StoreHealth implements Extension {
   /**
    * Number of damaged locations that belong to no entry, in scrubbed files; set by the scrubber.
    */
-  private final AtomicLong broken = new AtomicLong();
+  private final AtomicLong unattributedDamage = new AtomicLong();
 
   /** Messages about disk failures that keep replicas from being repaired; set by the repairer. */
   private final Map<ChunkId, String> unreadable = new ConcurrentHashMap<>();
@@ -107,8 +107,8 @@ public final class StoreHealth implements Extension {
     quarantined.increment();
   }
 
-  public void broken(long count) {
-    broken.set(count);
+  public void unattributedDamage(long count) {
+    unattributedDamage.set(count);
   }
 
   /** Records the result of a replica's scrub. */
@@ -193,12 +193,12 @@ public final class StoreHealth implements Extension {
   /**
    * Forecasts when the disk will be full.
    *
-   * @param kept the disk reserve in bytes
+   * @param reservedBytes the disk reserve in bytes
    */
-  DiskForecast forecast(Report disk, long kept) {
+  DiskForecast forecast(Report disk, long reservedBytes) {
     long used = disk.totalBytes() - disk.freeBytes();
     return new DiskForecast(
-        Math.max(0, disk.freeBytes() - kept), growth.bytesPerDay(Instant.now(), used));
+        Math.max(0, disk.freeBytes() - reservedBytes), growth.bytesPerDay(Instant.now(), used));
   }
 
   public Report report(LocalReplicaInventory local) {
@@ -206,23 +206,23 @@ public final class StoreHealth implements Extension {
   }
 
   public Report report(Iterable<PublishedReplica> replicas) {
-    long damaged = broken.get();
+    long damaged = unattributedDamage.get();
     for (PublishedReplica replica : replicas) {
       damaged += replica.entries().damageCount();
     }
     long free = 0;
     long total = 0;
-    Optional<String> trouble = FileJournal.writeFailure(system);
-    trouble = trouble.or(() -> unreadable.values().stream().findFirst());
+    Optional<String> diskError = FileJournal.writeFailure(system);
+    diskError = diskError.or(() -> unreadable.values().stream().findFirst());
     try {
       FileStore disk = Files.getFileStore(FileJournal.directory(system));
       free = disk.getUsableSpace();
       total = disk.getTotalSpace();
       growth.sample(Instant.now(), total - free);
     } catch (IOException e) {
-      trouble = Optional.of("could not determine the free disk space: " + e);
+      diskError = Optional.of("could not determine the free disk space: " + e);
     }
     return new Report(
-        trouble, free, total, repaired.sum(), damaged, differing.sum(), quarantined.sum());
+        diskError, free, total, repaired.sum(), damaged, differing.sum(), quarantined.sum());
   }
 }

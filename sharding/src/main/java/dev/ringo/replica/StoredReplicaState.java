@@ -104,7 +104,7 @@ public abstract class StoredReplicaState {
         log.promised(),
         log.log(),
         log.committed(),
-        log.ownersCommitted(),
+        log.ownerCommitIndex(),
         log.end().seal(),
         log.isClosed(),
         started,

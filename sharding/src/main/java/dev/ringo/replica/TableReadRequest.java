@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * A request for the values of keys of a table.
  *
- * @param replica the replica that is asked, or empty as in {@link ReplicaReader.Read}
+ * @param replica the target replica, or empty as in {@link ReplicaReader.Read}
  * @param maxBytes maximum size of the entries, unless the first is larger; 0 for versions only
- * @param upTo index whose state is wanted, or that of a later committed one
+ * @param upTo index as of which to read; a later committed index may be used
  */
 public record TableReadRequest(
     Optional<ReplicaId> replica,
@@ -39,14 +39,14 @@ public record TableReadRequest(
   }
 
   @Override
-  public TableReadRequest by(ReplicaId target, long committed) {
+  public TableReadRequest forReplica(ReplicaId target, long committed) {
     return new TableReadRequest(
         Optional.of(target), chunk, keys, maxBytes, committed, request, replyTo);
   }
 
   @Override
-  public void refuse(ReadStatus why, NodeName owner) {
-    replyTo.tell(TableValues.failed(request, why));
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(TableValues.failed(request, reason));
   }
 
   @Override
@@ -54,7 +54,7 @@ public record TableReadRequest(
     return keys.stream().mapToLong(key -> key.length).sum();
   }
 
-  public TableValues answer(PublishedReplica target) {
+  public TableValues execute(PublishedReplica target) {
     if (!target.info().isTable() || (replica.isEmpty() && !target.canServeWithoutOwner())) {
       return TableValues.failed(request, ReadStatus.NO_REPLICA);
     }

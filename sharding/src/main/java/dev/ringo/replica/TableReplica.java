@@ -101,9 +101,12 @@ public final class TableReplica extends ReplicaActor<TableState> {
         .build();
   }
 
-  /** Does not wait for the next event: no write may follow the commit of the deletions. */
+  /**
+   * Does not wait for the next event, because there may be no further write after the deletions
+   * commit.
+   */
   @Override
-  void appended(TableState state) {
+  void onAppended(TableState state) {
     if (state.hasShrunk()) {
       context.getSelf().tell(Replica.Shrunk.INSTANCE);
     }

@@ -14,5 +14,5 @@ public sealed interface TableRequest extends ReplicaReader.Command, OwnerMessage
    *
    * @param upTo index up to which the partition is committed
    */
-  TableRequest by(ReplicaId replica, long upTo);
+  TableRequest forReplica(ReplicaId replica, long upTo);
 }

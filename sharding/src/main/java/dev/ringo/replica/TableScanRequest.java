@@ -10,11 +10,11 @@ import java.util.Optional;
 /**
  * A request for a page of the entries of a table's partition.
  *
- * @param replica the replica that is asked; empty for the owner, which asks one of the replicas
+ * @param replica the target replica; empty for the owner, which asks one of the replicas
  * @param scan number of the scan; 0 for a new one, which shows the state at {@code upTo}, or at a
  *     later commit index
  * @param from number of the page's first entry
- * @param maxBytes maximum size of the page; 0 if only the number of entries is wanted
+ * @param maxBytes maximum size of the page; 0 to only count the entries
  */
 public record TableScanRequest(
     Optional<ReplicaId> replica,
@@ -29,13 +29,13 @@ public record TableScanRequest(
     implements TableRequest {
 
   @Override
-  public TableScanRequest by(ReplicaId target, long committed) {
+  public TableScanRequest forReplica(ReplicaId target, long committed) {
     return new TableScanRequest(
         Optional.of(target), chunk, scan, from, keysOnly, maxBytes, committed, request, replyTo);
   }
 
   @Override
-  public void refuse(ReadStatus why, NodeName owner) {
-    replyTo.tell(TablePage.failed(request, why));
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(TablePage.failed(request, reason));
   }
 }

@@ -39,7 +39,7 @@ final class TableScans {
 
   sealed interface Message {}
 
-  record Ask(TableScanRequest ask) implements Message {}
+  record PageRequested(TableScanRequest query) implements Message {}
 
   private enum Tick implements Message {
     INSTANCE
@@ -89,7 +89,7 @@ final class TableScans {
   private final Map<Long, Scan> scans = new LinkedHashMap<>();
 
   /**
-   * Creates the scans of a node, none at first.
+   * Creates an empty set of scans.
    *
    * @param published returns the state of a chunk's replica, or null; thread-safe
    * @param maxRetainedBytes approximate size in bytes of the overwritten entries that scans may
@@ -108,10 +108,10 @@ final class TableScans {
               timers.startTimerWithFixedDelay(Tick.INSTANCE, EVICTION_INTERVAL);
               return Behaviors.receive(Message.class)
                   .onMessage(
-                      Ask.class,
+                      PageRequested.class,
                       message -> {
-                        TableScanRequest ask = message.ask();
-                        ask.replyTo().tell(scans.page(ask, System.nanoTime()));
+                        TableScanRequest query = message.query();
+                        query.replyTo().tell(scans.page(query, System.nanoTime()));
                         return Behaviors.same();
                       })
                   .onMessageEquals(
@@ -126,30 +126,30 @@ final class TableScans {
   }
 
   /** Returns the next page of a scan, or the first page of a new one. */
-  TablePage page(TableScanRequest ask, long nowNanos) {
-    PublishedReplica localReplica = published.apply(ask.chunk());
+  TablePage page(TableScanRequest query, long nowNanos) {
+    PublishedReplica localReplica = published.apply(query.chunk());
     if (localReplica == null
         || !localReplica.info().isTable()
-        || !ask.replica().equals(Optional.of(localReplica.replica()))) {
-      return TablePage.failed(ask.request(), ReadStatus.NO_REPLICA);
+        || !query.replica().equals(Optional.of(localReplica.replica()))) {
+      return TablePage.failed(query.request(), ReadStatus.NO_REPLICA);
     }
-    return ask.scan() == 0 ? begin(localReplica, ask, nowNanos) : resume(ask, nowNanos);
+    return query.scan() == 0 ? begin(localReplica, query, nowNanos) : resume(query, nowNanos);
   }
 
-  private TablePage begin(PublishedReplica localReplica, TableScanRequest ask, long nowNanos) {
+  private TablePage begin(PublishedReplica localReplica, TableScanRequest query, long nowNanos) {
     TableLog table = localReplica.table();
-    if (!table.isComplete() || ask.upTo() > table.last()) {
-      return TablePage.failed(ask.request(), ReadStatus.UNAVAILABLE);
+    if (!table.isComplete() || query.upTo() > table.last()) {
+      return TablePage.failed(query.request(), ReadStatus.UNAVAILABLE);
     }
-    Scan scan = new Scan(localReplica, ask.chunk(), table.mapAt(ask.upTo()));
-    if (ask.maxBytes() == 0) {
-      return page(ask.request(), scan, 0, 0, List.of());
+    Scan scan = new Scan(localReplica, query.chunk(), table.mapAt(query.upTo()));
+    if (query.maxBytes() == 0) {
+      return page(query.request(), scan, 0, 0, List.of());
     }
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    TablePage first = read(scan, id, ask);
+    TablePage first = read(scan, id, query);
     if (first.next() > 0) {
       if (!freeSlot()) {
-        return TablePage.failed(ask.request(), ReadStatus.BUSY);
+        return TablePage.failed(query.request(), ReadStatus.BUSY);
       }
       scan.usedNanos = nowNanos;
       scans.put(id, scan);
@@ -157,7 +157,7 @@ final class TableScans {
     return first;
   }
 
-  /** Makes room for a new scan; returns false if too many are in flight. */
+  /** Frees a slot for a new scan; returns false if too many are in flight. */
   private boolean freeSlot() {
     if (scans.size() >= MAX_SCANS) {
       scans.values().stream()
@@ -168,29 +168,29 @@ final class TableScans {
     return scans.size() < MAX_SCANS;
   }
 
-  private TablePage resume(TableScanRequest ask, long nowNanos) {
-    Scan scan = scans.get(ask.scan());
+  private TablePage resume(TableScanRequest query, long nowNanos) {
+    Scan scan = scans.get(query.scan());
     if (scan == null) {
-      return TablePage.failed(ask.request(), ReadStatus.NO_REPLICA);
+      return TablePage.failed(query.request(), ReadStatus.NO_REPLICA);
     }
     scan.usedNanos = nowNanos;
-    if (ask.from() == scan.read && scan.next != null) {
-      return read(scan, ask.scan(), ask);
+    if (query.from() == scan.read && scan.next != null) {
+      return read(scan, query.scan(), query);
     }
-    return ask.from() == scan.pageFrom
-        ? page(ask.request(), scan, ask.scan(), scan.page.next(), scan.page.values())
-        : TablePage.failed(ask.request(), ReadStatus.NO_REPLICA);
+    return query.from() == scan.pageFrom
+        ? page(query.request(), scan, query.scan(), scan.page.next(), scan.page.values())
+        : TablePage.failed(query.request(), ReadStatus.NO_REPLICA);
   }
 
-  private static TablePage read(Scan scan, long id, TableScanRequest ask) {
+  private static TablePage read(Scan scan, long id, TableScanRequest query) {
     List<TableValue> values = new ArrayList<>();
     scan.pageFrom = scan.read;
     long bytes = 0;
     while (scan.next != null) {
       TableEntry entry = scan.next;
-      byte[] frames = ask.keysOnly() ? withoutValue(entry.frame()) : entry.frames();
+      byte[] frames = query.keysOnly() ? withoutValue(entry.frame()) : entry.frames();
       bytes += frames.length;
-      if (bytes > ask.maxBytes() && !values.isEmpty()) {
+      if (bytes > query.maxBytes() && !values.isEmpty()) {
         break;
       }
       values.add(new TableValue(entry.version(), frames));
@@ -200,7 +200,7 @@ final class TableScans {
     if (scan.next == null) {
       scan.end();
     }
-    scan.page = page(ask.request(), scan, id, scan.next == null ? 0 : scan.read, values);
+    scan.page = page(query.request(), scan, id, scan.next == null ? 0 : scan.read, values);
     return scan.page;
   }
 
@@ -217,13 +217,13 @@ final class TableScans {
   /** Aborts idle scans and scans that retain too much memory. */
   void evict(long nowNanos) {
     scans.values().removeIf(scan -> nowNanos - scan.usedNanos > IDLE_TIMEOUT.toNanos());
-    Collection<Scan> left = scans.values();
-    while (left.stream().mapToLong(this::retainedBytes).sum() > maxRetainedBytes) {
-      left.stream().max(Comparator.comparingLong(this::retainedBytes)).ifPresent(left::remove);
+    Collection<Scan> active = scans.values();
+    while (active.stream().mapToLong(this::retainedBytes).sum() > maxRetainedBytes) {
+      active.stream().max(Comparator.comparingLong(this::retainedBytes)).ifPresent(active::remove);
     }
   }
 
-  /** Returns about the size of the entries that were overwritten since the scan began. */
+  /** Returns the approximate size of the entries that were overwritten since the scan began. */
   private long retainedBytes(Scan scan) {
     PublishedReplica localReplica = published.apply(scan.chunk);
     boolean isSameReplica = localReplica != null && localReplica.replica().equals(scan.replica);

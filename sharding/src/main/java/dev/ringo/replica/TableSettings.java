@@ -7,10 +7,10 @@ import dev.ringo.journal.ConfigSection;
  * The settings of tables' replicas, from {@code ringo.table}. The comments in {@code
  * reference.conf} explain them.
  */
-record TableSettings(int knownEntries, long compactAfter) {
+record TableSettings(int deduplicationWindow, long compactionThreshold) {
 
   public static TableSettings from(Config table) {
-    int known = new ConfigSection(table, "ringo.table").atLeastOne("deduplication-window");
-    return new TableSettings(known, table.getBytes("compaction-threshold"));
+    int window = new ConfigSection(table, "ringo.table").atLeastOne("deduplication-window");
+    return new TableSettings(window, table.getBytes("compaction-threshold"));
   }
 }

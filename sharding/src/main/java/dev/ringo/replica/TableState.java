@@ -10,7 +10,8 @@ import dev.ringo.storage.log.TableSnapshot;
 import java.util.OptionalLong;
 
 /**
- * The state of a replica of a table's partition. Akka may take a snapshot before {@link #stored}.
+ * The state of a replica of a table's partition. Akka may take a snapshot before {@link
+ * #onPersisted}.
  */
 final class TableState extends StoredReplicaState {
 
@@ -23,7 +24,7 @@ final class TableState extends StoredReplicaState {
   TableState(TableSettings settings, StorageLimit limit) {
     super(limit, ReplicaLog::new);
     this.settings = settings;
-    this.entries = new TableLog(settings.knownEntries());
+    this.entries = new TableLog(settings.deduplicationWindow());
   }
 
   static TableState of(TableSnapshot snapshot, TableSettings settings, StorageLimit limit) {
@@ -81,12 +82,12 @@ final class TableState extends StoredReplicaState {
 
   /** Whether to take a snapshot now, so that overwritten entries can be dropped. */
   boolean shouldSnapshot() {
-    return entries.shouldCompact(settings.compactAfter(), log().committed(), snapshotSlot());
+    return entries.shouldCompact(settings.compactionThreshold(), log().committed(), snapshotSlot());
   }
 
   /** Whether to take a snapshot, as much of the last one is deleted or overwritten. */
   boolean hasShrunk() {
-    return entries.hasShrunk(settings.compactAfter(), log().committed(), snapshotSlot());
+    return entries.hasShrunk(settings.compactionThreshold(), log().committed(), snapshotSlot());
   }
 
   /**
@@ -107,7 +108,7 @@ final class TableState extends StoredReplicaState {
   @Override
   public void restart() {
     super.restart();
-    entries = new TableLog(settings.knownEntries());
+    entries = new TableLog(settings.deduplicationWindow());
     readAfterSnapshot = -1;
   }
 }

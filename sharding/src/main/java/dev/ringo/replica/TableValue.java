@@ -12,7 +12,8 @@ import java.util.Optional;
  * The value of a key.
  *
  * @param version index of the entry in the log; 0 if the key has no value
- * @param frames whole entry; empty if the key has no value, or only the version was wanted
+ * @param frames the complete entry; empty if the key has no value, or only the version was
+ *     requested
  */
 public record TableValue(long version, byte[] frames) {
 
@@ -26,7 +27,7 @@ public record TableValue(long version, byte[] frames) {
   }
 
   /**
-   * Returns the values of the first of some keys as of an index, as many as fit.
+   * Returns the values as of an index, for as many of the leading keys as fit.
    *
    * @param maxBytes see {@link TableReadRequest}
    */

@@ -13,12 +13,12 @@ import java.util.Optional;
 /**
  * A request for the changes in a table's partition after a position.
  *
- * @param replica the replica that is asked; empty for the owner
+ * @param replica the target replica; empty for the owner
  * @param key the only key that is watched; empty for all keys
  * @param maxBytes approximate size of the reply, which has at least one change if there is any
- * @param waits whether the owner answers only when there are changes. It soon forgets the request,
- *     so the watcher has to repeat it. If false, the reply has the changes that were committed when
- *     the request arrived, if any
+ * @param waits whether this is a long poll, which the owner answers only when there are changes. It
+ *     soon forgets the request, so the watcher has to repeat it. If false, the reply has the
+ *     changes that were committed when the request arrived, if any
  * @param upTo index up to which the partition is committed, at least
  */
 public record TableWatchRequest(
@@ -34,14 +34,14 @@ public record TableWatchRequest(
     implements TableRequest {
 
   @Override
-  public TableWatchRequest by(ReplicaId target, long committed) {
+  public TableWatchRequest forReplica(ReplicaId target, long committed) {
     return new TableWatchRequest(
         Optional.of(target), chunk, from, key, maxBytes, waits, committed, request, replyTo);
   }
 
   @Override
-  public void refuse(ReadStatus why, NodeName owner) {
-    replyTo.tell(TableWatchReply.failed(request, why));
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(TableWatchReply.failed(request, reason));
   }
 
   /** Whether the reply may have to sort the map, which takes a second for a million keys. */
@@ -51,7 +51,7 @@ public record TableWatchRequest(
         && TableChanges.isServedFromMap(target.table(), from);
   }
 
-  /** Whether a replica, which may be null, is the one that is asked. */
+  /** Whether the request is addressed to this replica, which may be null. */
   private boolean isAddressedTo(PublishedReplica target) {
     return target != null
         && target.info().isTable()
@@ -63,7 +63,7 @@ public record TableWatchRequest(
    *
    * @param target the replica of the partition on this node; null if there is none
    */
-  TableWatchReply answer(PublishedReplica target) {
+  TableWatchReply execute(PublishedReplica target) {
     if (!isAddressedTo(target)) {
       return TableWatchReply.failed(request, ReadStatus.NO_REPLICA);
     }

@@ -4,7 +4,7 @@ package dev.ringo.replica;
  * The hash over a replica's log at the end of a scrub. Replicas with the same log have the same
  * hash.
  *
- * @param seconds time of the scrub, in seconds since 1970
+ * @param seconds time of the scrub, in epoch seconds
  * @param last last index of the log at that time
  * @param hash 128 bits, in hex
  */

@@ -91,20 +91,21 @@ final class Connection {
   @SuppressWarnings("FutureReturnValueIgnored")
   private void flush(Channel open) {
     List<Frames.Outgoing> frames;
-    int left;
+    int remaining;
     synchronized (this) {
       frames = pending;
-      left = pendingBytes;
+      remaining = pendingBytes;
       pending = new ArrayList<>();
       pendingBytes = 0;
     }
     for (int next = 0; next < frames.size(); ) {
       ByteBuf buffer =
-          open.alloc().ioBuffer(Math.max(frames.get(next).size(), Math.min(left, BUFFER_BYTES)));
+          open.alloc()
+              .ioBuffer(Math.max(frames.get(next).size(), Math.min(remaining, BUFFER_BYTES)));
       while (next < frames.size() && buffer.isWritable(frames.get(next).size())) {
         frames.get(next++).writeTo(buffer);
       }
-      left -= buffer.readableBytes();
+      remaining -= buffer.readableBytes();
       open.writeAndFlush(buffer, open.voidPromise());
     }
   }
@@ -136,9 +137,9 @@ final class Connection {
    * Whether the caller has to open a channel, and to report to {@link #opened} or {@link #failed}.
    */
   synchronized boolean tryStartOpening() {
-    boolean begins = !isOpening && channel() == null;
-    isOpening |= begins;
-    return begins;
+    boolean mayStart = !isOpening && channel() == null;
+    isOpening |= mayStart;
+    return mayStart;
   }
 
   /** Uses a channel that this member opened; closes it if this connection is closed. */
@@ -149,7 +150,7 @@ final class Connection {
     } else {
       own = open;
       openedNanos = System.nanoTime();
-      open.closeFuture().addListener(closed -> lost(open));
+      open.closeFuture().addListener(closed -> onClosed(open));
     }
   }
 
@@ -163,10 +164,10 @@ final class Connection {
       close(own);
     }
     accepted = open;
-    open.closeFuture().addListener(closed -> lost(open));
+    open.closeFuture().addListener(closed -> onClosed(open));
   }
 
-  private synchronized void lost(Channel closed) {
+  private synchronized void onClosed(Channel closed) {
     own = closed.equals(own) ? null : own;
     accepted = closed.equals(accepted) ? null : accepted;
   }

@@ -35,7 +35,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   static final String NAME = "ringo-transport";
 
-  sealed interface Command permits Open, Accepted, Learn, TellFormer, GetPort, Port, Gone {}
+  sealed interface Command permits Open, Accepted, Learn, TellFormer, GetPort, Port, MemberGone {}
 
   record Open(Connection connection) implements Command {}
 
@@ -62,7 +62,7 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private record Accepted(Address member, Channel channel) implements Command {}
 
-  private record Gone(Member member) implements Command {}
+  private record MemberGone(Member member) implements Command {}
 
   private static final int MAX_KNOWN = 1_000;
 
@@ -99,13 +99,15 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(UnreachableMember.class, event -> new Gone(event.member())),
+                context.messageAdapter(
+                    UnreachableMember.class, event -> new MemberGone(event.member())),
                 UnreachableMember.class));
     cluster
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(MemberRemoved.class, event -> new Gone(event.member())),
+                context.messageAdapter(
+                    MemberRemoved.class, event -> new MemberGone(event.member())),
                 MemberRemoved.class));
   }
 
@@ -126,17 +128,17 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .onMessage(TellFormer.class, this::onTellFormer)
         .onMessage(GetPort.class, this::onGetPort)
         .onMessage(Port.class, this::onPort)
-        .onMessage(Gone.class, this::onGone)
+        .onMessage(MemberGone.class, this::onMemberGone)
         .build();
   }
 
-  private Behavior<Command> onOpen(Open wanted) {
-    Address member = wanted.connection().route().member();
+  private Behavior<Command> onOpen(Open request) {
+    Address member = request.connection().route().member();
     if (isMember(member) && isReachable(member)) {
       askForPort(member);
     } else if (!isMember(member)) {
       // The member was removed before the last message to it was ready.
-      connections.remove(wanted.connection().route(), wanted.connection());
+      connections.remove(request.connection().route(), request.connection());
     }
     return this;
   }
@@ -161,9 +163,9 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .tell(new GetPort(member, getContext().getSelf().narrow()));
   }
 
-  private Behavior<Command> onLearn(Learn wanted) {
-    if (!known.containsKey(wanted.member().longUid())) {
-      askForPort(wanted.member().address());
+  private Behavior<Command> onLearn(Learn request) {
+    if (!known.containsKey(request.member().longUid())) {
+      askForPort(request.member().address());
     }
     return this;
   }
@@ -198,9 +200,9 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .noneMatch(other -> other.address().equals(member));
   }
 
-  private Behavior<Command> onGetPort(GetPort ask) {
+  private Behavior<Command> onGetPort(GetPort request) {
     long uid = cluster.selfMember().uniqueAddress().longUid();
-    ask.replyTo().tell(new Port(ask.member(), uid, listener.port(), listener.token()));
+    request.replyTo().tell(new Port(request.member(), uid, listener.port(), listener.token()));
     return this;
   }
 
@@ -210,15 +212,15 @@ final class Connector extends AbstractBehavior<Connector.Command> {
       Connection connection = connections.get(route);
       if (connection != null && connection.tryStartOpening()) {
         String host = port.member().host().getOrElse(() -> "");
-        String greeting = port.token() + (route.isBulk() ? "" : ownAddress());
-        listener.connect(host, port.port(), greeting, connection::opened, connection::failed);
+        String handshake = port.token() + (route.isBulk() ? "" : ownAddress());
+        listener.connect(host, port.port(), handshake, connection::opened, connection::failed);
       }
     }
     return this;
   }
 
   /** Closes the connection immediately: after a network failure, a new one works sooner. */
-  private Behavior<Command> onGone(Gone gone) {
+  private Behavior<Command> onMemberGone(MemberGone gone) {
     for (Route route : Route.allTo(gone.member().address())) {
       Connection connection = connections.remove(route);
       if (connection != null) {

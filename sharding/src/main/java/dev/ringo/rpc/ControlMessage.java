@@ -1,4 +1,4 @@
 package dev.ringo.rpc;
 
-/** A rare message between nodes, which Jackson writes as CBOR. */
+/** An infrequent message between nodes, serialized as CBOR by Jackson. */
 public interface ControlMessage {}

@@ -68,7 +68,7 @@ public final class DataTransport implements Extension {
               system,
               Connector.create(listener, frames, connections),
               Connector.NAME,
-              // It looks up the names of hosts.
+              // DNS lookups block.
               DispatcherSelector.blocking()));
     } catch (IOException e) {
       system

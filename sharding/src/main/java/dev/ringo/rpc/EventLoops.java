@@ -71,8 +71,8 @@ public final class EventLoops extends ExecutorServiceConfigurator {
   }
 
   /**
-   * Starts threads with a deprecated class of Netty, because its successor is missing in Netty 4.1,
-   * which Spring Boot 3 brings.
+   * Uses a deprecated Netty class, because its successor is not in Netty 4.1, which Spring Boot 3
+   * depends on.
    */
   @SuppressWarnings("deprecation")
   static EventLoopGroup start(int count, String name) {

@@ -106,13 +106,14 @@ final class Listener {
   }
 
   /**
-   * Turns on TCP's keep-alive. A firewall forgets a connection that is idle, and then drops its
-   * messages unnoticed, as Akka's heartbeats use another connection. The probes prevent that, or
-   * end the connection within a minute. The operating system sends them: no thread wakes up.
+   * Enables TCP keep-alive. Firewalls evict idle connections and then silently drop their packets,
+   * which goes unnoticed because Akka's heartbeats use another connection. The probes prevent that,
+   * or close the connection within a minute. The operating system sends them, so no thread has to
+   * wake up.
    */
   private static void enableKeepAlive(ChannelConfig socket) {
     socket.setOption(ChannelOption.SO_KEEPALIVE, true);
-    // A system that is missing these options ignores them.
+    // Platforms that do not support these options ignore them.
     socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), IDLE_SECONDS);
     socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
     socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);

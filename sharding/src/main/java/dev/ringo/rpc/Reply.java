@@ -1,8 +1,8 @@
 package dev.ringo.rpc;
 
-/** The reply to a numbered request. */
+/** A reply that is correlated with its request by id. */
 public interface Reply {
 
-  /** Returns the number of the request. */
+  /** Returns the request id. */
   long request();
 }

@@ -19,7 +19,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** The lists of domains become equal on all nodes, in whatever order these receive the changes. */
+/** The domain lists converge on all nodes, regardless of the order in which changes arrive. */
 class BucketTest {
 
   @Provide

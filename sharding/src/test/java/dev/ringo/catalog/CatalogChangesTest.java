@@ -46,7 +46,7 @@ final class CatalogChangesTest {
   private static final List<PolicyChange> KEEP =
       List.of(PolicyChange.retentionTime(Duration.ofDays(1)));
 
-  /** The step before the node handles a change. */
+  /** Runs before the node handles a change. */
   private volatile Supplier<CompletionStage<?>> meanwhile;
 
   /** The number of deletions for which the node will find no majority. */
@@ -60,7 +60,7 @@ final class CatalogChangesTest {
   }
 
   @Test
-  void aResentChangeDoesNotHitTheNextDomainOfItsName() throws Exception {
+  void aResentChangeDoesNotAffectARecreatedDomain() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       Catalog node = Catalog.get(cluster.system(0));
       Catalog member = Catalog.get(cluster.system(1));
@@ -95,7 +95,7 @@ final class CatalogChangesTest {
           .isInstanceOf(DeleteResult.Deleted.class);
       assertThat(refusals.get()).isNegative();
 
-      // The first node may still do it, so the refusal of the next one decides nothing.
+      // The first node may still apply it, so a refusal from the next node is inconclusive.
       silences.set(1);
       refusals.set(1);
       Catalog catalog = Catalog.get(cluster.system(1));
@@ -160,7 +160,7 @@ final class CatalogChangesTest {
     }
   }
 
-  /** Replaces the node's host by one that takes the step {@link #meanwhile} before each change. */
+  /** Replaces the node's host by one that runs {@link #meanwhile} before each change. */
   private void delayChanges(ActorSystem<?> system) throws Exception {
     Catalog node = Catalog.get(system);
     String path = "/system/" + Catalog.NAME;
@@ -184,7 +184,7 @@ final class CatalogChangesTest {
               }
               return Behaviors.same();
             });
-    // The name is free a moment after the end of its actor.
+    // The name becomes available shortly after its actor terminates.
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()

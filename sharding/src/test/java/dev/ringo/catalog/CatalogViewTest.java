@@ -26,7 +26,7 @@ final class CatalogViewTest {
   }
 
   @Test
-  void aDeletedNameIsFreeAndWhatComesBackIsNotListed() {
+  void aDeletedNameIsFreeAndStaleEntriesAreNotListed() {
     view.learn(entry(NAME, 3));
     assertThat(view.current(NAME)).isEqualTo(NAME);
 
@@ -47,7 +47,7 @@ final class CatalogViewTest {
   }
 
   @Test
-  void aSuccessorIsListedInPlaceOfTheNameBeforeItWhichIsNotDeletedForThat() {
+  void aSuccessorReplacesItsPredecessorWithoutMarkingItDeleted() {
     view.learn(entry(SECOND, 2));
     view.learn(entry(NAME, 5));
     assertThat(view.page(Optional.empty(), 10)).containsExactly(entry(SECOND, 2));
@@ -83,7 +83,9 @@ final class CatalogViewTest {
     }
   }
 
-  /** Each request asks for the name, also of a table that is re-created each hour for years. */
+  /**
+   * Every request resolves the name, even for a table that has been re-created hourly for years.
+   */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aNameIsFoundImmediatelyAfterAnyNumberOfDeletions() {
@@ -99,15 +101,15 @@ final class CatalogViewTest {
   }
 
   @Test
-  void aGivenNameIsTheSameAfterAnyNumberOfDeletions() {
+  void theVisibleNameIsUnchangedByDeletions() {
     DomainName name = NAME;
     for (int i = 0; i < 12; i++) {
       assertThat(name.deletions()).isEqualTo(i);
-      assertThat(name.given()).isEqualTo(NAME);
+      assertThat(name.baseName()).isEqualTo(NAME);
       assertThat(name).hasToString("letters");
       name = name.successor();
     }
     assertThat(new DomainName("x\0#0").deletions()).isZero();
-    assertThat(new DomainName("\0#1").given().latin1()).isEqualTo("\0#1");
+    assertThat(new DomainName("\0#1").baseName().latin1()).isEqualTo("\0#1");
   }
 }

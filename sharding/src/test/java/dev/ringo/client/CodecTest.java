@@ -33,7 +33,7 @@ final class CodecTest {
       new Visit("/übersicht", Instant.parse("2026-11-22T06:00:00.123Z"), List.of(1, 2));
 
   @Property
-  boolean everyTextThatIsUnicodeComesBackAndAnyOtherIsRefused(@ForAll String text) {
+  boolean validUnicodeRoundTripsAndInvalidTextIsRejected(@ForAll String text) {
     boolean isUnicode = StandardCharsets.UTF_8.newEncoder().canEncode(text);
     try {
       return isUnicode && Codec.utf8().decode(Codec.utf8().encode(text)).equals(text);
@@ -43,7 +43,7 @@ final class CodecTest {
   }
 
   @Property
-  boolean bytesAreTextOnlyIfTheTextHasTheseBytes(@ForAll byte[] bytes) {
+  boolean bytesDecodeOnlyIfTheyRoundTrip(@ForAll byte[] bytes) {
     try {
       return Arrays.equals(Codec.utf8().encode(Codec.utf8().decode(bytes)), bytes);
     } catch (CodecException e) {
@@ -84,7 +84,7 @@ final class CodecTest {
   }
 
   @Test
-  void whatIsNotJsonOfTheTypeIsRefused() {
+  void invalidJsonIsRejected() {
     Codec<Visit> codec = Codec.json(Visit.class);
     for (String text : List.of("", "null", "[]", "{\"at\":\"never\"}", "{} {}", "{\"page\":")) {
       assertThatThrownBy(() -> codec.decode(text.getBytes(StandardCharsets.UTF_8)))
@@ -104,7 +104,7 @@ final class CodecTest {
   }
 
   @Test
-  void whatAkkaSerializesComesBackAndNothingElseDoes() {
+  void onlyAkkaSerializableValuesRoundTrip() {
     ActorTestKit testKit = ActorTestKit.create();
     try {
       Codec<Message> codec = Codec.akka(Message.class, testKit.system());

@@ -12,7 +12,7 @@ final class TableCursorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"start", "1", "17.4~90.102.9", "17.4~90@12"})
-  void aTextNamesTheCursorThatPrintsIt(String text) {
+  void aCursorRoundTrips(String text) {
     assertThat(TableCursor.parse(text)).map(TableCursor::toString).contains(text);
   }
 
@@ -33,7 +33,7 @@ final class TableCursorTest {
         "1@0",
         "1@1@1"
       })
-  void otherTextsNameNone(String text) {
+  void invalidTextIsRejected(String text) {
     assertThat(TableCursor.parse(text)).isEmpty();
   }
 

@@ -48,7 +48,7 @@ final class AbsencesTest {
   }
 
   @Test
-  void aRemovedNodeIsMissedUntilItIsForgotten() {
+  void aRemovedNodeIsMissingUntilItIsForgotten() {
     see(Set.of(A, B), Set.of(A, B));
     see(Set.of(A), Set.of(A));
     assertThat(absences.missing()).extracting(NodeName::id).containsExactly(B);
@@ -57,7 +57,7 @@ final class AbsencesTest {
   }
 
   @Test
-  void aMemberThatIsForgottenIsNotMissedWhenItIsRemoved() {
+  void aForgottenMemberIsNotMissingAfterItsRemoval() {
     see(Set.of(A, B), Set.of(A));
     absences.forget(NAME_OF_B);
     see(Set.of(A, B), Set.of(A));
@@ -66,7 +66,7 @@ final class AbsencesTest {
   }
 
   @Test
-  void aForgottenNodeThatCameBackIsMissedAgain() {
+  void aForgottenNodeThatRejoinedCanBeMissingAgain() {
     see(Set.of(A, B), Set.of(A));
     absences.forget(NAME_OF_B);
     see(Set.of(A, B), Set.of(A, B));
@@ -74,7 +74,7 @@ final class AbsencesTest {
     assertThat(absences.missing()).extracting(NodeName::id).containsExactly(B);
   }
 
-  /** A store that announced its leaving, died and came back does not leave any more. */
+  /** A store that announced it was leaving, crashed and restarted is no longer leaving. */
   @Test
   void aStoreWithAnotherProcessCountsAsRestarted() {
     Set<NodeId> both = Set.of(A, B);

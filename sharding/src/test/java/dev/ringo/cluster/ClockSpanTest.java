@@ -49,7 +49,7 @@ final class ClockSpanTest {
         .containsExactly(at(1000), at(995), at(1500), at(2005), at(2000));
   }
 
-  /** Values that were put in the second after such a jump got old ids, and expired at once. */
+  /** Values that were put in the second after such a jump got old ids, and expired immediately. */
   @Test
   void aClockThatWasSetBackDoesNotCountEvenBeforeTheOthersAreReadAgain() {
     ClockSpan span = new ClockSpan(at(1000), at(1000));

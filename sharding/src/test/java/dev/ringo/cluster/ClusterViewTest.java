@@ -51,7 +51,7 @@ final class ClusterViewTest {
   }
 
   @Test
-  void answersOnUnseenMembersCauseNoMoreQuestions() {
+  void repliesAboutUnseenMembersTriggerNoFurtherRequests() {
     TestProbe<Object> told = other.createTestProbe();
     ActorRef<Object> otherView =
         other

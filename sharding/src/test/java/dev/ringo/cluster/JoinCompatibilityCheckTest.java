@@ -20,13 +20,13 @@ final class JoinCompatibilityCheckTest {
   }
 
   @Test
-  void aNodeWithTheSameTokensGetsInHoweverTheyAreWritten() {
+  void aNodeWithTheSameTokensIsAcceptedInAnyNotation() {
     assertThat(join(tokens("64"))).isEqualTo(Valid.getInstance());
     assertThat(join(tokens("\"64\""))).isEqualTo(Valid.getInstance());
   }
 
   @Test
-  void aNodeWithAnotherProtocolDoesNot() {
+  void aNodeWithAnotherProtocolIsRejected() {
     assertThat(join(tokens("64\nringo.ring.protocol = 1")).toString())
         .contains("ringo.ring.protocol is 1, not 2");
     assertThat(join(tokens("64\nringo.ring.protocol = 3")).toString())
@@ -36,7 +36,7 @@ final class JoinCompatibilityCheckTest {
   }
 
   @Test
-  void aNodeWithOtherTokensOrNoneDoesNot() {
+  void aNodeWithDifferentOrMissingTokensIsRejected() {
     assertThat(join(tokens("8")).toString()).contains("ringo.ring.tokens is 8, not 64");
     assertThat(join(ConfigFactory.empty()).toString()).contains("ringo.ring.tokens is missing");
   }

@@ -118,7 +118,7 @@ final class NewProcessTest {
             });
   }
 
-  /** Sends what a process of a store says to other clusters. */
+  /** Sends the greeting that a store sends to other clusters. */
   private void greet(ActorSystem<?> to, int store, UniqueAddress from, Roster roster) {
     Address address = addressOf(to).address();
     ActorRefResolver.get(to)

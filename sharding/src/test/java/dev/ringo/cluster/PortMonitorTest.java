@@ -29,7 +29,7 @@ final class PortMonitorTest {
   }
 
   @Test
-  void aProcessIsDeadWhenItsConnectionEndsAndItsPortRefusesOthers() throws Exception {
+  void aDisconnectFollowedByRefusalsProvesAnExit() throws Exception {
     WatchedServer server = WatchedServer.open();
     UniqueAddress process = server.process(1);
     watch.watch(Set.of(process));
@@ -40,7 +40,7 @@ final class PortMonitorTest {
   }
 
   @Test
-  void aConnectionThatEndsProvesNothingWhileThePortTakesOthers() throws Exception {
+  void aDisconnectProvesNothingWhileThePortAcceptsConnections() throws Exception {
     try (WatchedServer server = WatchedServer.open()) {
       watch.watch(Set.of(server.process(1)));
       for (int i = 0; i < 4; i++) {
@@ -74,7 +74,7 @@ final class PortMonitorTest {
     other.accept();
     other.close();
     awaitExits(other.process(2));
-    // The watch keeps trying. Once it has reached the process, the end of the process counts.
+    // The monitor keeps retrying. Once it has reached the process, it detects its exit.
     WatchedServer reached = WatchedServer.at(port);
     reached.accept();
     reached.close();
@@ -114,7 +114,7 @@ final class PortMonitorTest {
   }
 
   @Test
-  void whatAProcessSendsIsIgnored() throws Exception {
+  void receivedBytesAreIgnored() throws Exception {
     WatchedServer server = WatchedServer.open();
     watch.watch(Set.of(server.process(1)));
     Socket connection = server.accept();

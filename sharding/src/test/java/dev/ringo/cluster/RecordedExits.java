@@ -3,7 +3,7 @@ package dev.ringo.cluster;
 import akka.cluster.UniqueAddress;
 import java.util.List;
 
-/** A listener that records the processes that died. */
+/** A listener that records the processes that exited. */
 record RecordedExits(List<UniqueAddress> dead) implements PortMonitor.Listener {
 
   @Override

@@ -13,14 +13,14 @@ final class WatchedPortTest {
   private final WatchedPort port =
       new WatchedPort(new FailureDetectionSettings(true, 3, INTERVAL, Duration.ofMillis(500), 9));
 
-  private void connectAndEnd(Duration connected) {
+  private void connectAndClose(Duration connected) {
     port.onConnected();
     port.onClosed(connected);
   }
 
   @Test
-  void itTakesAllAttemptsInARow() {
-    connectAndEnd(SECOND);
+  void aProofRequiresConsecutiveRefusals() {
+    connectAndClose(SECOND);
     assertThat(port.onRefused()).isEqualTo(INTERVAL);
     port.onRefused();
     assertThat(port.isDead()).isFalse();
@@ -29,11 +29,11 @@ final class WatchedPortTest {
   }
 
   @Test
-  void anAttemptThatSucceedsBeginsTheCountAgain() {
-    connectAndEnd(SECOND);
+  void aSuccessfulAttemptResetsTheCount() {
+    connectAndClose(SECOND);
     port.onRefused();
     port.onRefused();
-    connectAndEnd(SECOND);
+    connectAndClose(SECOND);
     port.onRefused();
     port.onRefused();
     assertThat(port.isDead()).isFalse();
@@ -42,8 +42,8 @@ final class WatchedPortTest {
   }
 
   @Test
-  void anAttemptWithoutAnAnswerIsNoRefusal() {
-    connectAndEnd(SECOND);
+  void aTimeoutIsNotARefusal() {
+    connectAndClose(SECOND);
     port.onRefused();
     port.onRefused();
     assertThat(port.onInconclusive()).isEqualTo(INTERVAL);
@@ -56,7 +56,7 @@ final class WatchedPortTest {
 
   @Test
   void aHostThatNeverAnswersAgainIsTriedOnceASecond() {
-    connectAndEnd(SECOND);
+    connectAndClose(SECOND);
     for (int i = 0; i < 5; i++) {
       assertThat(port.onInconclusive()).isLessThan(SECOND);
     }
@@ -64,9 +64,9 @@ final class WatchedPortTest {
   }
 
   @Test
-  void onlyTheConnectionAfterOneThatEndedIsReplaced() {
+  void onlyTheConnectionAfterADisconnectIsReplaced() {
     assertThat(port.waitLimit()).isZero();
-    connectAndEnd(SECOND);
+    connectAndClose(SECOND);
     assertThat(port.waitLimit()).isPositive();
     port.onStillOpen();
     assertThat(port.waitLimit()).isZero();
@@ -81,7 +81,7 @@ final class WatchedPortTest {
   }
 
   @Test
-  void aPortThatEndsAllConnectionsIsTriedLessAndLessOften() {
+  void repeatedDisconnectsIncreaseTheBackoff() {
     Duration last = Duration.ZERO;
     for (int i = 0; i < 5; i++) {
       port.onConnected();

@@ -58,7 +58,7 @@ final class WatchedServer implements AutoCloseable {
     server.close();
   }
 
-  /** Closes the port and all connections, like the end of a killed process. */
+  /** Closes the port and all connections, as when a process is killed. */
   @Override
   public void close() throws IOException {
     server.close();

@@ -50,17 +50,17 @@ final class DeduplicationWindowLoaderTest {
 
   /** The replica has compacted its log between the pages, or another replica answers. */
   @Test
-  void whatWasForgottenBetweenTwoPagesIsNotMistakenForNew() throws Exception {
+  void idsEvictedBetweenPagesAreNotTreatedAsNew() throws Exception {
     DeduplicationWindowLoader loader = loader();
     loader.start(10, List.of(new ReplicaId(NodeId.random(), 1, 1)));
-    loader.received(new Identified(loader.request(), List.of(), 0, 0, 100, 5, 0, true));
-    loader.received(new Identified(loader.request(), List.of(), 6, 0, 200, 10, 0, true));
+    loader.onPageReceived(new Identified(loader.request(), List.of(), 0, 0, 100, 5, 0, true));
+    loader.onPageReceived(new Identified(loader.request(), List.of(), 6, 0, 200, 10, 0, true));
     assertThat(loader.isLoaded()).isTrue();
     assertThat(loader.get().horizonSeconds()).isEqualTo(200);
   }
 
   @Test
-  void slowPagesAreAskedForLessAndLessOftenAndFromAnotherReplica() throws Exception {
+  void slowPagesAreRetriedWithBackoffOnAnotherReplica() throws Exception {
     List<IdentitiesRequest> asked = new CopyOnWriteArrayList<>();
     testKit
         .system()
@@ -83,11 +83,11 @@ final class DeduplicationWindowLoaderTest {
     DeduplicationWindowLoader loader = loader();
     loader.start(10, holders);
     IntStream.range(0, 15).forEach(tick -> loader.resume(holders));
-    loader.received(new Identified(loader.request(), List.of(), 0, 0, 0, 5, 0, true));
+    loader.onPageReceived(new Identified(loader.request(), List.of(), 0, 0, 0, 5, 0, true));
     long pageNanos = System.nanoTime();
     IntStream.range(0, 10).forEach(tick -> loader.resume(holders));
-    long waitsSince = loader.waitsSinceNanos();
-    loader.received(new Identified(loader.request(), List.of(), 6, 0, 0, 7, 0, true));
+    long waitsSince = loader.waitingSinceNanos();
+    loader.onPageReceived(new Identified(loader.request(), List.of(), 6, 0, 0, 7, 0, true));
 
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)

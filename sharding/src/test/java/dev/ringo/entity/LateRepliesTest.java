@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Answers that an owner gets from replicas for which it no longer waits. */
+/** Late replies that an owner receives from replicas. */
 final class LateRepliesTest extends OwnerWithFakeReplicas {
 
   @BeforeEach
@@ -109,7 +109,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
 
   /** The replica follows a claimant that never completed its claim. */
   @Test
-  void anOwnerThatAReplicaRefusesAndWantsToEndItsChunkContinues() {
+  void anOwnerSurvivesACloseRequestFromAReplicaThatRejectsIt() {
     callUntilFetched(A, 3);
     LogPosition forced = new LogPosition(epoch(9), 3);
     owner.tell(new Reconcile(INFO.id(), B, epoch(9), log(1, 1, 9), forced, true));
@@ -156,9 +156,9 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     assertThat(done).containsExactly("k0");
   }
 
-  /** Akka falsely reports the end of a returned node's actors, until that node is Up. */
+  /** Akka falsely reports the termination of a returned node's actors, until that node is Up. */
   @Test
-  void anActorThatIsGrantedAgainAfterItsReportedEndIsWatchedAgain() {
+  void aReplicaIsWatchedAgainAfterASpuriousTermination() {
     callUntilFetched(A, 3);
     TestProbe<Replica.Append> reportedAsEnded = kit.createTestProbe();
     reportedAsEnded.stop();
@@ -173,7 +173,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
             frames("k", 1),
             kit.<PutReply>createTestProbe().ref()));
 
-    // Each reported end causes the next round of the claim.
+    // Each reported termination causes the next round of the claim.
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(() -> claims.stream().anyMatch(claim -> claim.round() > 3));
@@ -217,7 +217,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
 
   /** On a slow disk, each epoch grant takes longer than an owner has for its first claim. */
   @Test
-  void anOwnerWhoseClaimsAreLateTakesMoreTime() {
+  void slowClaimsIncreaseTheTakeoverTimeout() {
     kit.shutdownTestKit();
     startOwner(INFO, "60 s", "100 ms");
     claimAnswers = CompletableFuture.delayedExecutor(450, TimeUnit.MILLISECONDS)::execute;
@@ -232,7 +232,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
   }
 
   @Test
-  void aVersionThatWasAskedForInAnEarlierOwnershipDecidesNothing() throws Exception {
+  void aVersionReplyToAnEarlierOwnershipIsIgnored() throws Exception {
     kit.shutdownTestKit();
     startOwner(TABLE, "60 s", "2 s");
     TestProbe<TableWritten> replies = kit.createTestProbe(TableWritten.class);

@@ -71,7 +71,7 @@ final class RingAllocationTest {
     return current;
   }
 
-  private NodeId wantedFor(String shard) {
+  private NodeId assignedTo(String shard) {
     return view.membership().ring().ownerOf(Integer.parseInt(shard));
   }
 
@@ -83,19 +83,19 @@ final class RingAllocationTest {
   }
 
   @Test
-  void aShardGoesWhereTheRingWantsIt() throws Exception {
+  void aShardIsAllocatedByTheRing() throws Exception {
     NodeId node = ClusterView.get(there).self().orElseThrow().id();
     for (String shard : SHARDS.subList(0, 50)) {
       ActorRef region = await(allocation.allocateShard(regionHere, shard, allHere()));
-      assertThat(region).isEqualTo(wantedFor(shard).equals(node) ? regionThere : regionHere);
+      assertThat(region).isEqualTo(assignedTo(shard).equals(node) ? regionThere : regionHere);
     }
   }
 
   @Test
-  void aFewMoveAtATimeAndCountUntilTheyHaveANewHome() throws Exception {
+  void movesAreLimitedAndCountUntilReallocation() throws Exception {
     NodeId node = ClusterView.get(there).self().orElseThrow().id();
     Set<String> moves = firstMovesFrom(allHere());
-    assertThat(moves).hasSize(MAX_MOVES).allMatch(shard -> wantedFor(shard).equals(node));
+    assertThat(moves).hasSize(MAX_MOVES).allMatch(shard -> assignedTo(shard).equals(node));
     assertThat(await(allocation.rebalance(allHere(), moves))).isEmpty();
     // Their old region has released them, and no other one has them yet.
     assertThat(await(allocation.rebalance(allHere(), Set.of()))).isEmpty();

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The state of the cluster is the worst one known, and the sentence explains it. */
+/** The state of the cluster is the worst one known, and the summary explains it. */
 final class ClusterHealthTest {
 
   private static final Report DISK = new Report(Optional.empty(), 1, 2, 0, 0, 0, 0);
@@ -65,7 +65,7 @@ final class ClusterHealthTest {
         AbsentChunks.NONE);
   }
 
-  private static NodeHealth filling(int replicas, long behind) {
+  private static NodeHealth catchingUp(int replicas, long behind) {
     ChunkInfo info = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
     List<CatchUpProgress> moving =
         IntStream.range(0, Math.min(replicas, 20))
@@ -119,7 +119,7 @@ final class ClusterHealthTest {
 
   @Test
   void movesAreReportedWithTheirBacklog() {
-    ClusterHealth health = health(filling(30, 3_000), filling(1, 40));
+    ClusterHealth health = health(catchingUp(30, 3_000), catchingUp(1, 40));
     says(
         health, State.OK, "Data is moving: 31 replicas are catching up, with 3,040 entries to go.");
     assertThat(health.moving()).hasSize(20);
@@ -276,9 +276,9 @@ final class ClusterHealthTest {
   }
 
   @Test
-  void whatCannotBeReadOrWrittenIsWorst() {
+  void unavailabilityIsTheWorstState() {
     says(
-        health(of(3, 3, 2, 1), filling(1, 9)),
+        health(of(3, 3, 2, 1), catchingUp(1, 9)),
         State.SOME_UNAVAILABLE,
         "1 chunk rejects writes: a majority of the replicas is unreachable.");
     says(

@@ -126,7 +126,7 @@ final class HealthAggregatorTest {
   }
 
   @Test
-  void anOpenChunkTakesNothingWithoutAMajority() {
+  void anOpenChunkWithoutAMajorityIsUnavailable() {
     down.add(node(1));
     down.add(node(2));
     assertThat(ofAll(chunk("d"), false, 3).get(0).unavailable()).isEqualTo(1);
@@ -135,7 +135,7 @@ final class HealthAggregatorTest {
   }
 
   @Test
-  void aReplicaThatTheOthersMayHaveAbandonedHasNotAllItsEntriesElsewhere() {
+  void aPossiblyAbandonedReplicaCountsAsUnderReplicated() {
     PublishedReplica returned = copy(chunk("d"), 2, List.of(1, 2, 3), 10, 10, false);
     assertThat(sum(ring(3), 2, returned).incomplete()).isZero();
     givenUp.add(returned);
@@ -175,7 +175,7 @@ final class HealthAggregatorTest {
 
   /** The replica of another node then represents the chunk, or none does, and it is not missing. */
   @Test
-  void aReplicaThatIsNotReadYetIsMissedByItsChunk() {
+  void anUnloadedReplicaCountsAsUnderReplicated() {
     known.add(chunk("d").id());
     HealthAggregator sum = emptySum(ring(3), 1);
     sum.addUnread(Set.of(chunk("d").id()));
@@ -244,7 +244,7 @@ final class HealthAggregatorTest {
   }
 
   @Test
-  void aReplicaThatTheRingWantsElsewhereIsLeaving() {
+  void aMisplacedReplicaIsLeaving() {
     Ring ring = ring(4);
     int elsewhere = 0;
     for (int i = 0; i < 50; i++) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class HealthHostTest {
 
-  /** Otherwise a second look would get the same report, from before the loss of a node. */
+  /** Otherwise a recheck would get the same report, from before the loss of a node. */
   @Test
   void aReportThatTookLongIsRenewedOnDemand() {
     AtomicInteger sums = new AtomicInteger();

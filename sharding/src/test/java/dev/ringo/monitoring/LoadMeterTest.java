@@ -44,7 +44,7 @@ final class LoadMeterTest {
   void aSpanIsReportedOnceComplete() {
     meter.put(TimeUnit.MICROSECONDS.toNanos(5), 100);
     meter.get(TimeUnit.MICROSECONDS.toNanos(3), 40);
-    meter.more(2);
+    meter.addBytesOut(2);
     meter.error();
     assertThat(report(1).puts()).containsExactly(0);
 
@@ -61,7 +61,7 @@ final class LoadMeterTest {
   }
 
   @Test
-  void whatIsTooOldIsForgotten() {
+  void oldSpansAreDiscarded() {
     meter.put(1_000, 1);
     passSpans(LoadSpan.SHORT.retained());
     assertThat(report(LoadSpan.SHORT.retained()).puts()).startsWith(1);
@@ -111,7 +111,7 @@ final class LoadMeterTest {
   }
 
   @Property
-  void noTimeIsTooLongToBeCounted(@ForAll long nanos) {
+  void extremeLatenciesAreCounted(@ForAll long nanos) {
     meter.put(nanos, 1);
     passSpans(1);
     assertThat(report(1).puts()).containsExactly(1);

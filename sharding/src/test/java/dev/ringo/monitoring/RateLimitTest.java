@@ -24,7 +24,7 @@ final class RateLimitTest {
   }
 
   @Test
-  void whatWasUsedBeyondTheLimitHasToBeWaitedFor() {
+  void excessUsageCausesAWait() {
     RateLimit limit = new RateLimit(1000);
     limit.consume(60_500, begin);
     assertThat(limit.waitSeconds(begin)).isEqualTo(60);
@@ -33,13 +33,13 @@ final class RateLimitTest {
   }
 
   @Test
-  void timeWithoutRequestsIsNotSavedUp() {
+  void idleTimeDoesNotAccumulateQuota() {
     RateLimit limit = new RateLimit(1);
     limit.consume(2, begin + 3600 * SECOND);
     assertThat(limit.waitSeconds(begin + 3600 * SECOND)).isEqualTo(2);
   }
 
-  /** Once, small entries used up as much of a limit as whole batches. */
+  /** Regression: small entries used up as much of a limit as whole batches. */
   @Test
   void unusedQuotaIsRefunded() {
     RateLimit limit = new RateLimit(1000);

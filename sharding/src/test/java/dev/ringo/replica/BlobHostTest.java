@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class BlobHostTest extends NodesWithBlobs {
 
   @Test
-  void aValueGoesFromNodeToNodeAndIsNeverHalfThere() throws IOException {
+  void aPulledBlobAppearsAtomically() throws IOException {
     byte[] bytes = random(5 * BLOCK + 17);
     BlobFiles first = start(1);
     BlobFiles second = start(2);
@@ -44,7 +44,7 @@ final class BlobHostTest extends NodesWithBlobs {
   }
 
   @Test
-  void aDamagedBlockAndANodeThatIsGoneAreLeftForAnotherNode() throws IOException {
+  void aPullFailsOverFromDamagedBlocksAndMissingNodes() throws IOException {
     byte[] bytes = random(6 * BLOCK);
     BlobFiles first = start(1);
     BlobFiles second = start(2);
@@ -207,7 +207,7 @@ final class BlobHostTest extends NodesWithBlobs {
   }
 
   @Test
-  void whatNobodyHasIsNotFound() throws IOException {
+  void aBlobThatNoNodeHasIsNotFound() throws IOException {
     BlobFiles first = start(1);
     start(2);
     SpooledBlob spooled = receive(first, random(BLOCK + 1));

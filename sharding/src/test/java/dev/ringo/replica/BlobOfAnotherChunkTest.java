@@ -52,7 +52,7 @@ final class BlobOfAnotherChunkTest extends NodesWithBlobs {
   }
 
   @Test
-  void aNodeLinksWhatItsReplicaOfTheOtherChunkHas() throws IOException {
+  void aNodeLinksABlobOfTheOtherChunk() throws IOException {
     BlobFiles files = start(1);
     BlobRef value = inOldChunk(files);
     assertThat(outcome(node(1), value)).isEqualTo(Outcome.COMPLETE);
@@ -62,7 +62,7 @@ final class BlobOfAnotherChunkTest extends NodesWithBlobs {
   }
 
   @Test
-  void aNodeGivesWhatItsReplicaOfTheOtherChunkHas() throws IOException {
+  void aNodeServesABlobOfTheOtherChunk() throws IOException {
     BlobFiles first = start(1);
     BlobFiles second = start(2);
     BlobRef value = inOldChunk(first);
@@ -71,7 +71,7 @@ final class BlobOfAnotherChunkTest extends NodesWithBlobs {
   }
 
   @Test
-  void whatIsDamagedThereIsNotLinkedAndOnlyItsGoodBlocksAreTaken() throws IOException {
+  void aDamagedBlobIsNotLinkedAndOnlyItsIntactBlocksAreUsed() throws IOException {
     BlobFiles first = start(1);
     BlobFiles second = start(2);
     BlobRef value = inOldChunk(first);
@@ -85,7 +85,7 @@ final class BlobOfAnotherChunkTest extends NodesWithBlobs {
   }
 
   @Test
-  void whatIsPulledForTheOtherChunkIsNotPulledTwice() throws IOException {
+  void aBlobBeingPulledForTheOtherChunkIsNotPulledTwice() throws IOException {
     BlobFiles second = start(2);
     BlobRef value = receive(second, bytes).value();
     Files.delete(second.incoming(value.name()));

@@ -59,7 +59,7 @@ final class BlobReaderTest extends NodesWithBlobs {
     slow.expectMessageClass(ReadBlock.class, LIMIT);
     first.replyTo().tell(new BlockRead(first.request(), bytes, false));
     assertThat(block).succeedsWithin(LIMIT).isEqualTo(bytes);
-    assertThat(blocks.waitForNode()).isBetween(timeout.multipliedBy(2), timeout.multipliedBy(5));
+    assertThat(blocks.hedgeDelay()).isBetween(timeout.multipliedBy(2), timeout.multipliedBy(5));
   }
 
   @Test

@@ -40,11 +40,11 @@ final class DroppedReplicasTest extends ReplicaOnDisk {
   }
 
   @Override
-  public boolean hasEnded(ChunkInfo any) {
+  public boolean isRetired(ChunkInfo any) {
     return haveEnded;
   }
 
-  private List<ChunkInfo> make(int replicas) {
+  private List<ChunkInfo> create(int replicas) {
     List<ChunkInfo> chunks =
         IntStream.range(0, replicas)
             .mapToObj(number -> new ChunkInfo(DomainName.of("many"), number, 2, false, false, 1))
@@ -57,8 +57,8 @@ final class DroppedReplicasTest extends ReplicaOnDisk {
   }
 
   @Test
-  void allAreErasedAndMakeRoomForOthers() {
-    List<ChunkInfo> chunks = make(50);
+  void allAreDeletedAndCanBeReplaced() {
+    List<ChunkInfo> chunks = create(50);
     chunks.forEach(each -> host.tell(new DropReplica(REPLICA, each.id(), EPOCH)));
 
     for (ChunkInfo each : chunks) {
@@ -70,8 +70,8 @@ final class DroppedReplicasTest extends ReplicaOnDisk {
 
   /** Otherwise the memory of a node would grow with every chunk that it ever had. */
   @Test
-  void theyAreForgottenWhenTheirChunksHaveEnded() {
-    List<ChunkInfo> chunks = make(2);
+  void theyAreForgottenWhenTheirChunksAreRetired() {
+    List<ChunkInfo> chunks = create(2);
     // The first replica moves away, and the domain expires later.
     host.tell(new DropReplica(REPLICA, chunks.get(0).id(), EPOCH));
     chunk = chunks.get(0);

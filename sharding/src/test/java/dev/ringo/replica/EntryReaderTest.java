@@ -122,7 +122,7 @@ final class EntryReaderTest {
     chunk.append(0, first);
     chunk.append(1, second);
     Path replica = chunk.in(directory);
-    assertThat(EntryReader.valuesOf(replica))
+    assertThat(EntryReader.blobNamesOf(replica))
         .containsExactlyInAnyOrder(first.name(), second.name());
 
     byte[] whole = Files.readAllBytes(replica.resolve("data"));
@@ -130,12 +130,12 @@ final class EntryReaderTest {
     damaged[whole.length - 9] ^= 1;
     for (byte[] data : List.of(damaged, Arrays.copyOf(whole, whole.length - 1))) {
       Files.write(replica.resolve("data"), data);
-      assertThatThrownBy(() -> EntryReader.valuesOf(replica))
+      assertThatThrownBy(() -> EntryReader.blobNamesOf(replica))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("incomplete or damaged event");
     }
     Files.write(replica.resolve("data"), whole);
-    assertThat(EntryReader.valuesOf(replica)).hasSize(2);
+    assertThat(EntryReader.blobNamesOf(replica)).hasSize(2);
   }
 
   private static BlobRef value(int length) {
@@ -175,7 +175,7 @@ final class EntryReaderTest {
   }
 
   @Test
-  void whatIsNotOnTheDiskYetIsLeftOutUntilItIs() throws Exception {
+  void entriesAreOmittedUntilTheyAreOnDisk() throws Exception {
     WrittenChunk chunk = WrittenChunk.create(system, "growing", 0);
     AtomicInteger readings = new AtomicInteger();
     Thread writer =

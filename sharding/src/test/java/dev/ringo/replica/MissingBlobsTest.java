@@ -137,6 +137,6 @@ final class MissingBlobsTest extends ReplicaOnDisk {
     for (String name : List.of("a", "b", "c")) {
       missing.pulled(new BlobHost.Pulled(NODE, CHUNK.id(), name, BlobHost.Outcome.NO_SPACE));
     }
-    assertThat(missing).hasFieldOrPropertyWithValue("pause", Duration.ofSeconds(10));
+    assertThat(missing).hasFieldOrPropertyWithValue("backoff", Duration.ofSeconds(10));
   }
 }

@@ -139,7 +139,7 @@ final class OwnedReaderTest {
     assertThat(some.next()).isEqualTo(4);
   }
 
-  /** The replica may lack the last entries of a chunk that was sealed without it. */
+  /** The replica may be missing the last entries of a chunk that was sealed without it. */
   @Test
   void anOpenReplicaDoesNotAnswerForAClosedOne() throws Exception {
     commit(1);
@@ -151,7 +151,7 @@ final class OwnedReaderTest {
 
   /** Erased entries are in a replica until it is rewritten. */
   @Test
-  void aValueIsFoundBehindErasedOnes() throws Exception {
+  void aValueIsFoundAfterErasedOnes() throws Exception {
     for (int index = 1; index <= 3; index++) {
       byte[] frame = Frame.encode(EntryId.at(index), 0, new byte[] {1}, new byte[0]);
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);

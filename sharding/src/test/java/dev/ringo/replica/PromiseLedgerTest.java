@@ -56,7 +56,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     }
   }
 
-  private void awaitEnd() {
+  private void awaitShutdown() {
     Awaitility.await()
         .atMost(LIMIT)
         .untilAsserted(
@@ -77,7 +77,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     deleteCommitLog();
     damage();
     start();
-    awaitEnd();
+    awaitShutdown();
   }
 
   @Test
@@ -87,11 +87,11 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     deleteCommitLog();
     zero(promises().resolve("data"), 0, 4096);
     start();
-    awaitEnd();
+    awaitShutdown();
   }
 
   @Test
-  void damageThatIsFoundInTimeIsNotThereAtTheNextStart() throws IOException {
+  void detectedDamageIsRepairedBeforeTheNextStart() throws IOException {
     promiseTwice();
     damage();
     ScrubSettings settings = new ScrubSettings(Duration.ofDays(7), 1_000_000);
@@ -105,7 +105,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aDamagedFirstFrameThatIsFoundInTimeIsNotThereAtTheNextStart() throws IOException {
+  void aDamagedFirstFrameIsRepairedBeforeTheNextStart() throws IOException {
     promiseTwice();
     zero(promises().resolve("data"), 0, 90);
     ScrubSettings settings = new ScrubSettings(Duration.ofDays(7), 1_000_000);
@@ -130,7 +130,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
 
   /** Only the snapshot had the promises of the deleted events. */
   @Test
-  void aNodeThatLacksTheSnapshotOfDeletedPromisesShutsDown() {
+  void aNodeMissingTheSnapshotOfDeletedPromisesShutsDown() {
     promiseTwice();
     akka.actor.ActorSystem system = Adapter.toClassic(testKit.system());
     TestProbe<Object> done = testKit.createTestProbe();
@@ -142,7 +142,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
             akka.actor.ActorRef.noSender());
     done.receiveMessage(LIMIT);
     restart();
-    awaitEnd();
+    awaitShutdown();
   }
 
   /** Writes to the directory fail while it is away, as on a full disk. */
@@ -167,7 +167,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aPromiseThatWasGivenBeforeItWasOnTheDiskIsWrittenAllTheSame() {
+  void aPromiseAcknowledgedEarlyIsStillPersisted() {
     TestProbe<PromiseLedger.Command> ledger = testKit.createTestProbe();
     PromiseStore keeper = new PromiseStore(new Promises(), Optional.of(ledger.ref()));
     long first = keeper.promise(new Promises.Reserved(CHUNK.id(), EPOCH), () -> {});
@@ -176,9 +176,9 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     List<String> steps = new ArrayList<>();
     long second = keeper.promise(late, () -> steps.add("answered"));
     keeper.continueWithoutWaiting(second);
-    keeper.received(new PromiseLedger.Persisted(first));
+    keeper.onLedgerReply(new PromiseLedger.Persisted(first));
     ledger.expectMessage(new PromiseLedger.Persist(Map.of(second, late)));
-    keeper.received(new PromiseLedger.Persisted(second));
+    keeper.onLedgerReply(new PromiseLedger.Persisted(second));
     assertThat(steps).containsExactly("answered");
     ledger.expectNoMessage();
   }

@@ -76,7 +76,7 @@ final class QuarantineTest {
 
   /** Otherwise no replica would ever answer for the chunk, although one has all of it. */
   @Test
-  void whatIsGonePermanentlyIsNotWaitedFor() {
+  void lostReplicasAreNotAwaited() {
     assertThat(otherReplicas.haveAll(all -> true)).isFalse();
     otherReplicas.onReply(C, REPLICAS, 0);
     assertThat(otherReplicas.haveAll(C::equals)).isFalse();

@@ -82,10 +82,11 @@ final class ReplicaHostTest {
   }
 
   /**
-   * Each drop once counted as one of the last chunk, which then could never get a replica again.
+   * Regression: every drop was attributed to the last chunk, which could then never get a replica
+   * again.
    */
   @Test
-  void manyReplicasThatAreDroppedConcurrentlyMakeRoomForOthers() {
+  void concurrentlyDroppedReplicasCanBeReplaced() {
     List<ChunkInfo> chunks = IntStream.range(0, 20).mapToObj(ReplicaHostTest::chunk).toList();
     chunks.forEach(chunk -> assertThat(claim(chunk, 1, 1).reply()).isInstanceOf(Granted.class));
     chunks.forEach(chunk -> drop(chunk, 1, 1));
@@ -110,7 +111,7 @@ final class ReplicaHostTest {
   }
 
   @Test
-  void aReplicaThatFailedIsStartedAgainFromItsJournal() {
+  void aFailedReplicaRestartsFromItsJournal() {
     ChunkInfo chunk = chunk(200);
     claim(chunk, 1, 1);
     TestProbe<ReplicaHost.FindReplicaReply> answers = testkit.createTestProbe();

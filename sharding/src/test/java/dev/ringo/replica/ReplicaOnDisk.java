@@ -85,11 +85,11 @@ public abstract class ReplicaOnDisk {
                 new NodeResources(STORE, published, limit, values),
                 Set.of(),
                 doubted,
-                this::hasEnded));
+                this::isRetired));
   }
 
-  /** Whether the catalog would say that a chunk has ended. */
-  public boolean hasEnded(ChunkInfo chunk) {
+  /** Whether the catalog would report a chunk as retired. */
+  public boolean isRetired(ChunkInfo chunk) {
     return false;
   }
 
@@ -142,17 +142,17 @@ public abstract class ReplicaOnDisk {
   public ClaimReply claim(Claim claim) {
     TestProbe<ClaimReply> replies = testKit.createTestProbe();
     // A host that has just started does not answer before it has read its promises.
-    return awaitAnswer(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
+    return awaitReply(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
   }
 
   public Survey.Answer ask(Optional<Epoch> creation) {
     TestProbe<ReplicaHost.FindReplicaReply> answers = testKit.createTestProbe();
-    return awaitAnswer(
+    return awaitReply(
             answers, () -> host.tell(new FindReplica(chunk().id(), 1, creation, answers.ref())))
         .answer();
   }
 
-  public static <T> T awaitAnswer(TestProbe<T> probe, Runnable ask) {
+  public static <T> T awaitReply(TestProbe<T> probe, Runnable ask) {
     return probe.awaitAssert(
         LIMIT,
         () -> {
@@ -193,7 +193,7 @@ public abstract class ReplicaOnDisk {
 
   public ReadReply read(Optional<ReplicaId> replica, String key) {
     PublishedReplica localReplica = published.get(CHUNK.id());
-    return ReplicaReader.answer(
+    return ReplicaReader.execute(
         localReplica,
         new ReplicaReader.Read(
             replica,
@@ -257,7 +257,7 @@ public abstract class ReplicaOnDisk {
         .atMost(LIMIT)
         .until(
             () ->
-                awaitAnswer(answers, () -> host.tell(new ReplicaHost.AreAllLoaded(answers.ref()))));
+                awaitReply(answers, () -> host.tell(new ReplicaHost.AreAllLoaded(answers.ref()))));
     assertThat(published).isEmpty();
     assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).hasSize(1);
   }

@@ -64,7 +64,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void itAnswersAloneOnceItIsToldWhatIsCommitted() {
+  void itServesReadsAloneOnceItKnowsTheCommitIndex() {
     append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
     assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_REPLICA);
     tellCommitted(EPOCH, 2, 1);
@@ -107,7 +107,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     stop();
     Path data = directory.resolve(CHUNK.id().directoryName()).resolve("data");
     Files.delete(data);
-    // The system does not read a directory's bytes.
+    // Reading a directory as a file fails.
     Files.createDirectory(data);
     start();
     assertUnreadable();
@@ -150,7 +150,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aReplicaThatCouldNotBeErasedIsErasedLaterAndMakesRoomForAnother() throws IOException {
+  void aFailedDeletionIsRetriedSoThatTheReplicaCanBeReplaced() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     Path obstacle = directory.resolve("rdomain-" + CHUNK.id()).resolve("index");
     Files.createDirectories(obstacle.resolve("any"));
@@ -187,8 +187,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
             CHUNK,
             ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
     // The first claims get no reply, until the node has recorded that the files are lost.
-    ClaimReply reply =
-        awaitAnswer(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
+    ClaimReply reply = awaitReply(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
     assertThat(reply.reply()).isInstanceOf(ReplicaGone.class);
     assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(9, 1)).reply())
         .isInstanceOf(Granted.class);
@@ -225,8 +224,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
             new Epoch(9, 1),
             CHUNK,
             ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
-    ClaimReply reply =
-        awaitAnswer(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
+    ClaimReply reply = awaitReply(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
     assertThat(reply.reply()).isInstanceOf(ReplicaGone.class);
     assertThat(directory.toFile().list()).anyMatch(name -> name.startsWith("damaged."));
     assertThat(replica.toFile().list()).containsExactly("value-1-00000002");

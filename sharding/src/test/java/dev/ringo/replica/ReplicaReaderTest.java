@@ -84,7 +84,7 @@ final class ReplicaReaderTest {
 
   /** The other threads of a node serve its connections, which must not wait for a sort. */
   @Test
-  void longWorkHasThreadsOfItsOwn() {
+  void slowRequestsRunOnASeparateDispatcher() {
     assertThat(reader.getAllEffects())
         .filteredOn(Spawned.class::isInstance)
         .extracting(effect -> (Spawned<?>) effect)
@@ -95,17 +95,17 @@ final class ReplicaReaderTest {
   }
 
   @Test
-  void theOwnersNodeGivesWhatIsCommittedThere() {
+  void theOwnersNodeServesCommittedValues() {
     List<byte[]> keys = List.of(new byte[] {2}, new byte[] {3});
     OwnedReadRequest ask =
         new OwnedReadRequest(
             INFO.id(), keys, 5, TestInbox.<OwnedReadReply>create().getRef(), OptionalInt.empty());
-    assertThat(ask.answer(Optional.empty(), replica(), null).basis()).isEmpty();
+    assertThat(ask.execute(Optional.empty(), replica(), null).basis()).isEmpty();
 
     Optional<OwnedLog> owned =
         Optional.of(new OwnedLog(EPOCH, 2, new ReplicaSet(List.of(REPLICA))));
-    assertThat(ask.answer(owned, null, null).basis()).isEmpty();
-    OwnedValues answer = (OwnedValues) ask.answer(owned, replica(), null);
+    assertThat(ask.execute(owned, null, null).basis()).isEmpty();
+    OwnedValues answer = (OwnedValues) ask.execute(owned, replica(), null);
     assertThat(answer.basis()).map(ReadBasis::replica).contains(REPLICA);
     assertThat(answer.values()).extracting(TableValue::version).containsExactly(2L, 0L);
   }
@@ -136,7 +136,7 @@ final class ReplicaReaderTest {
             TestInbox.<OwnedReadReply>create().getRef(),
             OptionalInt.of(1));
     OwnedLog owned = new OwnedLog(EPOCH, 3, new ReplicaSet(List.of(REPLICA)));
-    assertThat(ask.answer(Optional.of(owned), sealed, null).basis()).isEmpty();
+    assertThat(ask.execute(Optional.of(owned), sealed, null).basis()).isEmpty();
   }
 
   /** The newest known second need not be the newest one of all entries. */
@@ -156,7 +156,7 @@ final class ReplicaReaderTest {
     for (boolean evenSome : new boolean[] {false, true}) {
       new IdentitiesRequest(
               Optional.of(REPLICA), replica.info().id(), 4, 4, 0, 3, evenSome, 1, answers.getRef())
-          .answer(replica, Instant.now());
+          .reply(replica, Instant.now());
       assertThat(answers.hasMessages()).isEqualTo(evenSome);
     }
     assertThat(answers.receiveMessage().isComplete()).isFalse();

@@ -54,11 +54,11 @@ final class StoreHealthTest extends ReplicaOnDisk {
   @Test
   void anIrreparableReplicaIsReportedWhileItIsDamaged() {
     StoreHealth health = StoreHealth.get(testKit.system());
-    assertThat(health.report(List.of()).trouble()).isEmpty();
+    assertThat(health.report(List.of()).diskError()).isEmpty();
     health.unreadable(CHUNK.id(), "entry 3 cannot be read");
-    assertThat(health.report(List.of()).trouble()).contains("entry 3 cannot be read");
+    assertThat(health.report(List.of()).diskError()).contains("entry 3 cannot be read");
     assertThat(health.unreadable()).containsExactly(CHUNK.id());
     health.markIntact(CHUNK.id());
-    assertThat(health.report(List.of()).trouble()).isEmpty();
+    assertThat(health.report(List.of()).diskError()).isEmpty();
   }
 }

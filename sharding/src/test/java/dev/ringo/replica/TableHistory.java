@@ -252,7 +252,10 @@ final class TableHistory {
     compactions += replica.log.compactedTo() > before ? 1 : 0;
   }
 
-  /** Begins an epoch with an owner that lacks some uncommitted entries. The replicas drop these. */
+  /**
+   * Begins an epoch with an owner that is missing some uncommitted entries. The replicas drop
+   * these.
+   */
   private void takeOver() {
     long left = committed + random.nextInt((int) (log.size() - committed) + 1);
     while (log.size() > left) {

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The replica of a table after its node ended at an unfortunate moment. */
+/** Recovery of a table replica after a crash at a critical point. */
 final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   private static final ChunkInfo PARTITION = ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 4);
@@ -120,7 +120,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void anEventThatALossOfPowerLeftUnfinishedIsNoDamage() throws IOException {
+  void aTornWriteIsNotTreatedAsDamage() throws IOException {
     Path data = withEventAfterSnapshot();
     stop();
     zero(data, Files.size(data) - 30, Files.size(data));
@@ -137,7 +137,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aReplicaOfAnotherCreationKeepsItsFilesAndMakesRoom() throws IOException {
+  void aReplicaOfAnotherCreationIsQuarantinedAndCanBeReplaced() throws IOException {
     append(EPOCH, 0, entry("a", "of the other part"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
     Epoch later = EPOCH.next(1);
@@ -202,7 +202,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   /** The default dispatcher of a node serves its connections. */
   @Test
-  void theReplicaIsReadOnThreadsOfItsOwn() throws IOException {
+  void theReplicaRecoversOnASeparateDispatcher() throws IOException {
     compacted();
     stop();
     start();

@@ -65,7 +65,7 @@ final class TableScansTest {
   }
 
   @Test
-  void allPagesShowTheStateOfTheFirstAndOneThatWasLostIsGivenAgain() {
+  void allPagesShareOneSnapshotAndALostPageIsResent() {
     TablePage page = page(0, 0, 0);
     overwrite(5, 2);
     Set<Byte> keys = new HashSet<>();

@@ -59,7 +59,7 @@ class DataTransportTest {
   }
 
   @Test
-  void whatIsSentToAnotherMemberArrivesInOrder() {
+  void messagesToAnotherMemberArriveInOrder() {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       ActorSystem<Void> here = cluster.system(1);
       TestProbe<TableValues> probe = TestProbe.create(cluster.system(0));
@@ -97,14 +97,14 @@ class DataTransportTest {
             .asString(StandardCharsets.ISO_8859_1)
             .contains(there.path().name());
 
-        // The socket is not read any more: long messages take another way.
+        // The socket is no longer read; large messages use another connection.
         TestProbe<TableValues> probe = TestProbe.create(other);
         for (int i = 1; i <= 3; i++) {
           DataTransport.get(here).tellBulk(seenFrom(here, other, probe.ref()), values(i, 300_000));
           assertThat(probe.receiveMessage(LIMIT).request()).isEqualTo(i);
         }
 
-        // Only so much waits for a member that does not read.
+        // The buffer for a member that does not read is bounded.
         assertThat(
                 IntStream.range(0, 100)
                     .allMatch(i -> DataTransport.get(here).tellDirectly(there, values(i, 1 << 20))))
@@ -148,7 +148,7 @@ class DataTransportTest {
   }
 
   @Test
-  void aMemberThatEndedHasNoConnection() {
+  void aTerminatedMemberHasNoConnection() {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       ActorSystem<Void> here = cluster.system(0);
       ActorSystem<Void> other = cluster.system(1);

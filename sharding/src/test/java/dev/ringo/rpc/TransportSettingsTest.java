@@ -23,7 +23,7 @@ class TransportSettingsTest {
   }
 
   @Test
-  void whatIsEncryptedStaysSo() {
+  void encryptionIsNeverBypassed() {
     assertThat(of("akka.remote.artery.transport = tls-tcp").isEnabled()).isFalse();
   }
 

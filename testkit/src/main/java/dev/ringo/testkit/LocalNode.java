@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** A single run of a node of a {@link RingoCluster}. A restarted node is another object. */
+/** One incarnation of a node of a {@link RingoCluster}. A restart creates a new instance. */
 public final class LocalNode {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** Settings that differ from the program's. */
-  private static final Map<String, Object> FOR_TESTS =
+  /** Settings that override the server's defaults. */
+  private static final Map<String, Object> TEST_SETTINGS =
       Map.of(
           "akka.remote.artery.advanced.test-mode", "on",
           // The seed nodes in an application's own configuration belong to its real cluster.
@@ -47,7 +47,7 @@ public final class LocalNode {
   LocalNode(NodeOptions options) {
     this.options = options;
     Config config =
-        ConfigFactory.parseMap(FOR_TESTS)
+        ConfigFactory.parseMap(TEST_SETTINGS)
             .withFallback(NodeConfig.of(options, options.roles()))
             .resolve();
     system = ActorSystem.create(Behaviors.empty(), "ringo", config);

@@ -28,8 +28,8 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A Ringo cluster in the test's JVM, for tests of applications that use Ringo. Each node is an
- * actor system with replicas and a gateway. Nodes have numbers, from 0 on, which they keep when
- * they are restarted. Every call blocks until its effect is complete, or fails after a timeout.
+ * actor system with replicas and a gateway. Nodes are numbered from 0 and keep their number across
+ * restarts. Every call blocks until its effect is complete, or fails after a timeout.
  *
  * <pre>
  *   try (RingoCluster cluster = RingoCluster.start(3)) {
@@ -103,9 +103,10 @@ public final class RingoCluster implements AutoCloseable {
   }
 
   private LocalNode start(
-      NodeId id, Optional<NodeDirectory> itsDirectory, NodeAddress address, List<String> all) {
+      NodeId id, Optional<NodeDirectory> nodeDirectory, NodeAddress address, List<String> all) {
     LocalNode node =
-        new LocalNode(new NodeOptions(id, itsDirectory, address, List.of(), Optional.empty(), all));
+        new LocalNode(
+            new NodeOptions(id, nodeDirectory, address, List.of(), Optional.empty(), all));
     try {
       node.join(running().map(LocalNode::address).toList());
       return node;
@@ -169,10 +170,10 @@ public final class RingoCluster implements AutoCloseable {
 
   /** Isolates a node from the others until {@link #heal}. They remove it after a few seconds. */
   public void isolate(int node) {
-    LocalNode alone = node(node);
-    for (LocalNode other : running().filter(one -> !one.equals(alone)).toList()) {
-      alone.setPartitioned(other, true);
-      other.setPartitioned(alone, true);
+    LocalNode isolated = node(node);
+    for (LocalNode other : running().filter(one -> !one.equals(isolated)).toList()) {
+      isolated.setPartitioned(other, true);
+      other.setPartitioned(isolated, true);
     }
   }
 
@@ -192,7 +193,7 @@ public final class RingoCluster implements AutoCloseable {
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("all nodes have crashed"))
             .client();
-    String[] sentence = {"no answer"};
+    String[] lastSummary = {"no answer"};
     try {
       Awaitility.await()
           .atMost(TIMEOUT)
@@ -205,12 +206,12 @@ public final class RingoCluster implements AutoCloseable {
                         .health(REPLY_TIMEOUT)
                         .toCompletableFuture()
                         .get(2 * REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-                sentence[0] = health.summary();
+                lastSummary[0] = health.summary();
                 return health.state() == ClusterHealth.State.OK
                     && health.nodes() == running().count();
               });
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("not healthy within " + TIMEOUT + ": " + sentence[0], e);
+      throw new IllegalStateException("not healthy within " + TIMEOUT + ": " + lastSummary[0], e);
     }
   }
 

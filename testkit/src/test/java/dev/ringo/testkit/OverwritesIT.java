@@ -41,7 +41,7 @@ final class OverwritesIT {
   private static final long MAX_BYTES = 3 * LIVE_BYTES + 4 * 1024 * 1024;
 
   @Test
-  void aTableTakesWhatItsLiveDataTakeHoweverOftenTheyAreOverwritten() throws IOException {
+  void diskUsageIsBoundedByLiveDataDespiteOverwrites() throws IOException {
     try (RingoCluster cluster = RingoCluster.startOnDisk(3)) {
       RingoClient client = cluster.client(0);
       Table<byte[], byte[]> table = create(client);

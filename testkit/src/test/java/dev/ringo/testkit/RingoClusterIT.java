@@ -42,7 +42,7 @@ final class RingoClusterIT {
   }
 
   @Test
-  void whatIsStoredOutlivesACrashAndTheNodeComesBack() throws Exception {
+  void dataSurvivesACrashAndTheNodeRejoins() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       Created created = (Created) await(archive(cluster.client(0)).create());
       assertThat(await(archive(cluster.client(1)).put("k", "before"))).isInstanceOf(Stored.class);
@@ -85,9 +85,9 @@ final class RingoClusterIT {
     }
   }
 
-  /** The file plays the application.conf of an application, which its tests also read. */
+  /** The file stands in for an application's application.conf, which its tests also load. */
   @Test
-  void nodesDoNotJoinThoseThatTheApplicationJoins(@TempDir Path directory) throws Exception {
+  void nodesIgnoreTheApplicationsSeedNodes(@TempDir Path directory) throws Exception {
     Path settings = directory.resolve("application.conf");
     Files.writeString(settings, "akka.cluster.seed-nodes = [\"akka://ringo@127.0.0.1:1\"]");
     System.setProperty("config.file", settings.toString());

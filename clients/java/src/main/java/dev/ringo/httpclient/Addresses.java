@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Addresses of nodes, and the certificate authority that they are trusted by. */
+/** Parses node addresses, and loads the CA that verifies the nodes. */
 final class Addresses {
 
   private static final int PORT = 15000;
@@ -62,9 +62,11 @@ final class Addresses {
     return all.contains(address) ? all : List.of();
   }
 
-  /** All addresses. The given ones come last, as their machines may have been replaced. */
-  static List<URI> inOrder(URI current, List<URI> found, List<URI> given) {
-    return Stream.of(List.of(current), found, given).flatMap(List::stream).distinct().toList();
+  /**
+   * Returns all addresses. The configured ones come last, as their machines may have been replaced.
+   */
+  static List<URI> inOrder(URI current, List<URI> found, List<URI> configured) {
+    return Stream.of(List.of(current), found, configured).flatMap(List::stream).distinct().toList();
   }
 
   /** Trusts only the certificate authorities in a file. */

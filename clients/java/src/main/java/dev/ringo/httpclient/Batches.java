@@ -28,7 +28,7 @@ final class Batches {
   /** The type of items that have their own idempotency keys. */
   private static final String LINES = "application/x-ndjson";
 
-  /** Failures that end a batch at an item which another attempt may get past. */
+  /** Error codes for a request body that broke off at an item. Another attempt may get further. */
   private static final Set<String> BROKEN_BODY = Set.of("body-cut-off", "body-too-slow");
 
   /**
@@ -50,7 +50,7 @@ final class Batches {
   private String batchKey = "";
 
   /** The last replies to the batch, up to an item that cannot be read. */
-  private List<PutResult> answers = new ArrayList<>();
+  private List<PutResult> replies = new ArrayList<>();
 
   Batches(Gateways gateways, String path, Duration timeout) {
     this.gateways = gateways;
@@ -94,30 +94,30 @@ final class Batches {
   private void send() {
     while (!batch.isEmpty()) {
       boolean isDefinite;
-      answers = new ArrayList<>();
+      replies = new ArrayList<>();
       batchKey = UUID.randomUUID().toString();
       try {
-        isDefinite = gateways.call(buildRequest(), timeout, this::readAnswers);
+        isDefinite = gateways.call(buildRequest(), timeout, this::readReplies);
       } catch (ReadException failed) {
         isDefinite = failed.hadNoEffect;
-        if (answers.isEmpty()) {
-          answers.addAll(Collections.nCopies(batch.size(), new NotStored(failed.failure())));
+        if (replies.isEmpty()) {
+          replies.addAll(Collections.nCopies(batch.size(), new NotStored(failed.failure())));
         }
       }
       if (!isDefinite
-          && answers.get(answers.size() - 1) instanceof NotStored last
+          && replies.get(replies.size() - 1) instanceof NotStored last
           && BROKEN_BODY.contains(last.failure().code())) {
         // Another attempt may have got further, so a new batch could store the rest twice.
-        answers.addAll(Collections.nCopies(batch.size() - answers.size(), last));
+        replies.addAll(Collections.nCopies(batch.size() - replies.size(), last));
       }
-      for (int item = 0; item < answers.size(); item++) {
+      for (int item = 0; item < replies.size(); item++) {
         // Another attempt may have stored what the last one could not.
         results.add(
-            answers.get(item) instanceof NotStored not && !isDefinite
-                ? new Unknown(not.failure(), keyOf(item))
-                : answers.get(item));
+            replies.get(item) instanceof NotStored notStored && !isDefinite
+                ? new Unknown(notStored.failure(), keyOf(item))
+                : replies.get(item));
       }
-      batch.subList(0, answers.size()).clear();
+      batch.subList(0, replies.size()).clear();
     }
     size = 0;
   }
@@ -139,7 +139,7 @@ final class Batches {
    * Reads the replies, and fails if an item may be stored by another attempt. Returns whether
    * earlier attempts definitely had no effect.
    */
-  private boolean readAnswers(GatewayResponse reply) throws IOException {
+  private boolean readReplies(GatewayResponse reply) throws IOException {
     List<PutResult> found = new ArrayList<>();
     ReadException retryable = null;
     boolean isAtFailure = false;
@@ -162,10 +162,10 @@ final class Batches {
     if (text.length == 0 || (found.size() < batch.size() && !isAtFailure)) {
       throw ReadException.truncated();
     }
-    answers = found;
+    replies = found;
     if (retryable != null) {
       throw retryable;
     }
-    return reply.isSurelyFirst;
+    return reply.earlierAttemptsHadNoEffect;
   }
 }

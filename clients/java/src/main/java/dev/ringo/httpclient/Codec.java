@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.function.Function;
 
-/** Keys or values of a type as bytes. Equal keys must give equal bytes. */
+/** Converts keys or values to and from bytes. Equal keys must encode to equal bytes. */
 public interface Codec<T> {
 
   byte[] encode(T value);

@@ -68,12 +68,12 @@ public final class Domain<K, V> {
     this.reads = reads;
   }
 
-  /** Returns the domain without the values that were put before a time, in whole seconds. */
+  /** Returns a view of the values that were put at or after a time, with one-second resolution. */
   public Domain<K, V> since(Instant time) {
     return withReads("since", seconds(time));
   }
 
-  /** Returns the domain without the values that were put at a time or later, in whole seconds. */
+  /** Returns a view of the values that were put before a time, with one-second resolution. */
   public Domain<K, V> until(Instant time) {
     return withReads("until", seconds(time));
   }
@@ -123,7 +123,7 @@ public final class Domain<K, V> {
 
   private CreateResult create(GatewayRequest request) {
     try {
-      acknowledged(request, Duration.ZERO);
+      sendWrite(request, Duration.ZERO);
       return new Created();
     } catch (ReadException failed) {
       return failed.failure().code().equals("domain-exists")
@@ -190,7 +190,7 @@ public final class Domain<K, V> {
             .withBody(body);
     Duration more = uploadTime(body.length());
     try {
-      return new Stored((String) acknowledged(request, more).get(3));
+      return new Stored((String) sendWrite(request, more).get(3));
     } catch (ReadException failed) {
       return failed.hadNoEffect
           ? new NotStored(failed.failure())
@@ -384,8 +384,8 @@ public final class Domain<K, V> {
     return path + "/" + GatewayRequest.segment(keys.encode(key));
   }
 
-  /** The reply to a write, {@code ["ok", …]}. */
-  private List<?> acknowledged(GatewayRequest request, Duration more) throws ReadException {
+  /** Sends a write and returns its reply, {@code ["ok", …]}. */
+  private List<?> sendWrite(GatewayRequest request, Duration more) throws ReadException {
     return gateways.call(
         request,
         settings.writeTimeout().plus(more),

@@ -34,7 +34,7 @@ public final class GatewayResponse extends InputStream {
   final HttpHeaders headers;
 
   /** Whether all earlier attempts of the same request certainly had no effect. */
-  boolean isSurelyFirst = true;
+  boolean earlierAttemptsHadNoEffect = true;
 
   private final InputStream content;
   private final GatewayConnection connection;

@@ -47,14 +47,15 @@ final class Gateways {
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean hadNoEffect = true;
     for (long backoff = MIN_BACKOFF_MILLIS; ; backoff = Math.min(MAX_BACKOFF_MILLIS, 2 * backoff)) {
-      long left = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
+      long remainingMillis = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
       // An unresponsive node must not use up the whole timeout.
       boolean hasOthers = selector.hasAlternatives() && request.canRepeat();
       URI address = selector.current();
       try {
-        Duration part = Duration.ofMillis(hasOthers ? (left + 1) / 2 : left);
-        GatewayResponse reply = open(address, request, part, deadline);
-        reply.isSurelyFirst = hadNoEffect;
+        Duration attemptTimeout =
+            Duration.ofMillis(hasOthers ? (remainingMillis + 1) / 2 : remainingMillis);
+        GatewayResponse reply = open(address, request, attemptTimeout, deadline);
+        reply.earlierAttemptsHadNoEffect = hadNoEffect;
         T found = read(reply, parser);
         discover(address);
         return found;
@@ -70,10 +71,10 @@ final class Gateways {
                 failed.retryAfter.toMillis(),
                 ThreadLocalRandom.current().nextLong(backoff / 2, backoff));
         boolean canRetry = request.canRepeat() || failed.hadNoEffect;
-        left = (deadline - System.nanoTime()) / 1_000_000;
+        remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
         if (!(isRedirect || failed.failure().isRetryable())
             || !canRetry
-            || wait + backoff >= left) {
+            || wait + backoff >= remainingMillis) {
           throw hadNoEffect == failed.hadNoEffect ? failed : failed.afterUnknown();
         }
         sleep(wait);
@@ -104,8 +105,9 @@ final class Gateways {
   private GatewayResponse open(URI address, GatewayRequest request, Duration timeout, long deadline)
       throws IOException {
     // The gateway answers before the client gives up.
-    long ofGateway = Math.min(timeout.toMillis() * 9 / 10 + 1, MAX_GATEWAY_TIMEOUT.toMillis());
-    GatewayRequest timed = request.with("timeout", Long.toString(ofGateway));
+    long gatewayTimeoutMillis =
+        Math.min(timeout.toMillis() * 9 / 10 + 1, MAX_GATEWAY_TIMEOUT.toMillis());
+    GatewayRequest timed = request.with("timeout", Long.toString(gatewayTimeoutMillis));
     GatewayRequest authorized =
         settings
             .token()

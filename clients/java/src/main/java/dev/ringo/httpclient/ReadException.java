@@ -18,7 +18,7 @@ public final class ReadException extends IOException {
   /** Whether the request definitely had no effect. */
   final boolean hadNoEffect;
 
-  /** The version that the key of a table has, if a condition did not hold. */
+  /** The current version of a table's key, if a conditional write failed. */
   long version;
 
   Duration retryAfter = Duration.ZERO;
@@ -60,7 +60,7 @@ public final class ReadException extends IOException {
     return new ReadException("unexpected-reply", message, false);
   }
 
-  /** The exception of a reply. */
+  /** Converts an error response to an exception. */
   static ReadException of(int status, HttpHeaders headers, byte[] body) {
     String text = new String(body, UTF_8);
     Object parsed = Json.parseOr(body, text);
@@ -92,7 +92,7 @@ public final class ReadException extends IOException {
     return failed;
   }
 
-  /** The codes of the Erlang gateway's errors, which are sentences. */
+  /** Maps the Erlang gateway's plain-text errors to error codes. */
   private static String codeOf(int status, Object parsed) {
     return switch (String.valueOf(parsed)) {
       case "domain already exists" -> "domain-exists";

@@ -167,7 +167,7 @@ public final class Table<K, V> {
   }
 
   /**
-   * The changes as they come, until you close the stream.
+   * Streams changes as they happen, until the stream is closed.
    *
    * @param from {@link #START}, or the {@code next} of a change
    */

@@ -49,11 +49,13 @@ final class ValueStream extends InputStream {
 
   private void resume(ReadException failed) throws ReadException {
     String tag = reply.headers.firstValue("ETag").orElseThrow(() -> failed);
-    GatewayRequest rest =
+    GatewayRequest rangeRequest =
         request.withHeader("Range", "bytes=" + position + "-").withHeader("If-Range", tag);
     reply =
         gateways.call(
-            rest, settings.readTimeout(), opened -> opened.withIdleTimeout(settings.readTimeout()));
+            rangeRequest,
+            settings.readTimeout(),
+            opened -> opened.withIdleTimeout(settings.readTimeout()));
     if (reply.status != 206) {
       reply.close();
       throw new ReadException(

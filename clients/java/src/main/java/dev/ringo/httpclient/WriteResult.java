@@ -3,11 +3,13 @@ package dev.ringo.httpclient;
 /** The result of a write to a table. */
 public sealed interface WriteResult {
 
-  /** The write was done, and the key has this version now. */
+  /** The write was applied, and the key now has this version. */
   record Written(long version) implements WriteResult {}
 
   /**
-   * The key has another version than the expected one, 0 if it has no value. Nothing was changed.
+   * The key's version differs from the expected one, so nothing was changed.
+   *
+   * @param version the current version; 0 if the key has no value
    */
   record Conflict(long version) implements WriteResult {}
 

@@ -15,7 +15,7 @@ final class AddressesTest {
       List.of(Map.of("node", "ringo-1@10.0.0.1"), Map.of("node", "ringo-2@fd00::2"));
 
   @Test
-  void aMissingPortIsThatOfRingo() {
+  void aMissingPortDefaultsToRingosPort() {
     assertThat(Addresses.of("10.0.0.1", "http")).hasToString("http://10.0.0.1:15000");
     assertThat(Addresses.of("https://node", "http")).hasToString("https://node:15000");
     assertThat(Addresses.of("https://[::1]:443/", "http")).hasToString("https://[::1]:443");
@@ -29,7 +29,7 @@ final class AddressesTest {
   }
 
   @Test
-  void aWrongAddressIsRefusedWithARightOne() {
+  void anInvalidAddressIsRejectedWithAnExample() {
     for (String wrong : List.of("", "ftp://node", "http://node/mon/data", "http://a b", "node?a")) {
       assertThatThrownBy(() -> Ringo.connect(wrong))
           .isInstanceOf(IllegalArgumentException.class)
@@ -65,7 +65,7 @@ final class AddressesTest {
   }
 
   @Test
-  void aMissingAuthorityIsNamed() {
+  void aMissingCaFileIsReported() {
     Settings settings = Settings.of("https://node").withAuthority(Path.of("missing.crt"));
     assertThatThrownBy(() -> Ringo.connect(settings)).hasMessageContaining("missing.crt");
   }

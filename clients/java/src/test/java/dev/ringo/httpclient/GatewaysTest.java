@@ -94,7 +94,7 @@ final class GatewaysTest {
   }
 
   @Test
-  void anAuthorityMakesAnAddressWithoutASchemeEncrypted(@TempDir Path directory) throws Exception {
+  void aCaFileMakesHttpsTheDefaultScheme(@TempDir Path directory) throws Exception {
     // An empty file contains no CA certificates.
     Path authority = Files.createFile(directory.resolve("ca.crt"));
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -109,7 +109,7 @@ final class GatewaysTest {
   }
 
   @Test
-  void aHandshakeThatBreaksOffLeadsToTheNextNode() throws Exception {
+  void anAbortedHandshakeFailsOver() throws Exception {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       HttpServer other = node(exchange -> answer(exchange, 200, "v"));
       threads.execute(() -> endHandshakes(node));

@@ -2,11 +2,11 @@ package dev.ringo.reader;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.format.codec.FrameDecoder;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.format.backup.Encryption;
+import dev.ringo.format.codec.FrameDecoder;
 import dev.ringo.format.file.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,26 +97,29 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
   private static BackupManifest readManifest(Path file, String keyFile) throws IOException {
     try (InputStream bytes = Files.newInputStream(file)) {
-      InputStream list =
-          Encryption.list(
-              file.toString(), trusted(file, bytes, keyFile), () -> encryptionOf(file, keyFile));
-      return BackupManifest.read(file.toString(), list);
+      InputStream decoded =
+          Encryption.decodeManifest(
+              file.toString(),
+              requireEncryptedIfKeyed(file, bytes, keyFile),
+              () -> encryptionOf(file, keyFile));
+      return BackupManifest.read(file.toString(), decoded);
     }
   }
 
   private static InputStream open(Path file, String keyFile) throws IOException {
     InputStream bytes = Files.newInputStream(file);
     try {
-      return Encryption.decoded(trusted(file, bytes, keyFile), () -> encryptionOf(file, keyFile));
+      return Encryption.decode(
+          requireEncryptedIfKeyed(file, bytes, keyFile), () -> encryptionOf(file, keyFile));
     } catch (IOException e) {
       bytes.close();
       throw e;
     }
   }
 
-  private static InputStream trusted(Path file, InputStream bytes, String keyFile)
+  private static InputStream requireEncryptedIfKeyed(Path file, InputStream bytes, String keyFile)
       throws IOException {
-    return keyFile.isEmpty() ? bytes : Encryption.required(file.toString(), bytes);
+    return keyFile.isEmpty() ? bytes : Encryption.requireEncrypted(file.toString(), bytes);
   }
 
   private static Encryption encryptionOf(Path file, String keyFile) throws IOException {

@@ -21,10 +21,11 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The entries of a chunk, read from its best replica. Those that it lacks come from another one.
+ * The entries of a chunk, read from its best replica. Missing entries are read from another
+ * replica.
  *
- * <p>A closed replica has all entries. Without one, the replica whose log has the newest end is the
- * best, as for an election of an owner.
+ * <p>A closed replica has all entries. Without one, the best replica is the one with the most
+ * up-to-date log, as in an owner election.
  */
 final class ChunkEntries implements EntryStreams.Source {
 
@@ -102,10 +103,11 @@ final class ChunkEntries implements EntryStreams.Source {
     }
   }
 
-  private ReplicaCursor cursorOf(Replica replica, Replica ofBest) {
-    long end = ofBest.epochRuns().last();
+  private ReplicaCursor cursorOf(Replica replica, Replica reference) {
+    long end = reference.epochRuns().last();
     ReplicaCursor cursor =
-        new ReplicaCursor(replica.file(), replica.epochRuns().commonWith(ofBest.epochRuns()), end);
+        new ReplicaCursor(
+            replica.file(), replica.epochRuns().commonWith(reference.epochRuns()), end);
     cursors.add(cursor);
     return cursor;
   }
@@ -172,8 +174,8 @@ final class ChunkEntries implements EntryStreams.Source {
   }
 
   /**
-   * Reports a missing seal if a later chunk exists, which is only created after the seal. Reports
-   * that there must be another chunk, if none was there when the reader began or now.
+   * Reports a missing seal if a later chunk exists, which is only created after the seal. Also
+   * reports missing chunks if the last known chunk is closed but has no successor.
    */
   private void reportEnd() {
     ReplicaLog log = best.get().file().log();
@@ -188,8 +190,8 @@ final class ChunkEntries implements EntryStreams.Source {
     }
   }
 
-  private void reportChunk(String what) {
-    missing.accept("%s chunk %d: %s in %s".formatted(domain, part.number(), what, part.nodes()));
+  private void reportChunk(String problem) {
+    missing.accept("%s chunk %d: %s in %s".formatted(domain, part.number(), problem, part.nodes()));
   }
 
   @Override

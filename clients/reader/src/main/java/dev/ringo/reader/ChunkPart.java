@@ -15,18 +15,18 @@ import java.util.stream.Stream;
  * A chunk.
  *
  * @param nodes directories of nodes, which may have replicas
- * @param domain the name under which the domain is kept, a character for each byte
+ * @param domain the internal name of the domain, as Latin-1
  * @param isLast whether no node had a later chunk
  */
 record ChunkPart(List<String> nodes, String domain, long number, boolean isLast) implements Part {
 
   /** Whether the chunk may have entries in a time range, according to its index. */
-  boolean mayHave(TimeSpan wanted) {
+  boolean mayHave(TimeSpan range) {
     for (Path replica : files().replicasOf(new DomainName(domain), number)) {
       try {
-        Optional<TimeSpan> known = IndexHeader.secondsOf(replica);
+        Optional<TimeSpan> known = IndexHeader.timeSpanOf(replica);
         if (known.isPresent()) {
-          return known.get().since() < wanted.until() && wanted.since() < known.get().until();
+          return known.get().since() < range.until() && range.since() < known.get().until();
         }
       } catch (IOException e) {
         // Try another replica's index, or fall back to scanning the entries.

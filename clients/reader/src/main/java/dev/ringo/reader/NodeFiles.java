@@ -49,7 +49,7 @@ record NodeFiles(List<Path> nodes) {
     return Files.isRegularFile(path.resolve("node"));
   }
 
-  /** Returns the chunks of a domain, also those that no node has, but not those that expired. */
+  /** Returns the unexpired chunks of a domain, including those that no node has. */
   List<Part> partsOf(String domain) throws IOException {
     List<ChunkInfo> known = chunksOf(DomainName.of(domain));
     if (known.isEmpty()) {
@@ -59,14 +59,14 @@ record NodeFiles(List<Path> nodes) {
     if (known.get(0).isTable()) {
       throw new IOException(domain + " is a table: only domains can be read from files");
     }
-    RetentionPolicy rules = retentionPolicyOf(internalName);
+    RetentionPolicy policy = retentionPolicyOf(internalName);
     long last = known.stream().mapToLong(ChunkInfo::number).max().orElseThrow();
     while (!replicasOf(internalName, last + 1).isEmpty()) {
       last++;
     }
     List<Part> parts = new ArrayList<>();
     for (long number = 0; number <= last; number++) {
-      if (!rules.isExpired(number)) {
+      if (!policy.isExpired(number)) {
         List<String> directories = nodes.stream().map(Path::toString).toList();
         parts.add(new ChunkPart(directories, internalName.latin1(), number, number == last));
       }
@@ -83,12 +83,12 @@ record NodeFiles(List<Path> nodes) {
   }
 
   /** Returns the chunks of the newest domain of a name, unless it is deleted. */
-  private List<ChunkInfo> chunksOf(DomainName given) throws IOException {
+  private List<ChunkInfo> chunksOf(DomainName baseName) throws IOException {
     List<ChunkInfo> found = new ArrayList<>();
     for (Path node : nodes) {
       for (Path replica : ChunkFile.in(node)) {
         ChunkFile.infoOf(replica)
-            .filter(info -> info.domain().given().equals(given))
+            .filter(info -> info.domain().baseName().equals(baseName))
             .ifPresent(found::add);
       }
     }
@@ -111,18 +111,18 @@ record NodeFiles(List<Path> nodes) {
 
   /** Returns the retention policy of a domain, with the changes that any of the nodes knows. */
   private RetentionPolicy retentionPolicyOf(DomainName internalName) throws IOException {
-    RetentionPolicy rules = RetentionPolicy.NONE;
+    RetentionPolicy policy = RetentionPolicy.NONE;
     for (Path node : nodes) {
       for (Object domains : objectIn(node.resolve("rules")).values()) {
         if (((Map<?, ?>) domains).get(internalName.latin1()) instanceof Map<?, ?> known) {
           TreeMap<String, Register> registers = new TreeMap<>();
           ((Map<?, ?>) known.get("registers"))
               .forEach((rule, register) -> registers.put((String) rule, of((Map<?, ?>) register)));
-          rules = rules.merge(new RetentionPolicy(registers));
+          policy = policy.merge(new RetentionPolicy(registers));
         }
       }
     }
-    return rules;
+    return policy;
   }
 
   private static Register of(Map<?, ?> register) {
@@ -131,12 +131,12 @@ record NodeFiles(List<Path> nodes) {
         ((Number) register.get("value")).longValue());
   }
 
-  /** Parses a file of JSON; one that is missing is an empty object. */
+  /** Parses a JSON file; a missing file yields an empty object. */
   private static Map<String, Object> objectIn(Path file) throws IOException {
     return Files.exists(file) ? parse(CheckedFile.read(file), file) : Map.of();
   }
 
-  /** Parses an object of JSON. */
+  /** Parses a JSON object. */
   private static Map<String, Object> parse(String json, Path file) throws IOException {
     try {
       return ConfigFactory.parseString(

@@ -23,8 +23,8 @@ public interface Part extends Serializable {
   /** Returns the entries in their order, and throws an UncheckedIOException if any are missing. */
   default Stream<Entry> entries() {
     return entries(
-        what -> {
-          throw new UncheckedIOException(new IOException(what));
+        message -> {
+          throw new UncheckedIOException(new IOException(message));
         });
   }
 }

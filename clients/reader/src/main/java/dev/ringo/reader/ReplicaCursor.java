@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Moves forward through one replica of a chunk, and says which entries it lacks. */
+/** A forward cursor over one replica of a chunk, which reports missing entries. */
 final class ReplicaCursor implements AutoCloseable {
 
   private final EntryReader reader;
@@ -25,7 +25,7 @@ final class ReplicaCursor implements AutoCloseable {
    * @param end the last entry of that one
    */
   ReplicaCursor(ChunkFile file, long common, long end) {
-    this.reader = EntryReader.of(file, what -> {});
+    this.reader = EntryReader.of(file, message -> {});
     this.common = common;
     if (common < end) {
       gaps.add(new Gap(common + 1, end));

@@ -3,7 +3,10 @@ package dev.ringo.reader;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The entries of a part with a time between two seconds since 1970, the latter not included. */
+/**
+ * The entries of a part from {@code since}, inclusive, to {@code until}, exclusive, in epoch
+ * seconds.
+ */
 record TimedPart(Part part, long since, long until) implements Part {
 
   @Override

@@ -20,7 +20,7 @@ final class BackupPartTest {
   @TempDir private Path directory;
 
   @BeforeEach
-  void writeList() throws IOException {
+  void writeManifest() throws IOException {
     byte[] list =
         """
         {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{},"incomplete":["a%20b"]}
@@ -33,7 +33,7 @@ final class BackupPartTest {
   }
 
   @Test
-  void entriesThatTheBackupLacksAreMissing() throws IOException {
+  void entriesMissingFromTheBackupAreReported() throws IOException {
     assertThat(DomainReader.open("whole", directory).entries()).isEmpty();
     DomainReader incomplete = DomainReader.open("a b", directory);
     assertThatThrownBy(() -> incomplete.entries().toList())
@@ -51,7 +51,7 @@ final class BackupPartTest {
   }
 
   @Test
-  void aFileOfAnotherProgramIsNoBackup() throws IOException {
+  void aForeignFileIsNotABackup() throws IOException {
     Files.createFile(directory.resolve("backups").resolve("Thumbs.db"));
     assertThat(DomainReader.open("whole", directory).entries()).isEmpty();
   }

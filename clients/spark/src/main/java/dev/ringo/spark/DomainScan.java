@@ -18,7 +18,7 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * Plans a read: takes the columns and times that Spark wants, and makes a partition of each part.
+ * Plans a read: applies column pruning and time filters, and creates one input partition per part.
  */
 final class DomainScan
     implements SupportsPushDownFilters, SupportsPushDownRequiredColumns, Scan, Batch {

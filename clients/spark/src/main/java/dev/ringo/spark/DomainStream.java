@@ -52,7 +52,7 @@ final class DomainStream implements MicroBatchStream {
     return Position.parse(json).offset();
   }
 
-  /** Makes a partition of the entries of each chunk. */
+  /** Creates one input partition per chunk. */
   @Override
   public InputPartition[] planInputPartitions(Offset start, Offset end) {
     Position from = Position.parse(start.json());

@@ -18,7 +18,7 @@ record Position(long chunk, long index) implements Comparable<Position>, Seriali
   private static final Comparator<Position> ORDER =
       Comparator.comparingLong(Position::chunk).thenComparingLong(Position::index);
 
-  /** Reads {@code 3:17}, also as a string of JSON. */
+  /** Parses a position such as {@code 3:17}, optionally quoted as a JSON string. */
   static Position parse(String text) {
     Matcher position = TEXT.matcher(text);
     if (!position.matches()) {

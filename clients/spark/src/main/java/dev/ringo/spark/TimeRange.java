@@ -22,7 +22,7 @@ record TimeRange(Instant since, Instant until) {
 
   private static final String COLUMN = "time";
 
-  /** Returns the range in which a filter holds too; empty if the filter is of another kind. */
+  /** Intersects this range with a filter; empty if the filter cannot be pushed down. */
   Optional<TimeRange> and(Filter filter) {
     if (filter instanceof IsNotNull present && present.attribute().equals(COLUMN)) {
       return Optional.of(this);

@@ -64,7 +64,7 @@ final class BulkCountIT {
   private static final int BATCH = 320;
   private static final Duration LIMIT = Duration.ofMinutes(3).plusSeconds(MEGABYTES / 2);
 
-  /** The loss of a node, which the first task to read an entry causes. */
+  /** A node failure, triggered by the first task that reads an entry. */
   private static final AtomicReference<Runnable> LOSS = new AtomicReference<>();
 
   @TempDir private static Path directory;
@@ -143,7 +143,7 @@ final class BulkCountIT {
             });
   }
 
-  /** Returns text that compresses as little as that of an archive of letters and digits. */
+  /** Returns alphanumeric text that compresses poorly. */
   private static byte[] value(int entry) {
     byte[] text = new byte[VALUE_BYTES];
     long random = entry + 1L;

@@ -110,7 +110,7 @@ final class StreamAndWriteIT {
   }
 
   @Test
-  void rowsOfTasksThatAreLostBehindTheirLastRowAreStoredOnce() throws Exception {
+  void rowsOfTasksLostAfterTheirLastRowAreStoredOnce() throws Exception {
     domain("lost").create();
     write(rows(ROWS), "lost", LosingSource.class.getName());
     assertThat(LosingSource.LOST).hasSize(4);

@@ -71,28 +71,29 @@ public final class Encryption {
    *
    * @param key is called only if the file is encrypted
    */
-  public static InputStream decoded(InputStream file, Key key) throws IOException {
+  public static InputStream decode(InputStream file, Key key) throws IOException {
     InputStream in = new BufferedInputStream(file, BUFFER_BYTES);
     if (isEncrypted(in)) {
       in = new BufferedInputStream(key.get().decrypting(in), BUFFER_BYTES);
     }
-    return begins(in, GZIP_MAGIC)
+    return startsWith(in, GZIP_MAGIC)
         ? new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES), BUFFER_BYTES)
         : in;
   }
 
   /**
-   * Reads a backup manifest like {@link #decoded}, but fails before its first byte if it is not
+   * Reads a backup manifest like {@link #decode}, but fails before its first byte if it is not
    * intact: a partial manifest could be mistaken for a complete one.
    *
    * @param name ends with the SHA-256 of the file's bytes
    */
-  public static InputStream list(String name, InputStream file, Key key) throws IOException {
+  public static InputStream decodeManifest(String name, InputStream file, Key key)
+      throws IOException {
     byte[] bytes = file.readAllBytes();
     if (!name.endsWith(HexFormat.of().formatHex(Digests.sha256().digest(bytes)))) {
       throw new IOException(name + " is damaged; only this backup is affected");
     }
-    return decoded(new ByteArrayInputStream(bytes), key);
+    return decode(new ByteArrayInputStream(bytes), key);
   }
 
   /**
@@ -101,7 +102,7 @@ public final class Encryption {
    *
    * @throws IOException if the file is not encrypted
    */
-  public static InputStream required(String name, InputStream file) throws IOException {
+  public static InputStream requireEncrypted(String name, InputStream file) throws IOException {
     InputStream in = new BufferedInputStream(file);
     if (!isEncrypted(in)) {
       throw new IOException(name + " is not encrypted: if you trust it, read it without a key");
@@ -109,7 +110,7 @@ public final class Encryption {
     return in;
   }
 
-  private static boolean begins(InputStream in, byte[] magic) throws IOException {
+  private static boolean startsWith(InputStream in, byte[] magic) throws IOException {
     in.mark(magic.length);
     boolean isSame = Arrays.equals(in.readNBytes(magic.length), magic);
     in.reset();
@@ -117,7 +118,7 @@ public final class Encryption {
   }
 
   private static boolean isEncrypted(InputStream in) throws IOException {
-    return begins(in, MAGIC) || begins(in, LEGACY_MAGIC);
+    return startsWith(in, MAGIC) || startsWith(in, LEGACY_MAGIC);
   }
 
   /** Creates the primitive directly, because Tink's keyset API would require Protobuf. */

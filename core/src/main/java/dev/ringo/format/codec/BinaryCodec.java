@@ -43,38 +43,38 @@ public final class BinaryCodec<T> {
   private static final MethodHandle APPLY =
       method(Function.class, "apply", Object.class, Object.class);
 
-  /** The name of the type of references. Not the class, so that files can be read without Akka. */
+  /** The class name of actor references. A string, so that files can be read without Akka. */
   private static final String REFERENCE = "akka.actor.typed.ActorRef";
 
-  private static final Map<Type, BinaryCodec<?>> KNOWN = new ConcurrentHashMap<>();
+  private static final Map<Type, BinaryCodec<?>> CODECS = new ConcurrentHashMap<>();
 
   static {
-    basic(long.class, "int64");
-    basic(int.class, "int32");
-    basic(boolean.class, "flag");
-    basic(byte[].class, "bytes");
-    basic(long[].class, "int64s");
-    basic(String.class, "text");
-    basic(OptionalInt.class, "optionalInt32");
-    as(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
-    as(
+    registerBasic(long.class, "int64");
+    registerBasic(int.class, "int32");
+    registerBasic(boolean.class, "flag");
+    registerBasic(byte[].class, "bytes");
+    registerBasic(long[].class, "int64s");
+    registerBasic(String.class, "text");
+    registerBasic(OptionalInt.class, "optionalInt32");
+    registerVia(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
+    registerVia(
         EpochRuns.class,
         Runs.class,
         log -> new Runs(log.last(), log.runs()),
         codec -> new EpochRuns(codec.runs(), codec.last()));
-    as(
+    registerVia(
         Batch.class,
         Entries.class,
         batch ->
             new Entries(batch.epoch(), batch.first(), batch.count(), batch.kind(), batch.bytes()),
         codec ->
             new Batch(codec.epoch(), codec.first(), codec.count(), codec.kind(), codec.bytes()));
-    as(
+    registerVia(
         BlobRef.class,
         Description.class,
         value -> new Description(value.link(), value.description()),
         codec -> BlobRef.of(codec.link(), codec.blocks()));
-    add(ChunkInfo.class, WireWriter::chunkInfo, WireReader::chunkInfo);
+    register(ChunkInfo.class, WireWriter::chunkInfo, WireReader::chunkInfo);
   }
 
   private record Runs(long last, List<EpochRuns.Run> runs) {}
@@ -110,24 +110,25 @@ public final class BinaryCodec<T> {
     }
   }
 
-  private static void basic(Class<?> type, String name) {
+  private static void registerBasic(Class<?> type, String name) {
     MethodHandle writer = method(WireWriter.class, name, void.class, type);
-    KNOWN.put(type, new BinaryCodec<>(writer, method(WireReader.class, name, type)));
+    CODECS.put(type, new BinaryCodec<>(writer, method(WireReader.class, name, type)));
   }
 
   /** Adds a type whose values are converted to another type to be written. */
-  private static <A, B> void as(
+  private static <A, B> void registerVia(
       Class<A> type, Class<B> other, Function<A, B> to, Function<B, A> from) {
     BinaryCodec<B> codec = of(other);
-    add(type, (out, value) -> codec.write(out, to.apply(value)), in -> from.apply(codec.read(in)));
+    register(
+        type, (out, value) -> codec.write(out, to.apply(value)), in -> from.apply(codec.read(in)));
   }
 
-  private static <A> void add(
+  private static <A> void register(
       Class<A> type, BiConsumer<WireWriter, A> writer, Function<WireReader, A> reader) {
-    KNOWN.put(type, by(type, writer, reader));
+    CODECS.put(type, fromFunctions(type, writer, reader));
   }
 
-  private static <A> BinaryCodec<A> by(
+  private static <A> BinaryCodec<A> fromFunctions(
       Class<?> type, BiConsumer<WireWriter, A> writer, Function<WireReader, A> reader) {
     return new BinaryCodec<>(
         ACCEPT.bindTo(writer).asType(methodType(void.class, WireWriter.class, type)),
@@ -142,10 +143,10 @@ public final class BinaryCodec<T> {
 
   @SuppressWarnings("unchecked")
   private static BinaryCodec<Object> ofAny(Type type) {
-    BinaryCodec<?> codec = KNOWN.get(type);
+    BinaryCodec<?> codec = CODECS.get(type);
     if (codec == null) {
       codec = type instanceof Class<?> plain ? create(plain) : create((ParameterizedType) type);
-      KNOWN.put(type, codec);
+      CODECS.put(type, codec);
     }
     return (BinaryCodec<Object>) codec;
   }
@@ -156,8 +157,9 @@ public final class BinaryCodec<T> {
     }
     BinaryCodec<Object> item = ofAny(type.getActualTypeArguments()[0]);
     return type.getRawType() == List.class
-        ? BinaryCodec.<List<Object>>by(List.class, item::writeAll, item::readAll)
-        : BinaryCodec.<Optional<Object>>by(Optional.class, item::writeOptional, item::readOptional);
+        ? BinaryCodec.<List<Object>>fromFunctions(List.class, item::writeAll, item::readAll)
+        : BinaryCodec.<Optional<Object>>fromFunctions(
+            Optional.class, item::writeOptional, item::readOptional);
   }
 
   private static BinaryCodec<?> create(Class<?> type) {
@@ -165,18 +167,18 @@ public final class BinaryCodec<T> {
       return ofRecord(type);
     } else if (type.isEnum()) {
       TagTable<Object> tags = TagTable.ofEnum(type);
-      return by(type, tags::write, tags::read);
+      return fromFunctions(type, tags::write, tags::read);
     } else if (type.isArray()) {
       BinaryCodec<Object> item = ofAny(type.getComponentType());
       Object[] none = (Object[]) Array.newInstance(type.getComponentType(), 0);
-      return BinaryCodec.<Object[]>by(
+      return BinaryCodec.<Object[]>fromFunctions(
           type,
           (out, items) -> item.writeAll(out, List.of(items)),
           in -> item.readAll(in).toArray(none));
     } else if (type.isSealed()) {
       return ofSealed(type);
     } else if (type.getName().equals(REFERENCE)) {
-      return by(type, WireWriter::reference, WireReader::reference);
+      return fromFunctions(type, WireWriter::reference, WireReader::reference);
     }
     throw new IllegalArgumentException("no codec for " + type);
   }
@@ -215,7 +217,7 @@ public final class BinaryCodec<T> {
     for (Class<?> subtype : type.getPermittedSubclasses()) {
       codecs.put(subtype, ofAny(subtype));
     }
-    return by(
+    return fromFunctions(
         type,
         (out, value) -> {
           tags.write(out, value.getClass());
@@ -247,7 +249,7 @@ public final class BinaryCodec<T> {
 
   /** Returns the bytes of a value that has no references to actors. */
   public byte[] encode(T value) {
-    return WireWriter.encoded(out -> write(out, value), 0);
+    return WireWriter.toBytes(out -> write(out, value), 0);
   }
 
   /** Reads a value from the bytes of {@link #encode}. */

@@ -1,7 +1,7 @@
 package dev.ringo.format.codec;
 
-import dev.ringo.format.Frame;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,8 +60,8 @@ public final class FrameDecoder {
 
   /** Decodes the frame that starts at {@code offset}, using at most {@code available} bytes. */
   public static Result decode(byte[] bytes, int offset, int available) {
-    if (available < Frame.BODY_AT) {
-      return new Incomplete(Frame.BODY_AT);
+    if (available < Frame.BODY_OFFSET) {
+      return new Incomplete(Frame.BODY_OFFSET);
     }
     long length = Frame.lengthAt(bytes, offset);
     if (length < 0) {
@@ -105,9 +105,9 @@ public final class FrameDecoder {
    */
   public static Streamed stream(InputStream in, Function<String, RuntimeException> onInvalid)
       throws IOException {
-    byte[] bytes = in.readNBytes(Frame.BODY_AT);
+    byte[] bytes = in.readNBytes(Frame.BODY_OFFSET);
     Frame header = new Frame(bytes, 0);
-    if (bytes.length < Frame.BODY_AT
+    if (bytes.length < Frame.BODY_OFFSET
         || decode(bytes, 0, bytes.length) instanceof InvalidHeader
         || header.keyLength() > Frame.MAX_KEY_BYTES) {
       throw onInvalid.apply("header");

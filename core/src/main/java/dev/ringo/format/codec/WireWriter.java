@@ -24,7 +24,7 @@ public final class WireWriter extends FieldWriter {
   }
 
   /** Encodes a value without actor references; {@code bytes} is a size hint. */
-  public static byte[] encoded(Consumer<WireWriter> encoder, int bytes) {
+  public static byte[] toBytes(Consumer<WireWriter> encoder, int bytes) {
     return encode(buffer -> new WireWriter(buffer, null), encoder, bytes);
   }
 

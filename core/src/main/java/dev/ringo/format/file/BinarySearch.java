@@ -8,14 +8,14 @@ public final class BinarySearch {
   private BinarySearch() {}
 
   /**
-   * Returns the first position in a range whose number is not below {@code wanted}, or {@code to}.
+   * Returns the first position in a range whose number is not below {@code target}, or {@code to}.
    */
-  public static int lowerBound(long wanted, int from, int to, IntToLongFunction numbers) {
+  public static int lowerBound(long target, int from, int to, IntToLongFunction numbers) {
     int low = from;
     int high = to;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (numbers.applyAsLong(middle) < wanted) {
+      if (numbers.applyAsLong(middle) < target) {
         low = middle + 1;
       } else {
         high = middle;

@@ -58,7 +58,7 @@ public final class ChunkFile implements AutoCloseable {
   private final List<String> damage = new ArrayList<>();
   private ReplicaLog log = new ReplicaLog();
   private long lastEvent;
-  private long unfinished;
+  private long trailingBytes;
   private boolean isTruncated;
 
   private ChunkFile(Path directory) throws IOException {
@@ -118,7 +118,7 @@ public final class ChunkFile implements AutoCloseable {
       // The node has concurrently truncated a partly written event.
       isTruncated = true;
     }
-    unfinished = events.unfinished();
+    trailingBytes = events.trailingBytes();
   }
 
   private boolean nextEvent() throws IOException {
@@ -132,11 +132,11 @@ public final class ChunkFile implements AutoCloseable {
   }
 
   private void apply() throws IOException {
-    Optional<Headers> heads = EventCodec.headers(events.manifest(), events.rest());
+    Optional<Headers> headers = EventCodec.headers(events.manifest(), events.rest());
     try {
       log.apply(
-          heads.isPresent()
-              ? appended(heads.get())
+          headers.isPresent()
+              ? indexBatches(headers.get())
               : EventCodec.read(events.manifest(), events.rest(), NOT_READ));
     } catch (DamagedEntryException e) {
       damage.add("event " + events.sequenceNumber() + ": " + e.getMessage());
@@ -144,17 +144,17 @@ public final class ChunkFile implements AutoCloseable {
   }
 
   /** Records the offsets of the entries. The log needs the bytes of control records only. */
-  private Appended appended(Headers heads) throws IOException {
-    truncateAfter(heads.keep());
-    long offset = events.entriesAt();
+  private Appended indexBatches(Headers headers) throws IOException {
+    truncateAfter(headers.keep());
+    long offset = events.entriesOffset();
     List<Batch> batches = new ArrayList<>();
-    for (Header head : heads.batches()) {
-      ranges.add(Range.of(head, offset));
-      boolean isUserData = head.kind().hasEntries();
-      batches.add(head.with(isUserData ? NOT_READ : events.read(offset, head.length())));
-      offset += head.length();
+    for (Header header : headers.batches()) {
+      ranges.add(Range.of(header, offset));
+      boolean isUserData = header.kind().hasEntries();
+      batches.add(header.with(isUserData ? NOT_READ : events.read(offset, header.length())));
+      offset += header.length();
     }
-    return new Appended(heads.keep(), batches);
+    return new Appended(headers.keep(), batches);
   }
 
   private void truncateAfter(long index) {
@@ -201,13 +201,13 @@ public final class ChunkFile implements AutoCloseable {
   }
 
   /** Returns the bytes after the last complete event: an event that is being written, or damage. */
-  public long unfinished() {
-    return unfinished;
+  public long trailingBytes() {
+    return trailingBytes;
   }
 
   /** Whether the whole file was read. Bytes after the last event may be a damaged event. */
   boolean isComplete() {
-    return unfinished == 0 && !isTruncated;
+    return trailingBytes == 0 && !isTruncated;
   }
 
   /** Returns the id of the file; 0 if its beginning is damaged. */

@@ -87,7 +87,7 @@ public final class Disk {
     }
   }
 
-  /** Reads bytes of a file; fewer if the file ends before. */
+  /** Reads a range of a file; returns fewer bytes at the end of the file. */
   public static byte[] read(FileChannel channel, long offset, int length) throws IOException {
     byte[] bytes = new byte[(int) Math.max(0, Math.min(length, channel.size() - offset))];
     ByteBuffer buffer = ByteBuffer.wrap(bytes);

@@ -116,7 +116,7 @@ public final class EntryReader implements AutoCloseable {
     Optional<ChunkInfo> info = ChunkFile.infoOf(replica);
     if (info.isPresent()) {
       ChunkInfo known = info.get();
-      return known.domain().given().equals(domain)
+      return known.domain().baseName().equals(domain)
           ? OptionalLong.of(known.number())
           : OptionalLong.empty();
     }
@@ -156,9 +156,9 @@ public final class EntryReader implements AutoCloseable {
         skipTo(range.last(), "unexpected end of file");
       }
     } catch (DamagedEntryException e) {
-      IntactSuffix rest = IntactSuffix.after(bytes, scan.end(), (int) (range.end() - index));
-      scan = new EntryScan(bytes, rest.from());
-      skipTo(Math.min(range.end() - rest.count(), range.last()), e.getMessage());
+      IntactSuffix suffix = IntactSuffix.after(bytes, scan.end(), (int) (range.end() - index));
+      scan = new EntryScan(bytes, suffix.from());
+      skipTo(Math.min(range.end() - suffix.count(), range.last()), e.getMessage());
     }
     return true;
   }
@@ -220,17 +220,17 @@ public final class EntryReader implements AutoCloseable {
     return true;
   }
 
-  private void begin(ChunkFile next, long itsNumber) {
+  private void begin(ChunkFile next, long chunkNumber) {
     chunk = next;
-    number = itsNumber;
+    number = chunkNumber;
     index = 0;
     ranges = next.ranges().iterator();
     next.damage().forEach(this::report);
   }
 
-  private void report(String what) {
+  private void report(String message) {
     damageCount++;
-    damaged.accept(chunk.name() + ": " + what);
+    damaged.accept(chunk.name() + ": " + message);
   }
 
   /** Returns the current entry, which stays valid when the reader moves on. */
@@ -246,7 +246,7 @@ public final class EntryReader implements AutoCloseable {
   }
 
   /** Returns the names of a replica's blobs. Fails if some of them may be unknown. */
-  public static Set<String> valuesOf(Path replica) throws IOException {
+  public static Set<String> blobNamesOf(Path replica) throws IOException {
     Set<String> names = new HashSet<>();
     List<String> damage = new ArrayList<>();
     ChunkFile chunk = ChunkFile.read(replica, read -> {});

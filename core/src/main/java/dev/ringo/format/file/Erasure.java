@@ -10,8 +10,8 @@ import java.util.HexFormat;
  * An erasure of all entries of a key whose ids are not newer than {@code upTo}.
  *
  * @param key the hash of the key
- * @param upTo second since 1970
- * @param version number that rises with each erasure in the cluster
+ * @param upTo seconds since 1970
+ * @param version a number that increases with each erasure in the cluster
  */
 public record Erasure(DomainName domain, String key, long upTo, long version) {
 

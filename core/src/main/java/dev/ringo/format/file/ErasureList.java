@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The known erasures, which say whether an entry is erased. Thread-safe. */
+/** The set of known erasures. Thread-safe. */
 public class ErasureList {
 
   /** The erasures of a domain by the hashes of their keys, and the newest {@code upTo} of all. */
@@ -62,8 +62,8 @@ public class ErasureList {
   }
 
   /**
-   * Returns the second up to which entries with the key of this one are erased; -1 if no erasure
-   * can cover this one.
+   * Returns the epoch second up to which this entry's key is erased; -1 if no erasure can cover the
+   * entry.
    */
   public final long upTo(ChunkInfo chunk, Frame entry) {
     DomainErasures domain = domains.get(chunk.domain());

@@ -77,8 +77,9 @@ public final class EventCodec {
       throw new IllegalArgumentException("unknown replica event manifest: " + manifest);
     }
     Headers headers = BinaryCodec.of(Headers.class).read(rest);
-    ByteBuffer left = ByteBuffer.wrap(entries);
+    ByteBuffer remaining = ByteBuffer.wrap(entries);
     return new Appended(
-        headers.keep(), headers.batches().stream().map(header -> header.withNext(left)).toList());
+        headers.keep(),
+        headers.batches().stream().map(header -> header.withNext(remaining)).toList());
   }
 }

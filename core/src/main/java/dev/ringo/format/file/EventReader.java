@@ -130,13 +130,13 @@ public final class EventReader implements AutoCloseable {
 
   private boolean isEvent(Frame frame) {
     Optional<Trailer> found = Trailer.of(frame, frames.start());
-    long entriesAt = frames.start() - found.map(Trailer::entryBytes).orElse(0);
-    if (found.isEmpty() || entriesAt < before || (entriesAt > before && !damaged)) {
+    long entriesOffset = frames.start() - found.map(Trailer::entryBytes).orElse(0);
+    if (found.isEmpty() || entriesOffset < before || (entriesOffset > before && !damaged)) {
       return false;
     }
     trailer = found.get();
     deletion = null;
-    state = entriesAt > before ? State.AFTER_LOST : damaged ? State.DAMAGED : State.INTACT;
+    state = entriesOffset > before ? State.AFTER_LOST : damaged ? State.DAMAGED : State.INTACT;
     return true;
   }
 
@@ -177,20 +177,20 @@ public final class EventReader implements AutoCloseable {
   }
 
   /** Returns the offset of the event's first entry. */
-  public long entriesAt() {
+  public long entriesOffset() {
     return frames.start() - trailer.entryBytes();
   }
 
   /** Returns the event's entries as stored. Fails if they were truncated meanwhile. */
   public EntrySerializer.StoredEntries entries() throws IOException {
-    byte[] bytes = read(entriesAt(), trailer.entryBytes());
+    byte[] bytes = read(entriesOffset(), trailer.entryBytes());
     if (bytes.length < trailer.entryBytes()) {
       throw new EOFException("event " + sequenceNumber() + " was truncated");
     }
-    return new EntrySerializer.StoredEntries(entriesAt(), bytes, state != State.INTACT);
+    return new EntrySerializer.StoredEntries(entriesOffset(), bytes, state != State.INTACT);
   }
 
-  /** Reads bytes of the file; fewer if the file ends before. */
+  /** Reads a range of the file; returns fewer bytes at the end of the file. */
   public byte[] read(long offset, int bytes) throws IOException {
     return Disk.read(file, offset, bytes);
   }
@@ -215,7 +215,7 @@ public final class EventReader implements AutoCloseable {
   }
 
   /** Returns the number of bytes after the last event: an unfinished event, or damage. */
-  public long unfinished() {
+  public long trailingBytes() {
     return to - end;
   }
 

@@ -19,7 +19,7 @@ public class FileAccess {
     return directory.toFile().getUsableSpace();
   }
 
-  /** Links a file to an existing one; false if the name is taken, or the disk has no links. */
+  /** Creates a hard link; false if the name is taken or the file system does not support links. */
   public boolean link(Path file, Path existing) {
     try {
       Files.createLink(file, existing);

@@ -21,15 +21,15 @@ import java.nio.channels.FileChannel;
  */
 public final class FrameReader {
 
-  private static final int WINDOW = 256 * 1024;
+  private static final int WINDOW_BYTES = 256 * 1024;
 
   private final FileChannel channel;
   private final long to;
 
-  /** Some bytes of the file, from {@code windowAt} on. */
-  private byte[] window = new byte[WINDOW];
+  /** Some bytes of the file, from {@code windowOffset} on. */
+  private byte[] window = new byte[WINDOW_BYTES];
 
-  private long windowAt;
+  private long windowOffset;
   private int windowLength;
 
   private Frame frame;
@@ -37,12 +37,12 @@ public final class FrameReader {
   private long end;
   private boolean damaged;
 
-  /** Creates a reader of the bytes from {@code from} to before {@code to}. */
+  /** Creates a reader of the range from {@code from}, inclusive, to {@code to}, exclusive. */
   public FrameReader(FileChannel channel, long from, long to) {
     this.channel = channel;
     this.to = to;
     end = from;
-    windowAt = from;
+    windowOffset = from;
   }
 
   /** Moves to the next intact frame; false if there are no more. */
@@ -71,11 +71,11 @@ public final class FrameReader {
 
   /** Decodes a frame, which remains incomplete if it would extend past the end of the range. */
   private FrameDecoder.Result decodeAt(long offset) throws IOException {
-    long maxLength = Math.min(to - offset, Integer.MAX_VALUE - WINDOW);
+    long maxLength = Math.min(to - offset, Integer.MAX_VALUE - WINDOW_BYTES);
     FrameDecoder.Result result = new Incomplete(Frame.OVERHEAD);
     while (result instanceof Incomplete more && more.required() <= maxLength) {
       load(offset, (int) more.required());
-      int inWindow = (int) (offset - windowAt);
+      int inWindow = (int) (offset - windowOffset);
       result = FrameDecoder.decode(window, inWindow, windowLength - inWindow);
     }
     return result;
@@ -87,33 +87,33 @@ public final class FrameReader {
     while (to - offset >= Frame.OVERHEAD) {
       load(offset, Frame.OVERHEAD);
       int last = windowLength - Frame.MAGIC_BYTES;
-      for (int i = (int) (offset - windowAt); i <= last; i++) {
+      for (int i = (int) (offset - windowOffset); i <= last; i++) {
         if (Frame.hasMagicAt(window, i)) {
-          return windowAt + i;
+          return windowOffset + i;
         }
       }
-      offset = windowAt + last + 1;
+      offset = windowOffset + last + 1;
     }
     return to;
   }
 
   /** Reads some bytes of the file into the window. */
   private void load(long offset, int length) throws IOException {
-    if (offset >= windowAt && offset + length <= windowAt + windowLength) {
+    if (offset >= windowOffset && offset + length <= windowOffset + windowLength) {
       return;
     }
     if (length > window.length) {
       window = new byte[length];
     }
-    int wanted = (int) Math.min(window.length, to - offset);
-    ByteBuffer buffer = ByteBuffer.wrap(window, 0, wanted);
+    int bytesToRead = (int) Math.min(window.length, to - offset);
+    ByteBuffer buffer = ByteBuffer.wrap(window, 0, bytesToRead);
     while (buffer.hasRemaining()) {
       if (channel.read(buffer, offset + buffer.position()) < 0) {
         throw new EOFException("the file ends at byte " + (offset + buffer.position()));
       }
     }
-    windowAt = offset;
-    windowLength = wanted;
+    windowOffset = offset;
+    windowLength = bytesToRead;
   }
 
   /** Returns the frame, which is valid until the next call of {@link #next}. */

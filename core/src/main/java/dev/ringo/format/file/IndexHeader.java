@@ -18,43 +18,42 @@ public record IndexHeader(
 
   public static final int BYTES = 40;
   private static final int MAGIC = 0x78646e69;
-  private static final int BODY_CRC_AT = 8;
+  private static final int BODY_CRC_OFFSET = 8;
 
   /**
    * Offset of the flag that marks a file with the oldest-seconds section. A file without it is
    * rebuilt.
    */
-  private static final int OLDEST_AT = 36;
+  private static final int OLDEST_FLAG_OFFSET = 36;
 
-  public int secondsAt() {
+  public int secondsOffset() {
     return BYTES + Long.BYTES * entries;
   }
 
-  public int idempotentAt() {
-    return secondsAt() + Long.BYTES * TimeIndex.blocksOf(entries);
+  public int idempotentOffset() {
+    return secondsOffset() + Long.BYTES * TimeIndex.blocksOf(entries);
   }
 
-  public int bucketsAt() {
-    return idempotentAt() + Long.BYTES * idempotent;
+  public int bucketsOffset() {
+    return idempotentOffset() + Long.BYTES * idempotent;
   }
 
-  public int keyedAt() {
-    return bucketsAt() + Integer.BYTES * buckets;
+  public int keyedOffset() {
+    return bucketsOffset() + Integer.BYTES * buckets;
   }
 
-  public int oldestAt() {
-    return Math.addExact(keyedAt(), Math.multiplyExact(2 * Integer.BYTES, keyed));
+  public int oldestOffset() {
+    return Math.addExact(keyedOffset(), Math.multiplyExact(2 * Integer.BYTES, keyed));
   }
 
   public int length() {
-    return Math.addExact(oldestAt(), Long.BYTES * TimeIndex.blocksOf(entries));
+    return Math.addExact(oldestOffset(), Long.BYTES * TimeIndex.blocksOf(entries));
   }
 
   /**
-   * Returns the span of the seconds in the ids of a sealed replica's entries; empty if the replica
-   * has no intact index.
+   * Returns the time range of a sealed replica's entries; empty if the replica has no intact index.
    */
-  public static Optional<TimeSpan> secondsOf(Path replica) throws IOException {
+  public static Optional<TimeSpan> timeSpanOf(Path replica) throws IOException {
     Path file = replica.resolve(FILE);
     if (!Files.exists(file)) {
       return Optional.empty();
@@ -69,28 +68,28 @@ public record IndexHeader(
           .map(
               header ->
                   new TimeSpan(
-                      index.getLong(header.oldestAt()),
-                      index.getLong(header.idempotentAt() - Long.BYTES) + 1));
+                      index.getLong(header.oldestOffset()),
+                      index.getLong(header.idempotentOffset() - Long.BYTES) + 1));
     }
   }
 
   public void writeTo(ByteBuffer out) {
-    out.putInt(0, MAGIC).putInt(BODY_CRC_AT, bodyCrc).putLong(12, dataId);
+    out.putInt(0, MAGIC).putInt(BODY_CRC_OFFSET, bodyCrc).putLong(12, dataId);
     out.putInt(20, entries).putInt(24, keyed).putInt(28, idempotent).putInt(32, buckets);
-    out.putInt(OLDEST_AT, 1);
-    out.putInt(4, crc(out, BODY_CRC_AT, BYTES));
+    out.putInt(OLDEST_FLAG_OFFSET, 1);
+    out.putInt(4, crc(out, BODY_CRC_OFFSET, BYTES));
   }
 
   public static Optional<IndexHeader> of(ByteBuffer in) {
     if (in.remaining() < BYTES
         || in.getInt(0) != MAGIC
-        || in.getInt(4) != crc(in, BODY_CRC_AT, BYTES)
-        || in.getInt(OLDEST_AT) != 1) {
+        || in.getInt(4) != crc(in, BODY_CRC_OFFSET, BYTES)
+        || in.getInt(OLDEST_FLAG_OFFSET) != 1) {
       return Optional.empty();
     }
     return Optional.of(
         new IndexHeader(
-            in.getInt(BODY_CRC_AT),
+            in.getInt(BODY_CRC_OFFSET),
             in.getLong(12),
             in.getInt(20),
             in.getInt(24),

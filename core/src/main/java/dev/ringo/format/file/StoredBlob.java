@@ -21,22 +21,22 @@ public final class StoredBlob {
 
   private final FileAccess access;
   private final Path file;
-  private final BlobRef value;
+  private final BlobRef blob;
 
   /** Finds the file that an entry of the replica in a directory names. It may not exist. */
-  public StoredBlob(Path directory, BlobRef value) {
-    this(new FileAccess(), directory, value);
+  public StoredBlob(Path directory, BlobRef blob) {
+    this(new FileAccess(), directory, blob);
   }
 
-  public StoredBlob(FileAccess access, Path directory, BlobRef value) {
+  public StoredBlob(FileAccess access, Path directory, BlobRef blob) {
     this.access = access;
-    this.file = directory.resolve(value.name());
-    this.value = value;
+    this.file = directory.resolve(blob.name());
+    this.blob = blob;
   }
 
   /** Returns the same blob in the directory of another replica. */
   public StoredBlob in(Path directory) {
-    return new StoredBlob(access, directory, value);
+    return new StoredBlob(access, directory, blob);
   }
 
   /**
@@ -45,33 +45,33 @@ public final class StoredBlob {
    */
   public Optional<String> damage() throws IOException {
     try (FileChannel channel = access.open(file, StandardOpenOption.READ)) {
-      for (int block = 0; block < value.blockCount(); block++) {
-        Optional<String> wrong = damage(channel, block);
-        if (wrong.isPresent()) {
-          return wrong;
+      for (int block = 0; block < blob.blockCount(); block++) {
+        Optional<String> problem = damage(channel, block);
+        if (problem.isPresent()) {
+          return problem;
         }
       }
-      return channel.size() == value.length()
+      return channel.size() == blob.length()
           ? Optional.empty()
-          : Optional.of(value.name() + " is longer than " + value.length() + " bytes");
+          : Optional.of(blob.name() + " is longer than " + blob.length() + " bytes");
     } catch (NoSuchFileException e) {
-      return Optional.of(value.name() + " is missing");
+      return Optional.of(blob.name() + " is missing");
     }
   }
 
   private Optional<String> damage(FileChannel channel, int block) throws ClosedChannelException {
-    long from = value.startOf(block);
-    int length = value.lengthOf(block);
-    String what =
-        "%s is damaged between bytes %d and %d".formatted(value.name(), from, from + length);
+    long from = blob.startOf(block);
+    int length = blob.lengthOf(block);
+    String message =
+        "%s is damaged between bytes %d and %d".formatted(blob.name(), from, from + length);
     try {
-      return value.matchesBlock(block, Disk.read(channel, from, length))
+      return blob.matchesBlock(block, Disk.read(channel, from, length))
           ? Optional.empty()
-          : Optional.of(what);
+          : Optional.of(message);
     } catch (ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
-      return Optional.of(what + ": " + e);
+      return Optional.of(message + ": " + e);
     }
   }
 
@@ -82,9 +82,9 @@ public final class StoredBlob {
   /** Returns all bytes of the blob. Fails if they are damaged or missing. */
   public byte[] bytes() {
     try {
-      Optional<String> wrong = damage();
-      if (wrong.isPresent()) {
-        throw new DamagedEntryException(0, wrong.get());
+      Optional<String> problem = damage();
+      if (problem.isPresent()) {
+        throw new DamagedEntryException(0, problem.get());
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {
@@ -93,10 +93,10 @@ public final class StoredBlob {
   }
 
   public String name() {
-    return value.name();
+    return blob.name();
   }
 
   public long length() {
-    return value.length();
+    return blob.length();
   }
 }

@@ -3,17 +3,19 @@ package dev.ringo.format.file;
 import java.util.Arrays;
 
 /**
- * The newest and the oldest second in the ids of each block of 16 entries, which takes one byte per
- * entry. One thread writes; any thread may read.
+ * The maximum and minimum timestamp, in seconds, of each block of 16 entries, which takes one byte
+ * per entry. One thread writes; any thread may read.
  */
 public final class TimeIndex {
 
   public static final int BLOCK = 16;
 
-  /** For each block, the newest second in it and before it. Replaced when it grows. */
+  /**
+   * For each block, the maximum timestamp up to and including that block. Replaced when it grows.
+   */
   private volatile long[] newest = new long[1];
 
-  /** For each block, the oldest second in it. Replaced when it grows. */
+  /** For each block, its minimum timestamp. Replaced when it grows. */
   private volatile long[] oldest = {Long.MAX_VALUE};
 
   private volatile int count;
@@ -22,7 +24,7 @@ public final class TimeIndex {
     return (entries + BLOCK - 1) / BLOCK;
   }
 
-  /** Adds the second of an entry; 0 if the entry is not user data. */
+  /** Adds the timestamp of an entry; 0 if the entry is not user data. */
   public void add(long second) {
     int before = count;
     int block = before / BLOCK;
@@ -40,7 +42,7 @@ public final class TimeIndex {
     count = before + 1;
   }
 
-  /** Returns the seconds of the first entries. The last block may include later entries. */
+  /** Returns the index of a prefix of the entries. The last block may include later entries. */
   public TimeIndex first(int entries) {
     TimeIndex first = new TimeIndex();
     int blocks = blocksOf(entries);

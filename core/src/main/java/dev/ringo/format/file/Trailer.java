@@ -31,7 +31,7 @@ public record Trailer(
     Optional<Serialized> metadata,
     Serialized event) {
 
-  /** Replaces the length of a text: the 16 bytes of a UUID follow. */
+  /** Written instead of a string length to indicate that a 16-byte UUID follows. */
   private static final int UUID_FOLLOWS = -1;
 
   /**
@@ -56,7 +56,7 @@ public record Trailer(
     return Frame.control(Frame.TRAILER, value);
   }
 
-  /** Writes a text. Most often it is a UUID, which takes 16 bytes. */
+  /** Writes the writer id. It is usually a UUID, which takes only 16 bytes. */
   private void writeWriter(FieldWriter out) {
     try {
       UUID uuid = UUID.fromString(writer);

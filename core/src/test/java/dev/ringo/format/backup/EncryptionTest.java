@@ -77,12 +77,12 @@ final class EncryptionTest {
   }
 
   private static byte[] decrypted(Encryption key, byte[] file) throws IOException {
-    return Encryption.decoded(new ByteArrayInputStream(file), () -> key).readAllBytes();
+    return Encryption.decode(new ByteArrayInputStream(file), () -> key).readAllBytes();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, FIRST, FIRST + 1, BLOCK - 1, BLOCK, BLOCK + 1, 3 * BLOCK, 200_000})
-  void whatIsEncryptedIsDecrypted(int length) throws Exception {
+  void encryptionRoundTrips(int length) throws Exception {
     byte[] bytes = new byte[length];
     new Random(length).nextBytes(bytes);
     byte[] file = encrypted(bytes);
@@ -96,7 +96,7 @@ final class EncryptionTest {
     byte[] bytes = new byte[10 * BLOCK];
     new Random(1).nextBytes(bytes);
     InputStream file = new ByteArrayInputStream(encrypted(bytes));
-    InputStream in = Encryption.decoded(file, () -> encryption);
+    InputStream in = Encryption.decode(file, () -> encryption);
     in.skipNBytes(7 * BLOCK);
     assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(bytes, 7 * BLOCK, bytes.length));
   }
@@ -105,7 +105,7 @@ final class EncryptionTest {
   void segmentsBeforeACorruptOneAreDelivered() throws IOException {
     byte[] file = encrypted(new byte[3 * BLOCK]);
     file[MAGIC + BLOCK] ^= 1;
-    InputStream in = Encryption.decoded(new ByteArrayInputStream(file), () -> encryption);
+    InputStream in = Encryption.decode(new ByteArrayInputStream(file), () -> encryption);
     assertThat(in.readNBytes(FIRST)).hasSize(FIRST);
     assertThatThrownBy(in::read).hasMessageContaining("the file is damaged");
   }

@@ -53,7 +53,7 @@ final class BinaryCodecTest {
   }
 
   @Test
-  void aGrantedClaimIsWrittenAsTheDocumentsSay() {
+  void aGrantedClaimIsEncodedAsDocumented() {
     byte d = 'd';
     byte table = 2;
     byte no = 0;
@@ -70,7 +70,7 @@ final class BinaryCodecTest {
   }
 
   @Test
-  void theEndTheShapeAndTheBatchesOfALogAreWrittenAsTheDocumentsSay() {
+  void chunkEndEpochRunsAndBatchesAreEncodedAsDocumented() {
     check(ReplicaLog.Closed.class, new ReplicaLog.Closed(new ChunkEnd(8, 9)), bytes(8L, 9L));
     check(EpochRuns.class, EpochRuns.EMPTY.plus(EPOCH, 4), bytes(4L, 1, 1L, 5L, 6L));
     byte seal = 3;

@@ -1,10 +1,10 @@
 package dev.ringo.format.codec;
 
-import dev.ringo.format.Frame;
-import dev.ringo.format.EntryId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.format.codec.FrameDecoder.Corrupt;
 import dev.ringo.format.codec.FrameDecoder.Incomplete;
 import dev.ringo.format.codec.FrameDecoder.Intact;
@@ -43,7 +43,7 @@ final class FrameDecoderTest {
   void everyTruncationIsDetected() {
     for (int length = 0; length < FRAME.length; length++) {
       assertThat(FrameDecoder.decode(FRAME, 0, length))
-          .isEqualTo(new Incomplete(length < Frame.BODY_AT ? Frame.BODY_AT : FRAME.length));
+          .isEqualTo(new Incomplete(length < Frame.BODY_OFFSET ? Frame.BODY_OFFSET : FRAME.length));
       assertRejected(Arrays.copyOf(FRAME, length));
     }
   }
@@ -54,7 +54,7 @@ final class FrameDecoderTest {
       byte[] bytes = FRAME.clone();
       bytes[bit / 8] ^= (byte) (1 << (bit % 8));
       assertThat(FrameDecoder.decode(bytes, 0, bytes.length))
-          .isEqualTo(bit / 8 < Frame.BODY_AT ? new InvalidHeader() : new Corrupt(FRAME.length));
+          .isEqualTo(bit / 8 < Frame.BODY_OFFSET ? new InvalidHeader() : new Corrupt(FRAME.length));
       assertRejected(bytes);
     }
   }

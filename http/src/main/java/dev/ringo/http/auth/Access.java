@@ -50,7 +50,7 @@ public record Access(Tokens tokens) {
   private static final HttpResponse NO_TOKEN =
       unauthorized("A token is required: Authorization: Bearer TOKEN.");
 
-  private static final HttpResponse WRONG_TOKEN =
+  private static final HttpResponse INVALID_TOKEN =
       unauthorized("This token is invalid or has been revoked.");
 
   private static final HttpResponse EXPIRED = unauthorized("This token has expired.");
@@ -75,9 +75,9 @@ public record Access(Tokens tokens) {
     RequiredPermission named = call.route().requiredPermission(call);
     boolean isProbe = call.route() == Route.READY;
     if ((named.token() || isProbe) && !tokens.isDecided()) {
-      Function<Timeouts, Duration> usual = call.isGet() ? Timeouts::get : Timeouts::put;
+      Function<Timeouts, Duration> defaultTimeout = call.isGet() ? Timeouts::get : Timeouts::put;
       return tokens
-          .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : usual))
+          .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : defaultTimeout))
           .thenCompose(
               isDecided ->
                   isDecided
@@ -93,14 +93,14 @@ public record Access(Tokens tokens) {
       String message =
           "'%s' is a system table: use %s.".formatted(named.name().get(), systemPath.get());
       return CompletableFuture.completedFuture(refuse(call, ErrorCode.FORBIDDEN.reply(message)));
-    } else if (isBackup && !tokens.areOn()) {
+    } else if (isBackup && !tokens.areEnabled()) {
       return CompletableFuture.completedFuture(refuse(call, OFF));
     }
     RequiredPermission required =
         systemPath.isPresent() ? RequiredPermission.forAll(Permission.ADMIN) : named;
     if (!required.token()) {
       return CompletableFuture.completedFuture(dispatch.apply(call));
-    } else if (!tokens.areOn()) {
+    } else if (!tokens.areEnabled()) {
       return CompletableFuture.completedFuture(withoutTokens(call, dispatch));
     }
     Matcher bearer = BEARER.matcher(call.header("Authorization").orElse(""));
@@ -111,20 +111,20 @@ public record Access(Tokens tokens) {
 
   /** Returns the operation for a call without a token. Its streams end when tokens are enabled. */
   private Operation withoutTokens(Call call, Function<Call, Operation> dispatch) {
-    boolean isEndless =
+    boolean isUnbounded =
         call.route() == Route.CLUSTER_EVENTS
             || call.parameters().flag("follow")
             || call.parameters().flag("watch");
-    if (!isEndless && call.request().entity() instanceof HttpEntity.Strict) {
+    if (!isUnbounded && call.request().entity() instanceof HttpEntity.Strict) {
       return dispatch.apply(call);
     }
     LongConsumer check =
         size -> {
-          if (tokens.areOn()) {
+          if (tokens.areEnabled()) {
             throw new IllegalStateException("tokens are on now, and this request has none");
           }
         };
-    return mapped(
+    return mapReply(
         dispatch.apply(call.withCaller(Caller.UNRESTRICTED, check)),
         reply -> metered(reply, check));
   }
@@ -148,7 +148,7 @@ public record Access(Tokens tokens) {
                   + failed.failure().message()
                   + "."));
     } else if (!(found instanceof Present<TokenHolder> present)) {
-      return refuse(call, WRONG_TOKEN);
+      return refuse(call, INVALID_TOKEN);
     } else {
       return admit(call, required, present.value(), dispatch);
     }
@@ -177,17 +177,17 @@ public record Access(Tokens tokens) {
               .addHeader(RawHeader.create("Retry-After", Long.toString(retryAfter))));
     }
     holder.requests().consume(1, now);
-    // A longer body is counted while it arrives, as it may be refused.
+    // A streamed body is metered as it arrives, because it may be rejected.
     boolean isStrict = call.request().entity() instanceof HttpEntity.Strict;
     if (isStrict) {
       holder.bytes().consume(call.request().entity().getContentLengthOption().orElse(0), now);
     }
     Operation operation =
         dispatch.apply(call.withCaller(holder, size -> meter(holder, isStrict ? 0 : size)));
-    return mapped(operation, reply -> onReply(call, required, holder, reply));
+    return mapReply(operation, reply -> onReply(call, required, holder, reply));
   }
 
-  private static Operation mapped(Operation operation, UnaryOperator<HttpResponse> change) {
+  private static Operation mapReply(Operation operation, UnaryOperator<HttpResponse> change) {
     return new Operation() {
       @Override
       public CompletionStage<HttpResponse> execute() {

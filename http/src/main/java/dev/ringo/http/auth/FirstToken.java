@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The administrator's token that a cluster without tokens creates. Each node that finds no token
- * offers one of the same name, and the table accepts one of the offers. An offer is written to a
- * file first and stays the same until its outcome is known, so that no crash loses the secret.
+ * The bootstrap admin token of a cluster that has no tokens. Each node that finds no token offers
+ * one under the same name, and the table accepts one offer. An offer is persisted first and reused
+ * until its outcome is known, so that a crash cannot lose the secret.
  */
 final class FirstToken {
 
@@ -52,7 +52,7 @@ final class FirstToken {
   /** Compares the token in the table with the offer of this node. */
   synchronized void onFound(TokenHolder admin) {
     if (offered.isPresent()) {
-      boolean isAccepted = admin.has(Secret.hash(offered.get()));
+      boolean isAccepted = admin.matches(Secret.hash(offered.get()));
       offer.ifPresent(path -> settle(path, isAccepted));
       if (isAccepted) {
         created.complete(offered.get());

@@ -22,7 +22,7 @@ record NamePattern(String latin1, boolean isPrefix) {
   }
 
   boolean covers(DomainName name) {
-    String given = name.given().latin1();
+    String given = name.baseName().latin1();
     return isPrefix ? given.startsWith(latin1) : given.equals(latin1);
   }
 

@@ -31,7 +31,7 @@ record TokenHolder(
     Map<Permission, List<NamePattern>> names)
     implements Caller {
 
-  private static final long NEW_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long PROPAGATION_NANOS = Duration.ofSeconds(10).toNanos();
 
   static TokenHolder of(String name, Token token) {
     Map<Permission, List<NamePattern>> names = new EnumMap<>(Permission.class);
@@ -58,7 +58,7 @@ record TokenHolder(
   }
 
   /** Compares hashes in constant time. */
-  boolean has(byte[] hashOfSecret) {
+  boolean matches(byte[] hashOfSecret) {
     return MessageDigest.isEqual(hash, hashOfSecret);
   }
 
@@ -67,8 +67,8 @@ record TokenHolder(
   }
 
   /** Whether this node must have received the token by now, unless the token was revoked. */
-  boolean isOld() {
-    return System.nanoTime() - createdNanos > NEW_NANOS;
+  boolean isPropagated() {
+    return System.nanoTime() - createdNanos > PROPAGATION_NANOS;
   }
 
   @Override

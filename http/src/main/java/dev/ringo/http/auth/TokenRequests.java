@@ -32,7 +32,7 @@ import java.util.TreeMap;
 public record TokenRequests(Tokens tokens) {
 
   public Operation of(Call call) {
-    if (!tokens.areOn()) {
+    if (!tokens.areEnabled()) {
       return Operation.reply(
           ErrorCode.INVALID.reply("Tokens are off on this node: see ringo.http.tokens."));
     }

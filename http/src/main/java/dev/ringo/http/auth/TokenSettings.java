@@ -27,14 +27,14 @@ public record TokenSettings(
 
   /** Reads the settings. Fails with the key of an invalid one. */
   public static TokenSettings of(Config config) {
-    String wanted = config.getString(ON);
+    String mode = config.getString(ON);
     boolean isOn =
-        switch (wanted) {
+        switch (mode) {
           case "on", "true" -> true;
           case "off", "false" -> false;
           case "auto" -> config.hasPath(TLS) && !config.getString(TLS).isEmpty();
           default ->
-              throw new IllegalArgumentException(ON + " = " + wanted + ": must be on, off or auto");
+              throw new IllegalArgumentException(ON + " = " + mode + ": must be on, off or auto");
         };
     String file = config.getString(ADMIN);
     Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
@@ -42,7 +42,7 @@ public record TokenSettings(
         config.getBoolean("ringo.store.on-disk")
             ? Optional.of(Path.of(config.getString("ringo.journal.directory")))
             : Optional.empty();
-    return new TokenSettings(isOn, !isOn && wanted.equals("auto"), secret, directory);
+    return new TokenSettings(isOn, !isOn && mode.equals("auto"), secret, directory);
   }
 
   private static String read(String file) {

@@ -88,13 +88,13 @@ public final class Tokens implements Extension {
   private final Catalog catalog;
 
   /** Whether the settings turn tokens on, or this node started with a replica of their table. */
-  private volatile boolean areOnHere;
+  private volatile boolean areEnabledLocally;
 
   /** Completes when this node has found out whether other nodes have tokens on. */
   private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
   private final Materializer streams;
-  private final AtomicBoolean isFollowing = new AtomicBoolean();
+  private final AtomicBoolean isWatching = new AtomicBoolean();
 
   private volatile Map<String, TokenHolder> known = new ConcurrentHashMap<>();
 
@@ -110,8 +110,8 @@ public final class Tokens implements Extension {
             : null;
     catalog = settings.followsOthers() ? Catalog.get(system) : null;
     streams = SystemMaterializer.get(system).materializer();
-    areOnHere = settings.isOn();
-    if (!areOn() && catalog != null && catalog.isStoredLocally()) {
+    areEnabledLocally = settings.isOn();
+    if (!areEnabled() && catalog != null && catalog.isStoredLocally()) {
       // After a restart of all nodes, the catalog is missing the table for a while.
       StoreHealth.get(system).hasReplica(ChunkId.of(0, Route.TOKEN_TABLE)).thenAccept(this::decide);
     } else {
@@ -120,20 +120,20 @@ public final class Tokens implements Extension {
   }
 
   private void decide(boolean hasReplica) {
-    areOnHere = hasReplica;
-    if (areOn()) {
+    areEnabledLocally = hasReplica;
+    if (areEnabled()) {
       decided.complete(true);
       return;
     }
     Source.tick(Duration.ZERO, RETRY_INTERVAL, Route.TOKEN_TABLE)
         .mapAsync(1, name -> catalog.refreshFromReachable(name, ASK_TIMEOUT))
-        .filter(isSure -> areOn() || isSure)
+        .filter(isConclusive -> areEnabled() || isConclusive)
         .take(1)
-        .runForeach(isSure -> decided.complete(true), streams);
+        .runForeach(isConclusive -> decided.complete(true), streams);
   }
 
-  private void follow() {
-    if (isFollowing.compareAndSet(false, true)) {
+  private void startWatching() {
+    if (isWatching.compareAndSet(false, true)) {
       RestartSettings restarts =
           RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2)
               .withLogSettings(RestartSettings.createLogSettings(Logging.DebugLevel()));
@@ -166,21 +166,23 @@ public final class Tokens implements Extension {
    * Whether requests need a token. If the settings leave that open, the other nodes decide: the
    * table of tokens exists as soon as one of them has tokens on. After its deletion they stay on.
    */
-  public boolean areOn() {
-    boolean areOn =
-        areOnHere
+  public boolean areEnabled() {
+    boolean areEnabled =
+        areEnabledLocally
             || (catalog != null
                 && (catalog.find(Route.TOKEN_TABLE).isPresent()
                     || catalog.isDeleted(Route.TOKEN_TABLE)));
-    if (areOn && !isFollowing.get()) {
-      follow();
+    if (areEnabled && !isWatching.get()) {
+      startWatching();
     }
-    return areOn;
+    return areEnabled;
   }
 
-  /** Whether {@link #areOn} can be trusted. At the start, all reachable nodes have to answer. */
+  /**
+   * Whether {@link #areEnabled} can be trusted. At the start, all reachable nodes have to answer.
+   */
   boolean isDecided() {
-    return decided.isDone() || areOn();
+    return decided.isDone() || areEnabled();
   }
 
   /** Completes with true when {@link #isDecided} holds, or with false after the timeout. */
@@ -260,12 +262,12 @@ public final class Tokens implements Extension {
   /** Finds the holder of a secret. The version is 0 if this node knows the token. */
   CompletionStage<FetchResult<TokenHolder>> find(String secret) {
     byte[] hash = Secret.hash(secret);
-    if (administrator.isPresent() && administrator.get().has(hash)) {
+    if (administrator.isPresent() && administrator.get().matches(hash)) {
       return done(new Present<>(0, administrator.get()));
     }
     String name = secret.substring(0, Math.max(0, secret.indexOf('.')));
     TokenHolder holder = known.get(name);
-    if (holder != null && holder.has(hash)) {
+    if (holder != null && holder.matches(hash)) {
       return done(new Present<>(0, holder));
     }
     return isName(name) ? lookUp(name, hash) : done(new Absent<>());
@@ -288,7 +290,7 @@ public final class Tokens implements Extension {
       return new NotFetched<>(failed.failure());
     } else if (found instanceof Present<Token> present) {
       TokenHolder holder = TokenHolder.of(name, present.value());
-      return holder.has(hash) ? new Present<>(present.version(), holder) : new Absent<>();
+      return holder.matches(hash) ? new Present<>(present.version(), holder) : new Absent<>();
     }
     return new Absent<>();
   }
@@ -299,24 +301,24 @@ public final class Tokens implements Extension {
     boolean exists = now != null && now.token().hash().equals(holder.token().hash());
     // A token that was looked up may be missing from the known ones for a moment.
     return !holder.isExpired()
-        && (exists || !holder.isOld() || administrator.filter(holder::equals).isPresent());
+        && (exists || !holder.isPropagated() || administrator.filter(holder::equals).isPresent());
   }
 
   /** Deletes a token. Returns empty if it does not exist. */
   CompletionStage<Optional<WriteResult>> revoke(String name, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return until(deadline)
+    return withDeadline(deadline)
         .fetch(name)
         .thenCompose(
             found ->
                 found instanceof NotFetched<Token> failed
                     ? done(Optional.of(new WriteResult.NotWritten(failed.failure())))
                     : found instanceof Present<Token>
-                        ? until(deadline).delete(name).thenApply(Optional::of)
+                        ? withDeadline(deadline).delete(name).thenApply(Optional::of)
                         : done(Optional.empty()));
   }
 
-  private Table<String, Token> until(long deadlineNanos) {
+  private Table<String, Token> withDeadline(long deadlineNanos) {
     Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
     return table.withGets(GetOptions.within(left)).withWriteTimeout(left);
   }
@@ -328,7 +330,7 @@ public final class Tokens implements Extension {
   /** Stores a token, unless there is a valid one of the same name. */
   CompletionStage<WriteResult> create(String name, Token token, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return until(deadline)
+    return withDeadline(deadline)
         .fetch(name)
         .thenCompose(
             found -> {
@@ -336,10 +338,10 @@ public final class Tokens implements Extension {
                 return done(new WriteResult.NotWritten(failed.failure()));
               } else if (found instanceof Present<Token> present) {
                 return TokenHolder.of(name, present.value()).isExpired()
-                    ? until(deadline).compareAndSet(name, present.version(), token)
+                    ? withDeadline(deadline).compareAndSet(name, present.version(), token)
                     : done(new WriteResult.Conflict(present.version()));
               }
-              return until(deadline).putIfAbsent(name, token);
+              return withDeadline(deadline).putIfAbsent(name, token);
             });
   }
 }

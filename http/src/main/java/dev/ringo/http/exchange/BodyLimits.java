@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 public record BodyLimits(long drain, Duration timeout, long minRate) {
 
-  /** Returns the additional time that a long body may take to arrive or to be stored. */
+  /** Returns the additional time that a large body may take to arrive or to be stored. */
   public Duration extraTime(long length) {
     return Duration.ofSeconds(length / minRate);
   }

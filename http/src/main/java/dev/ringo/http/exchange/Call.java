@@ -36,18 +36,18 @@ public record Call(
   public static final String TABLES = "/mon/table";
   public static final String TOKENS = "/mon/tokens";
   public static final String ERASURES = "/mon/erasures";
-  public static final String RULES = "/mon/rules";
+  public static final String RETENTION = "/mon/rules";
   public static final String PROOFS = "/mon/proofs";
 
   /** The parameter that restores entries with their ids, which requires the admin permission. */
   public static final String RESTORE = "restore";
 
-  private static final Set<String> OWN_SITE = Set.of("same-origin", "none");
+  private static final Set<String> SAME_SITE = Set.of("same-origin", "none");
 
   private static final Predicate<String> JSON =
       Pattern.compile("application/(json|x-ndjson)(;.*)?").asMatchPredicate();
 
-  private static final Predicate<String> UNWANTED =
+  private static final Predicate<String> NOT_ACCEPTABLE =
       Pattern.compile(".*;q=0(\\.0*)?(;.*)?").asMatchPredicate();
 
   public static Call of(HttpRequest request, Timeouts timeouts) {
@@ -60,7 +60,7 @@ public record Call(
     return new Call(request, Route.of(path), path, parameters, timeouts, Caller.UNRESTRICTED);
   }
 
-  /** Returns the call with a known sender, and with a meter for the parts of its body. */
+  /** Returns a copy with an authenticated caller and a meter for the body. */
   public Call withCaller(Caller sender, LongConsumer meter) {
     HttpRequest metered = request.addAttribute(StreamedBody.METER, meter);
     return new Call(metered, route, path, parameters, timeouts, sender);
@@ -75,7 +75,7 @@ public record Call(
     return request.method().equals(method);
   }
 
-  /** Whether the request is a POST to a domain whose body has many values. */
+  /** Whether the request is a batch put to a domain. */
   public boolean isBatch() {
     return is(HttpMethods.POST)
         && parameters.flag("batch")
@@ -98,7 +98,7 @@ public record Call(
   public boolean wantsJson() {
     return header("Accept")
         .map(types -> types.toLowerCase(Locale.ROOT).replace(" ", "").split(",", -1))
-        .filter(types -> Arrays.stream(types).anyMatch(JSON.and(UNWANTED.negate())))
+        .filter(types -> Arrays.stream(types).anyMatch(JSON.and(NOT_ACCEPTABLE.negate())))
         .isPresent();
   }
 
@@ -107,17 +107,17 @@ public record Call(
    * such pages, and only hide the reply. They name the origin in {@code Sec-Fetch-Site} or {@code
    * Origin}; other programs send neither.
    */
-  public boolean isFromOtherSite() {
+  public boolean isCrossSite() {
     Optional<String> site = request.getHeader("Sec-Fetch-Site").map(HttpHeader::value);
     Optional<String> origin = request.getHeader("Origin").map(HttpHeader::value);
     Optional<String> host = request.getHeader("Host").map(HttpHeader::value);
     return site.isPresent()
-        ? !OWN_SITE.contains(site.get())
+        ? !SAME_SITE.contains(site.get())
         : origin.isPresent() && host.filter(name -> origin.get().endsWith("://" + name)).isEmpty();
   }
 
-  public Duration timeout(Function<Timeouts, Duration> otherwise) {
-    return parameters.timeout(otherwise.apply(timeouts), timeouts.longest());
+  public Duration timeout(Function<Timeouts, Duration> defaultTimeout) {
+    return parameters.timeout(defaultTimeout.apply(timeouts), timeouts.max());
   }
 
   public GetOptions getOptions() {
@@ -168,6 +168,8 @@ public record Call(
   private void refuseEscape(String where) {
     parameters.refuse(
         ErrorCode.BAD_ESCAPE,
-        "In " + where + ", '%' must be followed by two hex digits; percent-encode non-ASCII bytes.");
+        "In "
+            + where
+            + ", '%' must be followed by two hex digits; percent-encode non-ASCII bytes.");
   }
 }

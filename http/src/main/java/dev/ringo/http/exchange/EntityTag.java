@@ -23,7 +23,7 @@ public final class EntityTag {
 
   private EntityTag() {}
 
-  /** Returns the tag of a value in bytes or in JSON, which are different contents for caches. */
+  /** Returns the ETag of a value. The binary and JSON representations have different tags. */
   public static String of(Object version, boolean json) {
     return "\"" + version + (json ? "-json" : "") + "\"";
   }

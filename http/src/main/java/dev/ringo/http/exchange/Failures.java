@@ -80,7 +80,7 @@ public final class Failures {
     };
   }
 
-  /** Returns the last line of a list that is incomplete. */
+  /** Returns the trailer line of an incomplete list. */
   public static Map<String, Object> end(Failure failure) {
     return Replies.object("end", false, "code", code(failure).code(), "message", failure.message());
   }
@@ -91,7 +91,7 @@ public final class Failures {
     return end;
   }
 
-  /** Returns the end of a reply in bytes whose remaining values cannot be read. */
+  /** Returns the trailer of a binary reply whose remaining values cannot be read. */
   public static String lastItem(Failure failure) {
     return failure.reason() == Failure.Reason.TIMEOUT ? "0 timeout " : "0 error ";
   }

@@ -32,7 +32,7 @@ public abstract class FlowStage<I, O> extends GraphStage<FlowShape<I, O>> {
     return logic;
   }
 
-  /** The logic of both ends. Pulls an element when the next stage pulls one. */
+  /** Handles both the inlet and the outlet. Propagates demand upstream by default. */
   protected abstract class FlowLogic extends TimerGraphStageLogic implements InHandler, OutHandler {
 
     protected FlowLogic() {

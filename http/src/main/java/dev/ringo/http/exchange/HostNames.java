@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
  * point to the gateway's address (DNS rebinding). The browser then treats both as the same site,
  * and only the header {@code Host} still tells them apart.
  *
- * @param more allowed names besides those that can never be in the public DNS; {@code *} allows all
+ * @param allowed allowed names besides those that can never be in the public DNS; {@code *} allows
+ *     all
  */
-public record HostNames(Set<String> more) {
+public record HostNames(Set<String> allowed) {
 
   public static final HostNames ANY = new HostNames(Set.of("*"));
 
@@ -36,9 +37,9 @@ public record HostNames(Set<String> more) {
   }
 
   private boolean isKnown(String address) {
-    // With a dot at its end, a name is looked up as it is, which saves queries in Kubernetes.
+    // A trailing dot bypasses the DNS search list, which saves queries in Kubernetes.
     String lower = address.toLowerCase(Locale.ROOT);
     String name = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
-    return more.contains("*") || NEVER_PUBLIC.matcher(name).matches() || more.contains(name);
+    return allowed.contains("*") || NEVER_PUBLIC.matcher(name).matches() || allowed.contains(name);
   }
 }

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 /** A request body being received into an array or a file. Not thread-safe. */
 public final class IncomingBody {
 
-  /** Bytes that a body in a file is charged for. */
+  /** Bytes charged for a body that is spooled to a file. */
   public static final int SPOOL_CHARGE = 1024 * 1024;
 
-  private static final int FIRST_CAPACITY = 4096;
+  private static final int INITIAL_CAPACITY = 4096;
   private static final byte[] NONE = {};
 
   private static final Logger LOG = LoggerFactory.getLogger(IncomingBody.class);
@@ -99,7 +99,7 @@ public final class IncomingBody {
 
   private boolean hold(ByteString part, int before) {
     if (length > held.length) {
-      long capacity = Math.max(length, Math.max(FIRST_CAPACITY, 2L * before));
+      long capacity = Math.max(length, Math.max(INITIAL_CAPACITY, 2L * before));
       int newCapacity = (int) Math.min(limits.inline(), capacity);
       if (!charge.hold(newCapacity)) {
         return false;
@@ -116,16 +116,19 @@ public final class IncomingBody {
         "A value must not exceed " + limits.max() + " bytes. Split it into smaller values.");
   }
 
-  private static Refusal diskFailure(IOException why) {
-    LOG.warn("Failed to receive a value: {}", why.toString());
+  private static Refusal diskFailure(IOException cause) {
+    LOG.warn("Failed to receive a value: {}", cause.toString());
     return new Refusal(ErrorCode.FULL, "This node cannot write the value to its disk.");
   }
 
-  /** Stores the body unless it is broken. Releases the charge when the put is answered. */
-  public CompletionStage<HttpResponse> finish(Optional<Refusal> broken, Uploads.Store store) {
+  /**
+   * Stores the body unless it is incomplete or rejected. Releases the charge when the put
+   * completes.
+   */
+  public CompletionStage<HttpResponse> finish(Optional<Refusal> readError, Uploads.Store store) {
     Optional<SpooledBlob> spooled = Optional.empty();
     if (refusal == null) {
-      refusal = broken.orElse(null);
+      refusal = readError.orElse(null);
     }
     if (refusal == null && file != null) {
       try {

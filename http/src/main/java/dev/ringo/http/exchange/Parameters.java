@@ -98,13 +98,13 @@ public final class Parameters {
         .orElse(OptionalInt.empty());
   }
 
-  public Duration timeout(Duration otherwise, Duration longest) {
+  public Duration timeout(Duration defaultTimeout, Duration max) {
     return read(
             "timeout",
             text -> number(text).filter(millis -> millis >= 1),
             "a whole number of milliseconds, at least 1")
-        .map(millis -> Duration.ofMillis(Math.min(millis, longest.toMillis())))
-        .orElse(otherwise);
+        .map(millis -> Duration.ofMillis(Math.min(millis, max.toMillis())))
+        .orElse(defaultTimeout);
   }
 
   /**
@@ -160,7 +160,7 @@ public final class Parameters {
   }
 
   /** Returns the id of the entry that the request restores. */
-  public Optional<EntryId> restored() {
+  public Optional<EntryId> restoredId() {
     return read(
         Call.RESTORE,
         text ->

@@ -9,7 +9,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Optional;
 
-/** Percent-encoding of bytes (RFC 3986). Java's own classes encode only forms. */
+/** Percent-encoding of bytes (RFC 3986). The JDK only supports HTML form encoding. */
 public final class PercentEncoding {
 
   private PercentEncoding() {}

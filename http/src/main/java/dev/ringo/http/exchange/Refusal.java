@@ -34,7 +34,7 @@ public record Refusal(ErrorCode code, String message) {
     return code.statusOfBatch() > other.code.statusOfBatch();
   }
 
-  /** Returns the reply to a whole batch, with the numbers of its items. */
+  /** Returns the reply to an entire batch, with its item counts. */
   public HttpResponse replyToBatch(Map<String, ?> counts) {
     return code.reply(StatusCodes.get(code.statusOfBatch()), message, counts);
   }

@@ -54,7 +54,7 @@ public final class Replies {
 
   public static final ContentType BYTES = ContentTypes.APPLICATION_OCTET_STREAM;
 
-  /** The type of replies with one JSON value a line, which the Erlang gateway did not have. */
+  /** The content type of newline-delimited JSON replies, which the Erlang gateway did not have. */
   public static final ContentType JSON_LINES = ContentTypes.parse("application/x-ndjson");
 
   /** A header that keeps browsers and proxies from storing a reply. */

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public record RequestId(String text) {
 
   private static final String HEADER = "X-Request-Id";
-  private static final Pattern HARMLESS = Pattern.compile("([\\w.:+/=-]{1,128})");
+  private static final Pattern SAFE_ID = Pattern.compile("([\\w.:+/=-]{1,128})");
 
   /** The header {@code traceparent} of W3C's Trace Context, with the id of the trace. */
   private static final Pattern TRACE = Pattern.compile("[\\da-f]{2}-([\\da-f]{32})-.*");
@@ -21,12 +21,12 @@ public record RequestId(String text) {
   /** Returns the sender's id for the request or else for its trace, or a random id. */
   public static RequestId of(HttpRequest request) {
     return new RequestId(
-        in(request, HEADER, HARMLESS)
-            .or(() -> in(request, "traceparent", TRACE))
+        fromHeader(request, HEADER, SAFE_ID)
+            .or(() -> fromHeader(request, "traceparent", TRACE))
             .orElseGet(() -> HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong())));
   }
 
-  private static Optional<String> in(HttpRequest request, String header, Pattern pattern) {
+  private static Optional<String> fromHeader(HttpRequest request, String header, Pattern pattern) {
     return request
         .getHeader(header)
         .map(HttpHeader::value)

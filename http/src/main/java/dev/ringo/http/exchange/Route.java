@@ -96,7 +96,7 @@ public enum Route {
       return plain;
     } else if (path.startsWith(Call.DOMAINS + "/")) {
       return hasMore(path, Call.DOMAINS) ? VALUES : DOMAIN;
-    } else if (isNamed(path, Call.RULES) && !hasMore(path, Call.RULES)) {
+    } else if (isNamed(path, Call.RETENTION) && !hasMore(path, Call.RETENTION)) {
       return RULES;
     } else if (isNamed(path, Call.PROOFS)) {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
@@ -130,7 +130,7 @@ public enum Route {
    * domains refuse. Empty for all other names.
    */
   public static Optional<String> systemTablePath(DomainName table) {
-    return Optional.ofNullable(SYSTEM_TABLES.get(table.given()));
+    return Optional.ofNullable(SYSTEM_TABLES.get(table.baseName()));
   }
 
   /** Returns an error if the path does not allow a method. */
@@ -157,7 +157,7 @@ public enum Route {
           RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
       case VALUES -> ofName(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
-      case RULES -> ofName(call, Call.RULES, ADMIN);
+      case RULES -> ofName(call, Call.RETENTION, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);

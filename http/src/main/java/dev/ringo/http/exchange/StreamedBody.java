@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
  */
 public final class StreamedBody {
 
-  /** A function that gets the size of each part of a body. It may throw to end the body. */
+  /** A callback that receives the size of each part of a body. It may throw to abort the body. */
   public static final AttributeKey<LongConsumer> METER =
       AttributeKey.create("meter", LongConsumer.class);
 
@@ -54,7 +54,7 @@ public final class StreamedBody {
   }
 
   /** Returns the reason if the body is incomplete. Call it when the stream has ended. */
-  public Optional<Refusal> broken(Throwable failure) {
+  public Optional<Refusal> readError(Throwable failure) {
     if (declared.isPresent() ? received == declared.getAsLong() : sawLastChunk) {
       return Optional.empty();
     }

@@ -31,7 +31,7 @@ public final class StreamedReply {
 
   private StreamedReply() {}
 
-  /** Completes when the last piece was taken or the client is gone. */
+  /** Completes when the last piece has been consumed or the client has disconnected. */
   public CompletionStage<Done> ended() {
     return ended;
   }

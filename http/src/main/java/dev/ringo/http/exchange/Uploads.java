@@ -96,30 +96,32 @@ public final class Uploads {
   private CompletionStage<HttpResponse> receive(
       StreamedBody parts, long max, ValueLimits limits, IncomingBody body, Store store) {
     boolean mayBeBlob = max > limits.inline();
-    Flow<ByteString, ByteString, NotUsed> taking = Flow.<ByteString>create().takeWhile(body::add);
-    Duration more = mayBeBlob ? context.bodies().extraTime(max) : Duration.ZERO;
+    Flow<ByteString, ByteString, NotUsed> consume = Flow.<ByteString>create().takeWhile(body::add);
+    Duration extraTime = mayBeBlob ? context.bodies().extraTime(max) : Duration.ZERO;
     return parts
         .parts()
-        .completionTimeout(context.bodies().timeout().plus(more))
-        .via(mayBeBlob ? taking.async(DISK).addAttributes(SMALL_BUFFER) : taking)
+        .completionTimeout(context.bodies().timeout().plus(extraTime))
+        .via(mayBeBlob ? consume.async(DISK).addAttributes(SMALL_BUFFER) : consume)
         .runWith(Sink.ignore(), context.materializer())
         .handleAsync(
-            (done, failure) -> body.finish(parts.broken(failure), store),
+            (done, failure) -> body.finish(parts.readError(failure), store),
             mayBeBlob ? disk : Runnable::run)
         .thenCompose(answer -> answer);
   }
 
-  private CompletionStage<HttpResponse> refuse(HttpRequest request, Refusal why) {
-    return drain(request).thenApply(done -> Replies.notStored(why.reply()));
+  private CompletionStage<HttpResponse> refuse(HttpRequest request, Refusal refusal) {
+    return drain(request).thenApply(done -> Replies.notStored(refusal.reply()));
   }
 
-  /** Reads and drops a body, unless it is too long. Returns the reason if the body is broken. */
+  /**
+   * Reads and discards a body, unless it is too large. Returns an error if the body is truncated.
+   */
   public CompletionStage<Optional<Refusal>> drain(HttpRequest request) {
     RequestEntity entity = request.entity();
-    boolean worthIt =
+    boolean shouldDrain =
         entity.getContentLengthOption().orElse(0) <= context.bodies().drain()
             && request.getHeader("Expect").isEmpty();
-    if (entity instanceof HttpEntity.Strict || !worthIt) {
+    if (entity instanceof HttpEntity.Strict || !shouldDrain) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return entity

@@ -1,2 +1,2 @@
-/** The parts that all requests share: targets, bodies, replies, and limits for their memory. */
+/** Shared request infrastructure: request targets, bodies, replies and memory limits. */
 package dev.ringo.http.exchange;

@@ -54,7 +54,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
 
     private final AsyncCallback<HttpResponse> replied = createAsyncCallback(this::onReply);
     private final AsyncCallback<StreamedReply> streamed = createAsyncCallback(this::onStreamed);
-    private final AsyncCallback<Done> ended = createAsyncCallback(done -> onEnd());
+    private final AsyncCallback<Done> ended = createAsyncCallback(done -> onDrain());
     private boolean refused;
     private boolean busy;
     private boolean last;
@@ -83,7 +83,7 @@ final class ConnectionStage extends FlowStage<HttpRequest, HttpResponse> {
       ended.invoke(Done.getInstance());
     }
 
-    private void onEnd() {
+    private void onDrain() {
       last = true;
       // A busy connection ends after its reply, which gets the header "Connection: close".
       if (!busy && streaming == null) {

@@ -121,17 +121,17 @@ final class Framing {
    */
   int read(byte[] bytes) {
     int passed = 0;
-    int at = 0;
-    while (at < bytes.length && fault == null) {
+    int offset = 0;
+    while (offset < bytes.length && fault == null) {
       if (data > 0) {
-        int part = (int) Math.min(data, bytes.length - at);
+        int part = (int) Math.min(data, bytes.length - offset);
         data -= part;
-        at += part;
-        passed = at;
+        offset += part;
+        passed = offset;
       } else {
-        at = readLine(bytes, at);
+        offset = readLine(bytes, offset);
         if (fault == null && partialLine.size() == 0 && next != Line.HEADERS) {
-          passed = at;
+          passed = offset;
         }
       }
     }
@@ -186,11 +186,11 @@ final class Framing {
     }
   }
 
-  private void require(boolean isValid, Fault otherwise, Line then) {
+  private void require(boolean isValid, Fault onFailure, Line then) {
     if (isValid) {
       next = then;
     } else {
-      fault = otherwise;
+      fault = onFailure;
     }
   }
 
@@ -281,11 +281,11 @@ final class Framing {
   }
 
   private static int endOfToken(byte[] bytes, int from, int end) {
-    int at = from;
-    while (at < end && isToken(bytes[at])) {
-      at++;
+    int offset = from;
+    while (offset < end && isToken(bytes[offset])) {
+      offset++;
     }
-    return at;
+    return offset;
   }
 
   private static boolean isToken(byte b) {

@@ -74,9 +74,9 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
       }
     }
 
-    private void hold(ByteString rest, boolean isNew) {
+    private void hold(ByteString remaining, boolean isNew) {
       pieces = isNew ? 0 : pieces + 1;
-      held = pieces % MAX_PIECES == 0 ? rest.compact() : rest;
+      held = pieces % MAX_PIECES == 0 ? remaining.compact() : remaining;
     }
 
     private Optional<Framing.Fault> chargeHead() {

@@ -85,7 +85,7 @@ public final class Gateway {
         .thenApply(
             port -> {
               Gateway gateway = new Gateway(port, connections, stopping);
-              gateway.stopWith(system, settings.timeouts().longest());
+              gateway.stopWith(system, settings.timeouts().max());
               LOG.info(
                   "Gateway listening on {} with a limit of {} connections",
                   gateway.address(),

@@ -70,15 +70,15 @@ public record GatewaySettings(
     ConfigSection section = new ConfigSection(http, "ringo.http");
     ValueLimits values = ValueLimits.from(config.getConfig("ringo"));
     // Each budget must fit at least one value.
-    long one = values.max() > values.inline() ? IncomingBody.SPOOL_CHARGE : values.inline();
+    long minBudget = values.max() > values.inline() ? IncomingBody.SPOOL_CHARGE : values.inline();
     int port = http.getInt("port");
     section.require(port >= 0 && port <= 65_535, "port", "0 to 65535");
     int connections = section.atLeastOne("max-connections");
     long connectionMemory = section.bytesOrShare("connection-memory");
     Budgets budgets =
         new Budgets(
-            new ByteBudget(Math.max(one, section.bytesOrShare("max-upload-bytes"))),
-            new ByteBudget(Math.max(one, section.bytesOrShare("max-reply-bytes"))),
+            new ByteBudget(Math.max(minBudget, section.bytesOrShare("max-upload-bytes"))),
+            new ByteBudget(Math.max(minBudget, section.bytesOrShare("max-reply-bytes"))),
             new ByteBudget(section.bytesOrShare("watch-memory")));
     long drain = http.getBytes("drain-limit");
     section.require(drain >= 0, "drain-limit", "0 or more");
@@ -92,10 +92,10 @@ public record GatewaySettings(
         "heartbeat-interval",
         "less than ringo.http.server.idle-timeout");
     Duration body = section.positive("body-timeout");
-    long slowest = http.getBytes("min-upload-bytes-per-second");
-    section.require(slowest >= 1, "min-upload-bytes-per-second", "1 or more bytes");
+    long minUploadRate = http.getBytes("min-upload-bytes-per-second");
+    section.require(minUploadRate >= 1, "min-upload-bytes-per-second", "1 or more bytes");
     section.require(
-        idle.compareTo(timeouts.longest()) > 0 && idle.compareTo(body) > 0,
+        idle.compareTo(timeouts.max()) > 0 && idle.compareTo(body) > 0,
         "server.idle-timeout",
         "more than ringo.http.timeout.max and ringo.http.body-timeout");
     return new GatewaySettings(
@@ -105,7 +105,7 @@ public record GatewaySettings(
         values,
         effective,
         budgets,
-        new BodyLimits(drain, body, slowest),
+        new BodyLimits(drain, body, minUploadRate),
         timeouts,
         heartbeat,
         server);

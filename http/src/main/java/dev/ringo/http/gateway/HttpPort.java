@@ -48,8 +48,8 @@ import javax.net.ssl.SSLEngine;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpPort {
 
-  /** Bytes that each connection adds to the shared budget for long heads. */
-  private static final int LONG_HEADS = 4096;
+  /** Bytes that each connection adds to the shared budget for large request heads. */
+  private static final int HEAD_BYTES_PER_CONNECTION = 4096;
 
   private final ServerSettings server;
   private final Optional<Supplier<SSLEngine>> tls;
@@ -66,7 +66,7 @@ final class HttpPort {
       Flow<HttpRequest, HttpResponse, NotUsed> handler) {
     this.server = settings.server();
     this.tls = tls;
-    ByteBudget heads = new ByteBudget((long) settings.maxConnections() * LONG_HEADS);
+    ByteBudget heads = new ByteBudget((long) settings.maxConnections() * HEAD_BYTES_PER_CONNECTION);
     this.http =
         Flow.fromGraph(new FramingStage(heads))
             .via(handler.join(Http.get(system).serverLayer(server)))

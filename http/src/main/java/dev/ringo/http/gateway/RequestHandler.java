@@ -49,7 +49,7 @@ final class RequestHandler {
   private final Uploads uploads;
   private final DomainRequests domains;
   private final TableRequests tables;
-  private final RetentionRequests rules;
+  private final RetentionRequests retention;
   private final ErasureRequests erasures;
   private final ProofRequests proofs;
   private final Access access;
@@ -64,7 +64,7 @@ final class RequestHandler {
     this.uploads = new Uploads(context);
     this.domains = new DomainRequests(context);
     this.tables = new TableRequests(context);
-    this.rules = new RetentionRequests(context.client());
+    this.retention = new RetentionRequests(context.client());
     this.erasures = new ErasureRequests(context.client());
     this.proofs = new ProofRequests(system, context.budgets().replies());
     Tokens known = Tokens.get(system);
@@ -73,17 +73,17 @@ final class RequestHandler {
     this.management = new ClusterManagement(context);
     this.metrics = metrics;
     this.monitoring =
-        new Monitoring(context.client(), metrics, known.areOn(), system.settings().config());
+        new Monitoring(context.client(), metrics, known.areEnabled(), system.settings().config());
   }
 
-  /** Answers a request. Neither this method nor its result fails. */
+  /** Handles a request. Never throws, and the returned stage never fails. */
   CompletionStage<HttpResponse> handle(HttpRequest request) {
     long begin = System.nanoTime();
     RequestId id = RequestId.of(request);
     try {
       Call call = Call.of(request, context.timeouts());
       Span span = Tracing.begin(call);
-      return answer(call)
+      return respond(call)
           .exceptionally(bug -> internalError(id, bug))
           .thenApply(
               reply -> {
@@ -99,27 +99,30 @@ final class RequestHandler {
     }
   }
 
-  private CompletionStage<HttpResponse> answer(Call call) {
-    Optional<HttpResponse> otherHost = context.names().refusal(call);
+  private CompletionStage<HttpResponse> respond(Call call) {
+    Optional<HttpResponse> wrongHost = context.names().refusal(call);
     CompletionStage<HttpResponse> reply =
-        otherHost.isPresent()
-            ? answer(call, Operation.reply(otherHost.get()))
-            : !call.isGet() && call.isFromOtherSite()
-                ? answer(call, CROSS_SITE)
+        wrongHost.isPresent()
+            ? respond(call, Operation.reply(wrongHost.get()))
+            : !call.isGet() && call.isCrossSite()
+                ? respond(call, CROSS_SITE)
                 : access
                     .admit(call, this::operation)
-                    .thenCompose(operation -> answer(call, operation));
+                    .thenCompose(operation -> respond(call, operation));
     return isTable(call) ? reply.thenApply(Replies::asJson) : reply;
   }
 
-  private CompletionStage<HttpResponse> answer(Call call, Operation operation) {
+  private CompletionStage<HttpResponse> respond(Call call, Operation operation) {
     return operation.readsBody()
         ? operation.execute()
         : uploads
             .drain(call.request())
             .thenCompose(
-                broken ->
-                    broken.map(why -> Operation.reply(why.reply())).orElse(operation).execute());
+                readError ->
+                    readError
+                        .map(refusal -> Operation.reply(refusal.reply()))
+                        .orElse(operation)
+                        .execute());
   }
 
   private static boolean isTable(Call call) {
@@ -141,7 +144,7 @@ final class RequestHandler {
     return switch (call.route()) {
       case DOMAINS, DOMAIN, VALUES -> domains.of(call);
       case TABLE, ENTRY -> tables.of(call);
-      case RULES -> rules.of(call);
+      case RULES -> retention.of(call);
       case STATE, PROOF -> proofs.of(call);
       case ERASURES -> erasures.list(call, () -> ClusterClock.get(system).now());
       case TOKENS, TOKEN -> tokens.of(call);

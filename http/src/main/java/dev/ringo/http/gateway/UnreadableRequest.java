@@ -56,9 +56,9 @@ public final class UnreadableRequest extends ParsingErrorHandler {
           "In a path or parameter, '%' must be followed by two hex digits; encode a literal"
               + " '%' as %25.");
     }
-    String what = error.summary().isEmpty() ? status.defaultMessage() : error.summary();
+    String message = error.summary().isEmpty() ? status.defaultMessage() : error.summary();
     return status.intValue() < StatusCodes.INTERNAL_SERVER_ERROR.intValue()
-        ? ErrorCode.UNREADABLE.reply(status, what)
-        : ErrorCode.UNREADABLE.reply(what);
+        ? ErrorCode.UNREADABLE.reply(status, message)
+        : ErrorCode.UNREADABLE.reply(message);
   }
 }

@@ -42,7 +42,7 @@ public final class Metrics {
 
   private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "DELETE");
 
-  private static final double[] SECONDS = {
+  private static final double[] LATENCY_BUCKETS_SECONDS = {
     0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60
   };
 
@@ -59,7 +59,7 @@ public final class Metrics {
           .help("Time from a request to the beginning of its reply")
           .labelNames("method", "route", "code")
           .classicOnly()
-          .classicUpperBounds(SECONDS)
+          .classicUpperBounds(LATENCY_BUCKETS_SECONDS)
           .register(registry);
 
   private final StateSet state =
@@ -68,11 +68,11 @@ public final class Metrics {
           .help("State of the cluster, as this node sees it")
           .states(
               Arrays.stream(ClusterHealth.State.values())
-                  .map(ClusterHealth.State::word)
+                  .map(ClusterHealth.State::label)
                   .toArray(String[]::new))
           .register(registry);
 
-  private final Map<Gauge, ToDoubleFunction<ClusterHealth>> ofCluster =
+  private final Map<Gauge, ToDoubleFunction<ClusterHealth>> clusterGauges =
       Map.of(
           gauge("ringo_cluster_nodes", "Nodes on the ring"),
           ClusterHealth::nodes,
@@ -93,7 +93,7 @@ public final class Metrics {
           gauge("ringo_cluster_entries_behind", "Total replication lag in entries"),
           ClusterHealth::behind);
 
-  private final Map<Gauge, ToDoubleFunction<NodeStats>> ofNode =
+  private final Map<Gauge, ToDoubleFunction<NodeStats>> nodeGauges =
       Map.of(
           gauge("ringo_replicas", "Chunk replicas on this node"),
           NodeStats::replicas,
@@ -110,7 +110,7 @@ public final class Metrics {
           gauge("ringo_damaged_regions", "Damaged regions on disk that have not been repaired yet"),
           stats -> stats.disk().damaged(),
           gauge("ringo_disk_error", "1 if the disk cannot be read or written, else 0"),
-          stats -> stats.disk().trouble().isPresent() ? 1 : 0);
+          stats -> stats.disk().diskError().isPresent() ? 1 : 0);
 
   /**
    * Creates the metrics of a gateway.
@@ -193,14 +193,14 @@ public final class Metrics {
   private void set(ClusterHealth health, Optional<NodeStats> node) {
     for (ClusterHealth.State each : ClusterHealth.State.values()) {
       if (each == health.state()) {
-        state.setTrue(each.word());
+        state.setTrue(each.label());
       } else {
-        state.setFalse(each.word());
+        state.setFalse(each.label());
       }
     }
-    ofCluster.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
+    clusterGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     node.ifPresent(
-        stats -> ofNode.forEach((gauge, value) -> gauge.set(value.applyAsDouble(stats))));
+        stats -> nodeGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(stats))));
   }
 
   private HttpResponse text(ExpositionFormatWriter writer) {

@@ -106,8 +106,8 @@ public final class Monitoring {
                 "This command requires the header " + COMMAND + ": " + name + "."));
   }
 
-  static String nameMissing(String what) {
-    return "name is missing: expected " + what + ".";
+  static String nameMissing(String expected) {
+    return "name is missing: expected " + expected + ".";
   }
 
   private CompletionStage<HttpResponse> ready(Duration timeout) {
@@ -151,14 +151,16 @@ public final class Monitoring {
 
   /** Returns the progress, with names of domains only if the caller may read all domains. */
   private CompletionStage<HttpResponse> leaving(Caller caller, StatusCode code, boolean leaving) {
-    LeaveStatus left = client.leaveStatus();
+    LeaveStatus progress = client.leaveStatus();
     List<String> waitingFor =
-        leaving && caller.may(Permission.READ, Optional.empty()) ? left.waitingFor() : List.of();
+        leaving && caller.may(Permission.READ, Optional.empty())
+            ? progress.waitingFor()
+            : List.of();
     return CompletableFuture.completedFuture(
         Replies.json(
             code,
             Replies.object(
-                "leaving", leaving, "replicas", left.replicas(), "waiting_for", waitingFor)));
+                "leaving", leaving, "replicas", progress.replicas(), "waiting_for", waitingFor)));
   }
 
   private CompletionStage<HttpResponse> forget(Optional<String> node, Duration timeout) {

@@ -37,7 +37,7 @@ public record Status(RingoClient client, boolean isInsecure) {
 
   private static final String UNITS = "KMGTPE";
 
-  private static final double MICROS_IN_A_MILLI = 1000;
+  private static final double MICROS_PER_MILLI = 1000;
 
   public CompletionStage<HttpResponse> nodes(boolean detail, Duration timeout) {
     return client
@@ -82,7 +82,7 @@ public record Status(RingoClient client, boolean isInsecure) {
     node.put("repaired", disk.repaired());
     node.put("differing", disk.differing());
     node.put("quarantined", disk.quarantined());
-    node.put("disk_error", disk.trouble().orElse(""));
+    node.put("disk_error", disk.diskError().orElse(""));
   }
 
   private static void put(Map<String, Object> node, DiskForecast forecast) {
@@ -99,7 +99,7 @@ public record Status(RingoClient client, boolean isInsecure) {
         "neighbors", List.of(status.previous().toString(), status.next().toString()));
   }
 
-  /** Returns the used share of the disk, that of inodes (always 0), the used size, and the heap. */
+  /** Returns disk usage in percent, inode usage (always 0), used size, and heap usage. */
   private static List<Object> disk(NodeStats stats) {
     long size = stats.disk().totalBytes();
     if (size > 0) {
@@ -183,7 +183,7 @@ public record Status(RingoClient client, boolean isInsecure) {
   }
 
   private static double[] millis(long[] micros) {
-    return Arrays.stream(micros).mapToDouble(time -> time / MICROS_IN_A_MILLI).toArray();
+    return Arrays.stream(micros).mapToDouble(time -> time / MICROS_PER_MILLI).toArray();
   }
 
   /** Returns the health of the cluster, and names only domains that the caller may read. */
@@ -213,7 +213,7 @@ public record Status(RingoClient client, boolean isInsecure) {
 
   private static Map<String, Object> numbers(ClusterHealth health) {
     return Replies.object(
-        "state", health.state().word(),
+        "state", health.state().label(),
         "summary", health.summary(),
         "nodes", health.nodes(),
         "away", health.unreachable().stream().map(Object::toString).toList(),
@@ -233,15 +233,15 @@ public record Status(RingoClient client, boolean isInsecure) {
         "repaired", health.repaired(),
         "differing", health.differing(),
         "quarantined", health.quarantined(),
-        "read_only_nodes", health.readOnlyNodes().stream().map(Status::trouble).toList());
+        "read_only_nodes", health.readOnlyNodes().stream().map(Status::readOnlyNode).toList());
   }
 
   private static Map<String, String> missing(MissingNode node) {
     return Map.of("node", node.name(), "since", node.since().toString());
   }
 
-  private static Map<String, String> trouble(ClusterHealth.ReadOnlyNode trouble) {
-    return Map.of("node", trouble.node().toString(), "reason", trouble.reason());
+  private static Map<String, String> readOnlyNode(ClusterHealth.ReadOnlyNode readOnlyNode) {
+    return Map.of("node", readOnlyNode.node().toString(), "reason", readOnlyNode.reason());
   }
 
   private static Map<String, Object> moving(Moving moving) {
@@ -249,7 +249,7 @@ public record Status(RingoClient client, boolean isInsecure) {
     return Replies.object(
         "id", moving.replica().info().id().toString(),
         "domain", domain.toString(),
-        "path", PercentEncoding.encode(domain.given().bytes()),
+        "path", PercentEncoding.encode(domain.baseName().bytes()),
         "chunk", moving.replica().info().number(),
         "node", moving.node().toString(),
         "entries", moving.replica().has(),

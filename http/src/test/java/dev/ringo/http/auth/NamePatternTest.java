@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class NamePatternTest {
 
   @Test
-  void aPermissionForADomainIsAlsoForTheNextOneOfItsName() {
+  void aPermissionAlsoCoversARecreatedDomain() {
     DomainName logs = DomainName.of("logs");
     for (String text : new String[] {"logs", "log*", "*"}) {
       NamePattern pattern = NamePattern.parse(text).orElseThrow();

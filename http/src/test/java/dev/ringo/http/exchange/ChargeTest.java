@@ -12,7 +12,7 @@ final class ChargeTest {
   private final Charge charge = Charge.ofWatch(replies, MAX);
 
   @Test
-  void whatIsOnItsWayIsChargedUntilTheReaderHasIt() {
+  void bytesInFlightAreChargedUntilConsumed() {
     assertThat(charge.add(Charge.IDLE_WATCH_BYTES)).isTrue();
     assertThat(replies.used()).isZero();
     assertThat(charge.add(100)).isTrue();
@@ -25,7 +25,7 @@ final class ChargeTest {
   }
 
   @Test
-  void whatExceedsTheBudgetIsNotCharged() {
+  void bytesOverTheBudgetAreNotCharged() {
     replies.forceAcquire(MAX);
     assertThat(charge.add(Charge.IDLE_WATCH_BYTES)).isTrue();
     assertThat(charge.add(1)).isFalse();
@@ -34,7 +34,7 @@ final class ChargeTest {
   }
 
   @Test
-  void nothingIsChargedAfterTheEnd() {
+  void nothingIsChargedAfterClose() {
     charge.hold(MAX);
     charge.close();
     charge.hold(MAX);

@@ -68,7 +68,7 @@ final class BatchSummaryTest {
   }
 
   @Test
-  void aSummaryTellsTheFailureThatIsWorthAnotherAttempt() {
+  void aSummaryReportsTheRetryableFailure() {
     gateway.ringo.putAnswer = Optional.of(FakeRingo.done(new PutResult.Unknown("who knows")));
     String items = "{\"key\":\"a\",\"text\":\"1\"}\nnonsense\n";
     Reply reply = gateway.post(TARGET, items, LINES);

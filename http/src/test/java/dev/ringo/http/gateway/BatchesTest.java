@@ -110,7 +110,7 @@ final class BatchesTest {
   }
 
   @Test
-  void whatWasReadFromADomainIsABatch() {
+  void theOutputOfADomainReadIsAValidBatch() {
     gateway.post("/mon/data/D/a", "1");
     gateway.post("/mon/data/D/%FF", "2");
     gateway.post("/mon/data/E?create", "");
@@ -201,7 +201,7 @@ final class BatchesTest {
   }
 
   @Test
-  void aLongLineIsRefusedBeforeItIsThere() {
+  void anOversizedLineIsRejectedEarly() {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, LINES, "Transfer-Encoding: chunked");
       wire.chunk(bytes("{\"key\":\"a\",\"text\":\"" + "v".repeat(900_000)));
@@ -229,7 +229,7 @@ final class BatchesTest {
   }
 
   @Test
-  void aFailureOfOneItemIsItsOwn() {
+  void aFailedItemDoesNotAffectOthers() {
     gateway.ringo.putAnswer =
         Optional.of(
             FakeRingo.done(
@@ -310,7 +310,7 @@ final class BatchesTest {
   }
 
   @Test
-  void aBodyThatEndsEarlyIsToldAndWhatWasCompleteIsStored() {
+  void aTruncatedBodyIsReportedAndCompleteItemsAreStored() {
     byte[] first = item(bytes("a"), bytes("1"));
     byte[] half = Arrays.copyOf(item(bytes("b"), bytes("2")), 9);
     try (Wire wire = gateway.connect()) {
@@ -332,7 +332,7 @@ final class BatchesTest {
   }
 
   @Test
-  void aBodyThatStopsHasAnEnd() {
+  void aStalledBodyTimesOut() {
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Content-Length: 1000");
       wire.send(item(bytes("a"), bytes("1")));
@@ -378,7 +378,7 @@ final class BatchesTest {
   }
 
   @Test
-  void aLongBatchGoesThrough() {
+  void aLargeBatchSucceeds() {
     byte[] item = item(bytes("k"), new byte[50_000]);
     int items = 3_000;
     try (Wire wire = gateway.connect()) {

@@ -164,7 +164,7 @@ final class ClusterManagementTest {
       open.budgets.watches().forceAcquire(open.budgets.watches().limit());
       assertThat(open.send("GET", EVENTS, "").status()).isEqualTo(503);
 
-      CompletionStage<Done> stopped = open.endGateway();
+      CompletionStage<Done> stopped = open.stopGateway();
 
       assertThat(wire.readToEnd()).as("the last chunk").endsWith("0\r\n\r\n");
       assertThat(stopped).succeedsWithin(Duration.ofMinutes(1));

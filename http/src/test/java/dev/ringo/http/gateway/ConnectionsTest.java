@@ -69,7 +69,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void aConnectionOverTheLimitThatSaysNothingIsClosed() {
+  void anIdleConnectionOverTheLimitIsClosed() {
     try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 1")) {
       assertThat(open(gateway).get("/mon/ring/nodes").status()).isEqualTo(200);
       assertThat(open(gateway).isClosed()).isTrue();
@@ -77,7 +77,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void longHeadsThatDoNotEndTakeNoMoreThanTheirShareOfTheMemory() {
+  void unterminatedHeadsStayWithinTheirMemoryBudget() {
     byte[] begun =
         ("GET /alive HTTP/1.1\r\nHost: test\r\nX: " + "x".repeat(30_000)).getBytes(US_ASCII);
     try (RunningGateway gateway = RunningGateway.with("ringo.http.max-connections = 8");
@@ -219,7 +219,9 @@ final class ConnectionsTest {
     }
   }
 
-  /** Fails if a reader who is slow sees an orderly end, which ends a reply of HTTP/1.0. */
+  /**
+   * Fails if a slow reader sees a graceful close, which HTTP/1.0 treats as the end of the reply.
+   */
   private void isReset(RunningGateway gateway, Runnable end) {
     Wire slow = Wire.withReceiveBuffer(gateway.address(), 8_192);
     open.add(slow);
@@ -231,7 +233,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void anEndHasADeadline() {
+  void shutdownHasADeadline() {
     try (RunningGateway gateway = RunningGateway.start()) {
       gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
       Wire busy = open(gateway);
@@ -257,7 +259,7 @@ final class ConnectionsTest {
       Wire busy = open(gateway);
       busy.head("GET", "/mon/data/D/K");
       gateway.eventually(() -> assertThat(gateway.ringo.gets).hasValue(1));
-      assertThat(gateway.endAsRemoved().toCompletableFuture())
+      assertThat(gateway.terminateAsDowned().toCompletableFuture())
           .succeedsWithin(Duration.ofMinutes(1));
       assertThatThrownBy(() -> busy.readExactly(1)).isInstanceOf(SocketException.class);
     }

@@ -79,7 +79,7 @@ final class DataTest {
   }
 
   @Test
-  void aCreateWithFewerReplicasThanWantedSaysSoInAHeader() {
+  void anUnderReplicatedCreateIsReportedInAHeader() {
     gateway.ringo.createAnswer =
         Optional.of(
             FakeRingo.done(new CreateResult.Created(FakeRingo.NODE, ChunkId.of(0, D), 2, 3)));

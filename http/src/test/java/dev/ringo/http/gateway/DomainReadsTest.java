@@ -149,7 +149,7 @@ final class DomainReadsTest {
   }
 
   @Test
-  void entriesAreFramesWithoutAWishForJson() throws Exception {
+  void entriesAreFramesUnlessJsonIsRequested() throws Exception {
     put("a", "1");
     put("b", "2");
     Reply reply = gateway.get(TARGET);
@@ -169,7 +169,7 @@ final class DomainReadsTest {
     "'*/*', false",
     "'application/octet-stream', false"
   })
-  void theFormatIsAsAccepted(String accept, boolean isJson) {
+  void theAcceptHeaderSelectsTheFormat(String accept, boolean isJson) {
     Reply reply = gateway.on(wire -> wire.request("GET", TARGET, "Accept: " + accept));
     assertThat(reply.header("content-type"))
         .contains(isJson ? "application/x-ndjson" : "application/octet-stream");
@@ -229,7 +229,7 @@ final class DomainReadsTest {
   }
 
   @Test
-  void anEmptyDomainIsAnEndAlone() {
+  void anEmptyDomainReturnsOnlyTheTrailer() {
     assertThat(getJson("").text()).isEqualTo("{\"end\":true,\"entries\":0,\"next\":\"0:1\"}\n");
   }
 

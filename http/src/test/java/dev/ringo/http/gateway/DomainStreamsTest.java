@@ -62,7 +62,7 @@ final class DomainStreamsTest {
   }
 
   @Test
-  void whatIsRefusedAsBusyIsAskedForAgain() throws Exception {
+  void aBusyReplyIsRetried() throws Exception {
     ringo.getAnswer = Optional.of(FakeRingo.done(new ValuesResult.Failed<>(BUSY)));
     CompletableFuture<List<String>> values = read(domain.values("odd"));
     awaitMoreThan(2, ringo.gets);

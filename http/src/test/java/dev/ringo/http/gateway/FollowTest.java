@@ -123,7 +123,7 @@ final class FollowTest {
 
   /** If the budget has no capacity for new entries, the reply says where to continue. */
   @Test
-  void entriesOverTheBudgetEndIt() {
+  void exceedingTheBudgetTerminatesTheStream() {
     ByteBudget replies = gateway.budgets.replies();
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET, JSON);
@@ -179,7 +179,7 @@ final class FollowTest {
   }
 
   @Test
-  void aReaderWhoGoesAwayIsNotReadForAnyMore() {
+  void pollingStopsWhenTheReaderDisconnects() {
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET, JSON);
       wire.readHead();
@@ -194,7 +194,7 @@ final class FollowTest {
   }
 
   @Test
-  void aFailureEndsIt() {
+  void aFailureTerminatesTheStream() {
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET, JSON);
       wire.readHead();
@@ -210,7 +210,7 @@ final class FollowTest {
   }
 
   @Test
-  void aLimitEndsIt() {
+  void aLimitTerminatesTheStream() {
     put("first");
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET + "&limit=2", JSON);
@@ -223,7 +223,7 @@ final class FollowTest {
   }
 
   @Test
-  void aGatewayThatEndsEndsIt() {
+  void gatewayShutdownTerminatesTheStream() {
     put("first");
     try (Wire wire = gateway.connect()) {
       wire.head("GET", TARGET, JSON);

@@ -100,7 +100,7 @@ final class FramingTest {
 
   /** No request begins with a zero byte. It is a fault exactly where a request has to begin. */
   @Property
-  void theNextRequestBeginsBehindTheLastByteOfABody(@ForAll("requests") String request) {
+  void theNextRequestBeginsAfterTheLastByteOfABody(@ForAll("requests") String request) {
     Framing behind = read(request);
     behind.read(new byte[] {0});
     assertThat(behind.fault()).contains(Fault.REQUEST_LINE);
@@ -128,7 +128,7 @@ final class FramingTest {
     "'X: caf\u00e9\r\nContent-Length: 4', HEADER",
     "'X: \u00f0y\r\nContent-Length: 4', HEADER"
   })
-  void aHeadThatCanBeReadInTwoWaysIsAFault(String headers, Fault fault) {
+  void anAmbiguousHeadIsAFault(String headers, Fault fault) {
     String good = REQUEST.repeat(2);
     String head = "POST / HTTP/1.1\r\n" + HOST + headers + "\r\n\r\n";
     Framing framing = new Framing();
@@ -150,7 +150,7 @@ final class FramingTest {
     "'0\r\nContent-Length: 2\r\n', ENCODING",
     "'0\r\nX\r\n', HEADER"
   })
-  void chunksThatCanBeReadInTwoWaysAreAFault(String chunks, Fault fault) {
+  void ambiguousChunksAreAFault(String chunks, Fault fault) {
     Framing framing =
         read("POST / HTTP/1.1\r\n" + HOST + "Transfer-Encoding: chunked\r\n\r\n" + chunks);
     assertThat(framing.fault()).contains(fault);

@@ -26,7 +26,7 @@ final class GatewaySettingsTest {
     assertThat(settings.values().max()).isEqualTo(1024 * 1024);
     assertThat(settings.timeouts().put()).isEqualTo(Duration.ofSeconds(10));
     assertThat(settings.timeouts().get()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.timeouts().longest()).isEqualTo(Duration.ofSeconds(60));
+    assertThat(settings.timeouts().max()).isEqualTo(Duration.ofSeconds(60));
     assertThat(settings.server().getBacklog()).isEqualTo(4096);
     assertThat(settings.server().getMaxConnections())
         .isEqualTo(

@@ -143,7 +143,7 @@ final class JsonGetsTest {
   }
 
   @Test
-  void aFirstValueMayBeKeptAndIsAskedForAgain() {
+  void aFirstValueIsCacheableWithRevalidation() {
     gateway.post(TARGET, "first");
     for (Reply reply :
         List.of(
@@ -169,7 +169,7 @@ final class JsonGetsTest {
     "'\"1\"', 200",
     "TAG-json, 200"
   })
-  void aClientWithTheValueIsNotified(String known, int status) {
+  void aMatchingETagReturnsNotModified(String known, int status) {
     gateway.post(TARGET, "first");
     String header = "If-None-Match: " + known.replace("TAG", TAG);
     Reply reply = get(TARGET + "?single", header, "Range: bytes=0-1");

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values that are too long for memory, which go through files, and parts of values. */
+/** Large values, which are spooled to files, and range requests. */
 final class LargeValuesTest {
 
   private static final DomainName D = DomainName.of("D");
@@ -121,7 +121,7 @@ final class LargeValuesTest {
   }
 
   @Test
-  void shortAndBlobsOfAKeyComeInOrder() {
+  void inlineValuesAndBlobsOfAKeyAreReturnedInOrder() {
     byte[][] values = {value(10), value(500_000), value(50_000), value(200_000)};
     for (byte[] value : values) {
       put(value);
@@ -215,7 +215,7 @@ final class LargeValuesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"bytes=0-1,5-6", "lines=0-1"})
-  void otherRangesAreNotTaken(String range) {
+  void unsupportedRangesAreIgnored(String range) {
     put(value(1_000));
     Reply reply = gateway.on(wire -> wire.request("GET", TARGET + "?single", "Range: " + range));
     assertThat(reply.status()).isEqualTo(200);
@@ -255,7 +255,7 @@ final class LargeValuesTest {
   }
 
   @Test
-  void aSenderGetsToSeeThatTheDiskTakesNothing() {
+  void aDiskFailureIsReportedToTheSender() {
     BlobFiles good = gateway.ringo.files;
     gateway.ringo.files = new BlobFiles(directory.resolve("missing"));
     try {
@@ -267,7 +267,7 @@ final class LargeValuesTest {
   }
 
   @Test
-  void aRangeOfAnotherValueIsNotTaken() {
+  void aRangeOfAnotherValueIsIgnored() {
     put(value(1_000));
     String tag = gateway.get(TARGET + "?single").header("etag").orElseThrow();
     String[] headers = {"Range: bytes=1-2", "If-Range: \"other\""};

@@ -69,7 +69,7 @@ final class MalformedRequestsTest {
   }
 
   @Test
-  void theReasonIsSaid() {
+  void theReplyGivesTheReason() {
     try (Wire wire = GATEWAY.connect()) {
       wire.send((SECOND + "GET / HTTP/1.1\r\nContent-Length: +4\r\n\r\n").getBytes(ISO_8859_1));
       assertThat(wire.read().status()).isEqualTo(200);
@@ -81,7 +81,7 @@ final class MalformedRequestsTest {
   }
 
   @Test
-  void thereAreHundreds() {
+  void theCorpusHasHundredsOfRequests() {
     assertThat(malformed()).hasSizeGreaterThan(250).doesNotHaveDuplicates();
   }
 }

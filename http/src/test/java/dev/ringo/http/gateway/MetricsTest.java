@@ -50,7 +50,7 @@ final class MetricsTest {
   }
 
   @Test
-  void theNodeAndTheClusterSayHowTheyAre() {
+  void nodeAndClusterHealthAreExported() {
     node.eventually(
         () ->
             assertThat(metrics())
@@ -63,7 +63,7 @@ final class MetricsTest {
   }
 
   @Test
-  void moreNamesMakeNoMoreSeries() {
+  void moreDomainsDoNotAddSeries() {
     node.send("GET", "/mon/data/events/first", "");
     node.send("GET", "/nowhere", "");
     // The first request for metrics creates a series of its own.

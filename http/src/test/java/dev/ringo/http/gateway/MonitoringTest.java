@@ -68,7 +68,7 @@ final class MonitoringTest {
         NodeName.parse(name), true, 512, 0.5, reachable, other, other, "0.1.0", figures);
   }
 
-  private static ChunkStatus copy(String domain, String node, boolean open) {
+  private static ChunkStatus replica(String domain, String node, boolean open) {
     DomainName name = DomainName.of(domain);
     Epoch epoch = new Epoch(2, 0);
     List<ReplicaId> members =
@@ -112,7 +112,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void inDetailTheNodesSayWhatTheyHaveToDo() {
+  void detailIncludesTheLoadOfEachNode() {
     gateway.ringo.nodes =
         List.of(
             node(
@@ -148,7 +148,8 @@ final class MonitoringTest {
 
   @Test
   void aDomainHasARowForEachReplica() {
-    gateway.ringo.replicas = List.of(copy("D", A, true), copy("D", B, false), copy("E", B, true));
+    gateway.ringo.replicas =
+        List.of(replica("D", A, true), replica("D", B, false), replica("E", B, true));
     String chunk = ChunkId.of(0, DomainName.of("D")).toString();
     isJson(
         gateway.get("/mon/domains/domain?name=D"),
@@ -158,14 +159,15 @@ final class MonitoringTest {
 
   @Test
   void aNameIsDecodedOnce() {
-    gateway.ringo.replicas = List.of(copy("a/b c\"\u00e9", A, true));
+    gateway.ringo.replicas = List.of(replica("a/b c\"\u00e9", A, true));
     assertThat(gateway.get("/mon/domains/domain?name=a%2Fb%20c%22%C3%A9").text())
         .contains("\"a/b c\\\"\u00e9\"");
   }
 
   @Test
   void aNodeHasARowForEachOfItsReplicas() {
-    gateway.ringo.replicas = List.of(copy("D", A, true), copy("D", B, true), copy("E", B, true));
+    gateway.ringo.replicas =
+        List.of(replica("D", A, true), replica("D", B, true), replica("E", B, true));
     String d = ChunkId.of(0, DomainName.of("D")).toString();
     String e = ChunkId.of(0, DomainName.of("E")).toString();
     isJson(
@@ -205,8 +207,8 @@ final class MonitoringTest {
   }
 
   @Test
-  void detailTellsHowFullAReplicaIsAndWhetherItCounts() {
-    gateway.ringo.replicas = List.of(copy("D", A, true));
+  void detailShowsReplicaProgressAndVoterStatus() {
+    gateway.ringo.replicas = List.of(replica("D", A, true));
     isJson(
         gateway.get("/mon/domains/node?name=" + A + "&detail"),
         200,
@@ -258,7 +260,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void aNodeOnDiskSaysHowItsDiskIs() {
+  void aPersistentNodeReportsItsDiskStatus() {
     StoreHealth.Report disk = new StoreHealth.Report(Optional.of("disk full"), 10, 20, 3, 2, 1, 4);
     gateway.ringo.nodes =
         List.of(
@@ -324,8 +326,8 @@ final class MonitoringTest {
   }
 
   @Test
-  void aChunkHasWhatItsReplicasKnowOfThemselves() {
-    gateway.ringo.replicas = List.of(copy("D", A, true));
+  void aChunkListsTheStatusOfItsReplicas() {
+    gateway.ringo.replicas = List.of(replica("D", A, true));
     gateway.ringo.silent = List.of(NodeName.parse(B));
     ChunkId chunk = ChunkId.of(0, DomainName.of("D"));
     BigInteger id = new BigInteger(chunk.toString(), 16);

@@ -69,7 +69,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void everyPathTakesTheMethodsThatItIsSaidToAndNoOther() {
+  void everyPathAllowsExactlyItsDocumentedMethods() {
     methods()
         .forEach(
             (path, methods) -> {

@@ -135,7 +135,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void everyRouteLetsInThoseTokensThatThePageNames() {
+  void everyRouteAdmitsTheDocumentedTokens() {
     for (Request request : requests) {
       SECRETS.forEach(
           (token, secret) -> {
@@ -160,7 +160,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void noParameterLetsInATokenThatThePageDoesNotNameForThePath() {
+  void noParameterBypassesTheDocumentedPermission() {
     for (Request request : requests) {
       String path = request.target().split("\\?", 2)[0];
       List<Request> same =

@@ -105,8 +105,8 @@ final class RealNode implements AutoCloseable {
     return Wire.withReceiveBuffer(gateway.address(), bytes);
   }
 
-  /** Stops the gateway like the end of a node. */
-  CompletionStage<Done> endGateway() {
+  /** Stops the gateway as a node shutdown does. */
+  CompletionStage<Done> stopGateway() {
     return gateway.stop(TIMEOUT);
   }
 

@@ -171,7 +171,7 @@ final class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-1", "abc", "100", "1000", "", "1.5", "+1", "99999999999999999999"})
-  void anInvalidNumberOfReplicasIsRefused(String nrepl) {
+  void anInvalidNreplIsRejected(String nrepl) {
     Reply reply = gateway.post("/mon/data/E?create&nrepl=" + nrepl, "");
     isError(reply, 400, "bad-parameter");
     assertThat(reply.text()).contains("nrepl must be an integer from 0 to 99");
@@ -180,7 +180,7 @@ final class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 99})
-  void aValidNumberOfReplicasIsTaken(int nrepl) {
+  void aValidNreplIsAccepted(int nrepl) {
     assertThat(gateway.post("/mon/data/E?create&nrepl=" + nrepl, "").status()).isEqualTo(200);
     assertThat(gateway.ringo.createOptions.replicas()).hasValue(nrepl + 1);
   }
@@ -216,7 +216,7 @@ final class RequestsTest {
   }
 
   @Test
-  void anUnknownWayToReadIsRefused() {
+  void anUnknownReadModeIsRejected() {
     isError(gateway.get("/mon/data/D/K?read=all"), 400, "bad-parameter");
   }
 
@@ -239,7 +239,7 @@ final class RequestsTest {
   }
 
   @Test
-  void aMethodThatNobodyKnowsIsNotAllowed() {
+  void anUnknownMethodIsNotAllowed() {
     Reply reply = gateway.on(wire -> wire.request("BREW", "/mon/data/D/K"));
     isError(reply, 405, "method-not-allowed");
     assertThat(reply.header("allow")).contains("GET, HEAD, POST");
@@ -320,7 +320,7 @@ final class RequestsTest {
     "traceparent: 00-0-0-01, [0-9a-f]{16}",
     "Accept: */*, [0-9a-f]{16}"
   })
-  void aReplyNamesItsRequest(String header, String id) {
+  void aReplyCarriesTheRequestId(String header, String id) {
     Reply reply = gateway.on(wire -> wire.request("GET", "/mon/ring/nodes", header));
     assertThat(reply.header("x-request-id").orElse("")).matches(id);
   }

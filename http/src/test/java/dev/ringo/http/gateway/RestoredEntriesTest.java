@@ -47,7 +47,7 @@ final class RestoredEntriesTest {
   }
 
   @Test
-  void entriesKeepTheirIdsAndWhatIsNoUserDataIsLeftOut() {
+  void entriesKeepTheirIdsAndMetadataIsSkipped() {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     body.writeBytes(entries(0, "a"));
     body.writeBytes(entries(Frame.SKIP, "position"));

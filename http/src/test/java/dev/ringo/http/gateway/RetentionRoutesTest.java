@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The paths for the retention policy and the proofs of a domain. */
 final class RetentionRoutesTest {
 
-  private static final String RULES = "/mon/rules/ruled";
+  private static final String RETENTION = "/mon/rules/ruled";
 
   @AutoClose private static RealNode node;
 
@@ -25,25 +25,25 @@ final class RetentionRoutesTest {
   }
 
   @Test
-  void whatWasChangedCanBeReadAndEnded() {
-    assertThat(node.send("GET", RULES, "").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
+  void aPolicyCanBeSetReadAndDisabled() {
+    assertThat(node.send("GET", RETENTION, "").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
     String rules =
         "{\"keep\":\"90d\",\"keep-size\":500000000000,\"lock\":\"2999-12-31T00:00:00Z\","
             + "\"holds\":[\"a%2Fb\"],\"expired\":0,\"deletion\":\"refused: the domain is locked until"
             + " 2999-12-31T00:00:00Z: 'ringo retention DOMAIN --lock off' lifts the lock\"}";
-    assertThat(post(RULES + "?keep=90d&keep-size=500GB&lock=2999-12-31&hold=a%2Fb").text())
+    assertThat(post(RETENTION + "?keep=90d&keep-size=500GB&lock=2999-12-31&hold=a%2Fb").text())
         .isEqualTo(rules);
-    assertThat(node.send("GET", RULES, "").text()).isEqualTo(rules);
+    assertThat(node.send("GET", RETENTION, "").text()).isEqualTo(rules);
 
     Reply refused = node.send("DELETE", "/mon/data/ruled", "");
     assertThat(refused.status()).isEqualTo(409);
     assertThat(refused.text()).startsWith("{\"code\":\"locked\"").contains("--lock off");
-    assertThat(post(RULES + "?keep=off&keep-size=off&lock=off").text())
+    assertThat(post(RETENTION + "?keep=off&keep-size=off&lock=off").text())
         .startsWith("{\"holds\":[\"a%2Fb\"],\"expired\":0,\"deletion\":\"refused: the key 'a/b'");
     Reply held = node.send("DELETE", "/mon/data/ruled", "");
     assertThat(held.status()).isEqualTo(409);
     assertThat(held.text()).contains("the key 'a/b' is under a legal hold", "--release a/b");
-    assertThat(post(RULES + "?release=a%2Fb").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
+    assertThat(post(RETENTION + "?release=a%2Fb").text()).isEqualTo("{\"holds\":[],\"expired\":0}");
   }
 
   @Test
@@ -64,10 +64,10 @@ final class RetentionRoutesTest {
   }
 
   @Test
-  void whatIsWrongIsRefused() {
+  void invalidRequestsAreRejected() {
     for (String wrong :
         new String[] {"keep=90", "keep-size=-1", "keep-size=much", "lock=soon", "hold="}) {
-      Reply reply = post(RULES + "?" + wrong);
+      Reply reply = post(RETENTION + "?" + wrong);
       assertThat(reply.status()).as(wrong).isEqualTo(400);
       assertThat(reply.text()).startsWith("{\"code\":\"bad-parameter\"");
     }

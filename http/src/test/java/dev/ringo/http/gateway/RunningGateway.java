@@ -123,8 +123,8 @@ final class RunningGateway implements AutoCloseable {
     return gateway.stop(deadline);
   }
 
-  /** Ends the actor system as Akka does when the cluster has removed the node. */
-  CompletionStage<Done> endAsRemoved() {
+  /** Terminates the actor system as Akka does when the cluster has removed the node. */
+  CompletionStage<Done> terminateAsDowned() {
     return CoordinatedShutdown.get(testKit.system())
         .runAll(CoordinatedShutdown.clusterDowningReason());
   }

@@ -129,7 +129,7 @@ final class StatusTest {
   }
 
   @Test
-  void whatIsWrongIsSaidWithItsTimeAndAdvice() {
+  void aProblemIsReportedWithItsTimeAndAdvice() {
     gateway.ringo.health = List.of(new MemberReport(A, true, false, false, Optional.empty()));
     assertThat(gateway.get("/mon/ring/health").text())
         .startsWith("{\"state\":\"under-replicated\"")
@@ -258,7 +258,7 @@ final class StatusTest {
   }
 
   @Test
-  void thePageItselfAndOtherProgramsMay() {
+  void theConsoleAndNonBrowserClientsMayWrite() {
     assertThat(gateway.post("/mon/data/d?create", "").text()).startsWith("[\"ok\"");
     assertThat(gateway.post("/mon/data/d/k", "v").text()).startsWith("[\"ok\"");
     String other = "Origin: http://behind.a.proxy";

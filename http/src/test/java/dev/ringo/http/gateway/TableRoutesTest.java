@@ -94,7 +94,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void aCreateAnswersWhatWasMade() {
+  void aCreateReturnsTheTableOptions() {
     Reply made = post("/mon/table/made?create&partitions=2&nrepl=1");
     assertThat(made.status()).isEqualTo(201);
     assertThat(made.text()).isEqualTo("{\"table\":\"made\",\"partitions\":2,\"replicas\":2}");
@@ -155,7 +155,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void aClientWithTheVersionIsNotifiedWithoutTheValue() {
+  void aMatchingETagReturnsNotModified() {
     long version = version(put("/mon/table/T/cached", "1"));
     Reply same = get("/mon/table/T/cached", "If-None-Match: \"3\", " + tag(version));
     assertThat(same.status()).isEqualTo(304);
@@ -165,7 +165,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void aWriteOnAVersionIsDoneOnlyIfTheKeyHasIt() {
+  void aConditionalWriteRequiresAMatchingVersion() {
     long first = version(put("/mon/table/T/c", "1", "If-None-Match: *"));
     Reply taken = put("/mon/table/T/c", "2", "If-None-Match: *");
     isError(taken, 412, "version-conflict", "version " + first);
@@ -222,7 +222,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void aDomainIsNoTableAndTheOtherWayRound() {
+  void domainsAndTablesAreNotInterchangeable() {
     assertThat(post("/mon/data/D?create").text()).startsWith("[\"ok\"");
     isError(get("/mon/table/D/k"), 409, "is-a-domain", "/mon/data/");
     isError(put("/mon/table/D/k", "v"), 409, "is-a-domain");
@@ -329,7 +329,7 @@ final class TableRoutesTest {
   }
 
   @Test
-  void aShortTimeoutIsTaken() {
+  void aShortTimeoutIsAccepted() {
     isError(get("/mon/table/T/k?timeout=0"), 400, "bad-parameter", "timeout");
     assertThat(put("/mon/table/T/timed", "v", "X: y").bytes())
         .startsWith("{\"version\":".getBytes(StandardCharsets.UTF_8));

@@ -79,7 +79,7 @@ final class TableWatchRoutesTest {
   }
 
   @Test
-  void aReconnectingClientMissesNothingAndHearsNothingTwice() {
+  void aReconnectingClientGetsNoGapsOrDuplicates() {
     String table = create("again");
     Map<String, Long> expected = new TreeMap<>();
     for (int i = 0; i < 30; i++) {
@@ -251,14 +251,14 @@ final class TableWatchRoutesTest {
   }
 
   @Test
-  void aGatewayThatEndsSaysSo() {
+  void gatewayShutdownIsReported() {
     try (RealNode other = RealNode.start()) {
       other.send("POST", "/mon/table/T?create", "");
       try (EventReader all = new EventReader(other.connect(), "/mon/table/T?watch");
           EventReader key = new EventReader(other.connect(), "/mon/table/T/k?watch")) {
         String id = all.next().id();
         assertThat(key.next().type()).isEqualTo("caught-up");
-        var ended = other.endGateway();
+        var ended = other.stopGateway();
         Event last = all.next();
         assertThat(last.type()).isEqualTo("failed");
         assertThat(last.id()).isEqualTo(id);

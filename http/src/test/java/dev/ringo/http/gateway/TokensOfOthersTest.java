@@ -28,7 +28,7 @@ final class TokensOfOthersTest {
   /** The test creates the table of tokens, as another node with tokens on would do. */
   @Timeout(55)
   @Test
-  void aNodeThatLeavesItOpenAsksForTokensOnceAnotherOneDoes() {
+  void aNodeInAutoModeRequiresTokensOnceAnotherOneDoes() {
     try (RealNode node =
             new RealNode("ringo.http.timeout.put = 100 ms", system -> {}, this::suspendCatalog);
         Wire follower = node.connect()) {
@@ -107,7 +107,7 @@ final class TokensOfOthersTest {
 
   /** Simulates an administrator deleting the table after a majority of its replicas are lost. */
   @Test
-  void tokensStayOnWhenTheirTableIsDeletedAndMadeAgain() {
+  void tokensStayEnabledWhenTheirTableIsRecreated() {
     try (RealNode node = RealNode.start()) {
       Table<String, String> table =
           node.client().table(Route.TOKEN_TABLE, Codec.utf8(), Codec.utf8());

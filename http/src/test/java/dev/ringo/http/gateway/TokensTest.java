@@ -182,7 +182,7 @@ final class TokensTest {
   }
 
   @Test
-  void anInvalidTokenIsNotMade() {
+  void anInvalidTokenIsNotCreated() {
     for (String wrong :
         new String[] {
           "x?read",
@@ -308,7 +308,7 @@ final class TokensTest {
   }
 
   @Test
-  void aTokenThatUsesUpItsLimitIsToldWhenToContinue() {
+  void aRateLimitedTokenGetsRetryAfter() {
     assertThat(asAdmin("POST", "/mon/data/heavy?create").status()).isEqualTo(200);
     String heavy = create("heavy", "append=heavy&bytes=1000");
     node.eventually(() -> assertThat(asAdmin("GET", "/mon/tokens").text()).contains("\"heavy\""));

@@ -69,7 +69,7 @@ final class UploadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 100, 5_000, LIMIT})
-  void aValueUpToTheLimitIsTaken(int length) {
+  void aValueUpToTheLimitIsAccepted(int length) {
     byte[] value = value(length);
     assertThat(gateway.on(wire -> wire.post(TARGET, value)).status()).isEqualTo(200);
     isStored(value);
@@ -197,7 +197,7 @@ final class UploadsTest {
   }
 
   @Test
-  void whatIsInFlightIsBounded() {
+  void uploadsInFlightAreBounded() {
     CompletableFuture<PutResult> held = new CompletableFuture<>();
     gateway.ringo.putAnswer = Optional.of(held);
     try (Wire first = gateway.connect();
@@ -226,7 +226,7 @@ final class UploadsTest {
   }
 
   @Test
-  void aBodyThatNobodyWantsDoesNotHideTheError() {
+  void anUnreadBodyDoesNotHideTheError() {
     byte[] body = value(900_000);
     for (String target : new String[] {"/mon/data/D", "/mon/data/D/", "/nowhere"}) {
       try (Wire wire = gateway.connect()) {

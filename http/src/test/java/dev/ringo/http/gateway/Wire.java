@@ -128,7 +128,7 @@ final class Wire implements Closeable {
     }
   }
 
-  /** Ends the requests. Replies can still arrive. */
+  /** Half-closes the connection. Replies can still arrive. */
   void endOutput() {
     try {
       socket.shutdownOutput();

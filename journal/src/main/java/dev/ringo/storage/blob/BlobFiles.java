@@ -43,7 +43,7 @@ public final class BlobFiles {
   static final String PART = ".part";
 
   /** Disk space that blobs leave free for the replicas' logs, in bytes. */
-  public static final long RESERVE = 64 * 1024 * 1024;
+  public static final long RESERVED_BYTES = 64 * 1024 * 1024;
 
   private static final int MAX_ERASED = 10_000;
 
@@ -98,7 +98,7 @@ public final class BlobFiles {
   }
 
   public Path fileOf(ChunkId chunk, String name) {
-    return directoryOf(chunk).resolve(checked(name));
+    return directoryOf(chunk).resolve(checkName(name));
   }
 
   /** Returns the path that a blob's file has as long as it is incomplete. */
@@ -107,11 +107,11 @@ public final class BlobFiles {
   }
 
   public Path incoming(String name) {
-    return incoming().resolve(checked(name));
+    return incoming().resolve(checkName(name));
   }
 
   /** Checks a name, as names come from other nodes and from files. */
-  private static String checked(String name) {
+  private static String checkName(String name) {
     if (!BlobRef.isName(name)) {
       throw new IllegalArgumentException("invalid file name of a large value: " + name);
     }
@@ -119,10 +119,10 @@ public final class BlobFiles {
   }
 
   /** Opens the incomplete file of a chunk's blob, or creates it. */
-  public PartFile openPart(ChunkId chunk, BlobRef value) throws IOException {
-    Path file = fileOf(chunk, value.name());
+  public PartFile openPart(ChunkId chunk, BlobRef blob) throws IOException {
+    Path file = fileOf(chunk, blob.name());
     touch(partOf(file));
-    return PartFile.open(access, file, value);
+    return PartFile.open(access, file, blob);
   }
 
   /** Touches a partial file so that it is not deleted as an orphan. */
@@ -134,7 +134,7 @@ public final class BlobFiles {
 
   /** Fails if this many blob bytes would use the space reserved for appends. */
   public void checkSpaceFor(long bytes) throws IOException {
-    if (bytes > 0 && access.usableBytes(root) - bytes < RESERVE) {
+    if (bytes > 0 && access.usableBytes(root) - bytes < RESERVED_BYTES) {
       throw new IOException("not enough disk space for " + bytes + " bytes of values");
     }
   }
@@ -178,15 +178,17 @@ public final class BlobFiles {
     return name(file, () -> access.link(file, received));
   }
 
-  /** Whether the node has a chunk's blob, complete. If so, it stays for half an hour at least. */
-  public synchronized boolean holds(ChunkId chunk, BlobRef value) {
-    Path file = fileOf(chunk, value.name());
+  /**
+   * Whether the node has the complete blob. If so, it is retained for at least another half hour.
+   */
+  public synchronized boolean holds(ChunkId chunk, BlobRef blob) {
+    Path file = fileOf(chunk, blob.name());
     if (unsynced.contains(file)) {
       return false;
     }
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-      if (found.size() != value.length() || unsynced.contains(file)) {
+      if (found.size() != blob.length() || unsynced.contains(file)) {
         return false;
       }
       if (found
@@ -204,16 +206,16 @@ public final class BlobFiles {
   }
 
   /** Whether the node has a chunk's blob, without damage. */
-  public boolean isIntact(ChunkId chunk, BlobRef value) throws IOException {
-    return new StoredBlob(access, directoryOf(chunk), value).damage().isEmpty();
+  public boolean isIntact(ChunkId chunk, BlobRef blob) throws IOException {
+    return new StoredBlob(access, directoryOf(chunk), blob).damage().isEmpty();
   }
 
   /**
    * Renames the file of a damaged blob as incomplete, so that a pull replaces its wrong blocks. No
    * pull of the blob may be in flight.
    */
-  public void markPartial(ChunkId chunk, BlobRef value) throws IOException {
-    Path file = fileOf(chunk, value.name());
+  public void markPartial(ChunkId chunk, BlobRef blob) throws IOException {
+    Path file = fileOf(chunk, blob.name());
     if (Files.exists(file)) {
       Files.move(
           file, partOf(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -228,8 +230,8 @@ public final class BlobFiles {
   }
 
   /**
-   * Returns some bytes of a blob. If the node has no complete file, they are from an incomplete
-   * one, and may be wrong. No other node may have the right ones.
+   * Reads a range of a blob. If the node has no complete file, falls back to a partial one: its
+   * bytes may be wrong, but may also be the last intact copy.
    */
   public Block readBlock(ChunkId chunk, List<ChunkId> alsoIn, String name, long from, int maxBytes)
       throws IOException {
@@ -296,7 +298,7 @@ public final class BlobFiles {
     }
   }
 
-  /** Makes the next cleaning compare all old blobs of a chunk with its entries. */
+  /** Makes the next cleanup compare all old blobs of a chunk with its entries. */
   public void requestCleanup(ChunkId chunk) {
     toClean.add(directoryOf(chunk));
   }
@@ -310,9 +312,9 @@ public final class BlobFiles {
 
   /** Deletes the blobs of a closed chunk that none of its entries needs. */
   public void deleteUnreferenced(ChunkId chunk, OrphanBlobCleaner.Names names) throws IOException {
-    List<Path> values = blobsIn(directoryOf(chunk));
-    Set<String> needed = values.isEmpty() ? Set.of() : names.in(directoryOf(chunk));
-    for (Path file : values) {
+    List<Path> blobs = blobsIn(directoryOf(chunk));
+    Set<String> needed = blobs.isEmpty() ? Set.of() : names.in(directoryOf(chunk));
+    for (Path file : blobs) {
       if (!needed.contains(OrphanBlobCleaner.nameIn(file))) {
         Files.deleteIfExists(file);
       }
@@ -321,8 +323,8 @@ public final class BlobFiles {
 
   /**
    * Whether an unreadable replica of a chunk was quarantined. Its blobs stay in the directory of
-   * the next replica, which needs them and may not have all entries yet: no other node may have
-   * them.
+   * the next replica, which needs them and may not have all entries yet: they may exist on no other
+   * node.
    */
   public static boolean hasQuarantinedReplica(Path directory) throws IOException {
     String chunk = directory.getFileName().toString().substring(ChunkId.DIRECTORY_PREFIX.length());

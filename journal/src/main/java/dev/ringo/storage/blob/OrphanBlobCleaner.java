@@ -23,7 +23,7 @@ public final class OrphanBlobCleaner {
 
   public static final Duration GRACE_PERIOD = Duration.ofHours(1);
 
-  /** Maximum number of replicas that one cleaning reads: each is a whole chunk of data. */
+  /** Maximum number of replicas that one cleanup reads: each is a whole chunk of data. */
   public static final int MAX_REPLICAS_PER_RUN = 16;
 
   private static final Duration INTERVAL = Duration.ofMinutes(10);
@@ -39,9 +39,9 @@ public final class OrphanBlobCleaner {
   private final Duration interval;
 
   /** When each chunk's files were last compared with its entries. Files that were old then stay. */
-  private final Map<Path, Instant> compared = new HashMap<>();
+  private final Map<Path, Instant> lastCompared = new HashMap<>();
 
-  /** The last directory whose entries were read; the next cleaning begins after it. */
+  /** The last directory whose entries were read; the next cleanup begins after it. */
   private Path last = Path.of("");
 
   public OrphanBlobCleaner(Names names) {
@@ -57,8 +57,8 @@ public final class OrphanBlobCleaner {
     return interval;
   }
 
-  public int remembered() {
-    return compared.size();
+  public int trackedDirectoryCount() {
+    return lastCompared.size();
   }
 
   public synchronized void clean(BlobFiles files, Instant now) {
@@ -66,10 +66,10 @@ public final class OrphanBlobCleaner {
       deleteOld(files, BlobFiles.blobsIn(files.incoming()), now);
       int read = 0;
       List<Path> directories = files.chunkDirectories();
-      compared.keySet().retainAll(Set.copyOf(directories));
+      lastCompared.keySet().retainAll(Set.copyOf(directories));
       for (Path directory : fromLast(directories)) {
         if (files.takeCleanupRequest(directory)) {
-          compared.remove(directory);
+          lastCompared.remove(directory);
         }
         if (read < MAX_REPLICAS_PER_RUN && isDue(directory, now)) {
           read++;
@@ -89,7 +89,7 @@ public final class OrphanBlobCleaner {
 
   /** Whether a file has become old since the last comparison. */
   private boolean isDue(Path directory, Instant now) throws IOException {
-    Instant before = compared.getOrDefault(directory, Instant.MIN);
+    Instant before = lastCompared.getOrDefault(directory, Instant.MIN);
     for (Path file : BlobFiles.blobsIn(directory)) {
       Instant due = lastUse(file).plus(GRACE_PERIOD);
       if (!due.isAfter(now) && due.isAfter(before)) {
@@ -108,11 +108,11 @@ public final class OrphanBlobCleaner {
   }
 
   private void clean(BlobFiles files, Path directory, Instant now) throws IOException {
-    // The files come first: an entry that arrives later has refreshed the time of its file.
-    List<Path> values = BlobFiles.blobsIn(directory);
+    // List the files first: an entry that arrives later will have touched its file.
+    List<Path> blobs = BlobFiles.blobsIn(directory);
     Set<String> needed = names.in(directory);
-    deleteOld(files, values.stream().filter(file -> !needed.contains(nameIn(file))).toList(), now);
-    compared.put(directory, now);
+    deleteOld(files, blobs.stream().filter(file -> !needed.contains(nameIn(file))).toList(), now);
+    lastCompared.put(directory, now);
   }
 
   /** Returns the name of a file's blob, also for an incomplete file, which may be under repair. */
@@ -131,9 +131,8 @@ public final class OrphanBlobCleaner {
     }
   }
 
-  private static void deleteOld(BlobFiles files, List<Path> values, Instant now)
-      throws IOException {
-    for (Path file : values) {
+  private static void deleteOld(BlobFiles files, List<Path> blobs, Instant now) throws IOException {
+    for (Path file : blobs) {
       if (files.deleteIfOlder(file, now.minus(GRACE_PERIOD))) {
         LOG.info("deleted {}: no entry references it", file);
       }

@@ -19,40 +19,40 @@ import org.slf4j.LoggerFactory;
 /** The incomplete file of a blob that is pulled block by block, perhaps in several pulls. */
 public final class PartFile implements AutoCloseable {
 
-  /** Bytes after which written data is synced, so that the end does not wait for all of it. */
-  private static final long FORCE_EVERY = 8 * 1024 * 1024;
+  /** The number of bytes between syncs, which keeps the final sync short. */
+  private static final long SYNC_INTERVAL_BYTES = 8 * 1024 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(PartFile.class);
 
-  private final BlobRef value;
+  private final BlobRef blob;
   private final Path file;
   private final Path part;
   private final FileChannel channel;
   private final BitSet missing = new BitSet();
-  private long unforced;
+  private long unsyncedBytes;
 
   /** Whether the file had no valid block when it was opened. */
   private boolean isNew;
 
-  private PartFile(BlobRef value, Path file, Path part, FileChannel channel) {
-    this.value = value;
+  private PartFile(BlobRef blob, Path file, Path part, FileChannel channel) {
+    this.blob = blob;
     this.file = file;
     this.part = part;
     this.channel = channel;
-    missing.set(0, value.blockCount());
+    missing.set(0, blob.blockCount());
   }
 
   /** Creates the partial file for {@code file}, or opens it if it exists. */
-  public static PartFile open(FileAccess access, Path file, BlobRef value) throws IOException {
+  public static PartFile open(FileAccess access, Path file, BlobRef blob) throws IOException {
     createDirectoryOf(file);
     Path part = BlobFiles.partOf(file);
     FileChannel channel =
         access.open(
             part, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    PartFile opened = new PartFile(value, file, part, channel);
+    PartFile opened = new PartFile(blob, file, part, channel);
     try {
       opened.findMissingBlocks();
-      opened.isNew = opened.missing.cardinality() == value.blockCount();
+      opened.isNew = opened.missing.cardinality() == blob.blockCount();
       return opened;
     } catch (IOException e) {
       channel.close();
@@ -63,8 +63,8 @@ public final class PartFile implements AutoCloseable {
   /** Finds the missing blocks. Checks all blocks, as one that was never written may be zeros. */
   private void findMissingBlocks() throws IOException {
     long size = channel.size();
-    for (int block = 0; block < value.blockCount(); block++) {
-      long end = value.startOf(block) + value.lengthOf(block);
+    for (int block = 0; block < blob.blockCount(); block++) {
+      long end = blob.startOf(block) + blob.lengthOf(block);
       missing.set(block, end > size || !isValid(block));
     }
   }
@@ -72,12 +72,12 @@ public final class PartFile implements AutoCloseable {
   /** Whether a block is valid. A block that the disk cannot read counts as missing. */
   private boolean isValid(int block) throws ClosedChannelException {
     try {
-      byte[] bytes = Disk.read(channel, value.startOf(block), value.lengthOf(block));
-      return value.matchesBlock(block, bytes);
+      byte[] bytes = Disk.read(channel, blob.startOf(block), blob.lengthOf(block));
+      return blob.matchesBlock(block, bytes);
     } catch (ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
-      LOG.warn("block {} of {} cannot be read: {}", block, value, e.toString());
+      LOG.warn("block {} of {} cannot be read: {}", block, blob, e.toString());
       return false;
     }
   }
@@ -87,22 +87,22 @@ public final class PartFile implements AutoCloseable {
   }
 
   public long missingBytes() {
-    return missing.stream().mapToLong(value::lengthOf).sum();
+    return missing.stream().mapToLong(blob::lengthOf).sum();
   }
 
   public void write(int block, byte[] bytes) throws IOException {
-    Disk.writeAll(channel, value.startOf(block), ByteBuffer.wrap(bytes));
+    Disk.writeAll(channel, blob.startOf(block), ByteBuffer.wrap(bytes));
     missing.clear(block);
-    unforced += bytes.length;
-    if (unforced >= FORCE_EVERY) {
+    unsyncedBytes += bytes.length;
+    if (unsyncedBytes >= SYNC_INTERVAL_BYTES) {
       channel.force(false);
-      unforced = 0;
+      unsyncedBytes = 0;
     }
   }
 
   /** Renames the complete file to its final name. To be called by {@link BlobFiles#name}. */
   public boolean finish() throws IOException {
-    channel.truncate(value.length());
+    channel.truncate(blob.length());
     channel.force(true);
     channel.close();
     Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -118,7 +118,9 @@ public final class PartFile implements AutoCloseable {
     }
   }
 
-  /** Aborts the pull. Keeps a file that had valid blocks before, as no other node may have them. */
+  /**
+   * Aborts the pull. Keeps a file that had valid blocks before, as they may exist on no other node.
+   */
   public void drop() throws IOException {
     channel.close();
     if (isNew) {

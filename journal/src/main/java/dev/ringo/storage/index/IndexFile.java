@@ -144,9 +144,9 @@ public final class IndexFile implements LogIndex {
     ByteBuffer body = body();
     boolean isLast = slot + 1 == header.entries();
     int length = entry.end() - entry.start();
-    boolean ends = isLast || offset(slot) + length <= offsetIn(body, slot + 1);
+    boolean endsBeforeNext = isLast || offset(slot) + length <= offsetIn(body, slot + 1);
     boolean hasKey = header.keyed() > 0 && !entry.frame().has(Frame.SKIP);
-    if (!ends || (hasKey && !isKeyed(body, slot, entry.frame().keyCrc()))) {
+    if (!endsBeforeNext || (hasKey && !isKeyed(body, slot, entry.frame().keyCrc()))) {
       throw mismatch(slot);
     }
   }
@@ -158,11 +158,11 @@ public final class IndexFile implements LogIndex {
   }
 
   private int hashIn(ByteBuffer body, int keyed) {
-    return body.getInt(header.keyedAt() + 2 * Integer.BYTES * keyed);
+    return body.getInt(header.keyedOffset() + 2 * Integer.BYTES * keyed);
   }
 
   private int slotIn(ByteBuffer body, int keyed) {
-    return body.getInt(header.keyedAt() + 2 * Integer.BYTES * keyed + Integer.BYTES);
+    return body.getInt(header.keyedOffset() + 2 * Integer.BYTES * keyed + Integer.BYTES);
   }
 
   @Override
@@ -206,33 +206,33 @@ public final class IndexFile implements LogIndex {
   }
 
   private int endOf(ByteBuffer body, int bucket) {
-    return body.getInt(header.bucketsAt() + Integer.BYTES * bucket);
+    return body.getInt(header.bucketsOffset() + Integer.BYTES * bucket);
   }
 
   @Override
   public long newestSecond(int slot) {
     int block = Math.min(slot, header.entries() - 1) / TimeIndex.BLOCK;
-    return body().getLong(header.secondsAt() + Long.BYTES * block);
+    return body().getLong(header.secondsOffset() + Long.BYTES * block);
   }
 
-  /** Returns the first slot of the first block whose second is not below {@code second}. */
-  private int firstNotBelow(long second, int secondsAt) {
+  /** Returns the first slot of the first block whose timestamp is at least {@code second}. */
+  private int firstNotBelow(long second, int sectionOffset) {
     ByteBuffer body = body();
     int blocks = TimeIndex.blocksOf(header.entries());
     return TimeIndex.BLOCK
         * BinarySearch.lowerBound(
-            second, 0, blocks, block -> body.getLong(secondsAt + Long.BYTES * block));
+            second, 0, blocks, block -> body.getLong(sectionOffset + Long.BYTES * block));
   }
 
   @Override
   public int firstSince(long second) {
-    int first = firstNotBelow(second, header.secondsAt());
+    int first = firstNotBelow(second, header.secondsOffset());
     return first < header.entries() ? first : size();
   }
 
   @Override
   public int endBefore(long second) {
-    return Math.min(header.entries(), firstNotBelow(second, header.oldestAt()));
+    return Math.min(header.entries(), firstNotBelow(second, header.oldestOffset()));
   }
 
   @Override
@@ -243,9 +243,9 @@ public final class IndexFile implements LogIndex {
             from,
             0,
             header.idempotent(),
-            i -> body.getLong(header.idempotentAt() + Long.BYTES * i));
+            i -> body.getLong(header.idempotentOffset() + Long.BYTES * i));
     return at < header.idempotent()
-        ? Math.min(otherwise, body.getLong(header.idempotentAt() + Long.BYTES * at))
+        ? Math.min(otherwise, body.getLong(header.idempotentOffset() + Long.BYTES * at))
         : otherwise;
   }
 }

@@ -32,16 +32,16 @@ public final class IndexWriter {
     }
     for (int block = 0; block < TimeIndex.blocksOf(entries); block++) {
       int last = Math.min(entries, (block + 1) * TimeIndex.BLOCK) - 1;
-      out.putLong(header.secondsAt() + Long.BYTES * block, index.newestSecond(last));
+      out.putLong(header.secondsOffset() + Long.BYTES * block, index.newestSecond(last));
     }
     for (int i = 0; i < idempotent.length; i++) {
-      out.putLong(header.idempotentAt() + Long.BYTES * i, idempotent[i]);
+      out.putLong(header.idempotentOffset() + Long.BYTES * i, idempotent[i]);
     }
     putBuckets(out, header, index);
     long oldest = Long.MAX_VALUE;
     for (int block = TimeIndex.blocksOf(entries) - 1; block >= 0; block--) {
       oldest = Math.min(oldest, index.oldestSecondIn(block));
-      out.putLong(header.oldestAt() + Long.BYTES * block, oldest);
+      out.putLong(header.oldestOffset() + Long.BYTES * block, oldest);
     }
     int bodyCrc = IndexHeader.crc(out, IndexHeader.BYTES, header.length());
     new IndexHeader(bodyCrc, dataId, entries, keyed, idempotent.length, buckets).writeTo(out);
@@ -57,11 +57,11 @@ public final class IndexWriter {
     }
     for (int bucket = 0; bucket < header.buckets(); bucket++) {
       next[bucket + 1] += next[bucket];
-      out.putInt(header.bucketsAt() + Integer.BYTES * bucket, next[bucket + 1]);
+      out.putInt(header.bucketsOffset() + Integer.BYTES * bucket, next[bucket + 1]);
     }
     for (int slot = 0; slot < header.entries(); slot++) {
       if (index.isKeyed(slot)) {
-        int at = header.keyedAt() + 8 * next[index.hash(slot) & (header.buckets() - 1)]++;
+        int at = header.keyedOffset() + 8 * next[index.hash(slot) & (header.buckets() - 1)]++;
         out.putInt(at, index.hash(slot)).putInt(at + Integer.BYTES, slot);
       }
     }

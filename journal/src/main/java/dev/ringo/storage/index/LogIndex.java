@@ -18,7 +18,7 @@ public interface LogIndex {
    * Adds an entry that is user data.
    *
    * @param isKeyed whether the entry can be found by the hash of its key
-   * @param second second in the entry's id
+   * @param second the entry's timestamp in epoch seconds
    * @param hasIdempotencyKey whether the entry was put with an idempotency key
    */
   void add(long offset, boolean isKeyed, int hash, long second, boolean hasIdempotencyKey);
@@ -34,19 +34,24 @@ public interface LogIndex {
 
   long offset(int slot);
 
-  /** Returns the slots with a hash from one to another, ascending, and then {@link #NONE}. */
+  /**
+   * Returns the slots in a range that have the given hash, in ascending order, and then {@link
+   * #NONE}.
+   */
   IntSupplier walk(int hash, int from, int upTo);
 
-  /** Returns the newest second in the ids of the entries up to a slot, or a little after it. */
+  /**
+   * Returns the maximum timestamp of the entries up to a slot. A few later entries may be included.
+   */
   long newestSecond(int slot);
 
-  /** Returns a slot before which no entry has an id of this second or a later one. */
+  /** Returns a slot before which all entries are older than the given second. */
   int firstSince(long second);
 
-  /** Returns a slot from which on all entries have ids of this second or later ones. */
+  /** Returns a slot at and after which no entry is older than the given second. */
   int endBefore(long second);
 
-  /** Returns the next index of an entry with an idempotency key, {@code otherwise} at most. */
+  /** Returns the index of the next entry with an idempotency key, capped at {@code otherwise}. */
   long nextIdempotent(long from, long otherwise);
 
   LogIndex first(int count);

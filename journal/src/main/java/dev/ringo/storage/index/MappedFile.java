@@ -80,7 +80,7 @@ public final class MappedFile implements OpenFiles.Reopenable {
     ByteBuffer bytes = mapped;
     if (bytes == null) {
       bytes = map();
-      MAPPED.opened(this);
+      MAPPED.register(this);
       if (MAPPINGS_CREATED.incrementAndGet() % CHECK_INTERVAL == 0 && mappings() > GC_THRESHOLD) {
         // Only a GC unmaps a released mapping, and a mostly empty heap may never need one.
         System.gc();
@@ -99,14 +99,14 @@ public final class MappedFile implements OpenFiles.Reopenable {
 
   private synchronized ByteBuffer map() {
     if (mapped == null) {
-      mapped = checked(channel -> channel.map(MapMode.READ_ONLY, 0, length));
+      mapped = withVerifiedChannel(channel -> channel.map(MapMode.READ_ONLY, 0, length));
     }
     return mapped;
   }
 
   /** Checks the file again, as it may have changed since it was mapped. */
   void check() {
-    checked(channel -> ByteBuffer.allocate(0));
+    withVerifiedChannel(channel -> ByteBuffer.allocate(0));
   }
 
   private interface ChannelFunction {
@@ -114,7 +114,7 @@ public final class MappedFile implements OpenFiles.Reopenable {
   }
 
   /** Uses the file if it is intact. */
-  private ByteBuffer checked(ChannelFunction use) {
+  private ByteBuffer withVerifiedChannel(ChannelFunction use) {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       if (isIntact(channel)) {
         return use.of(channel).order(ByteOrder.LITTLE_ENDIAN);

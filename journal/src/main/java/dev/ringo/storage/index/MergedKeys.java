@@ -10,12 +10,12 @@ import java.util.PriorityQueue;
 public final class MergedKeys implements Iterator<byte[]> {
 
   private static final class Source {
-    private final Iterator<byte[]> rest;
+    private final Iterator<byte[]> remaining;
     private byte[] key;
 
-    Source(Iterator<byte[]> rest) {
-      this.rest = rest;
-      this.key = rest.next();
+    Source(Iterator<byte[]> remaining) {
+      this.remaining = remaining;
+      this.key = remaining.next();
     }
   }
 
@@ -39,8 +39,8 @@ public final class MergedKeys implements Iterator<byte[]> {
     byte[] key = sources.element().key;
     do {
       Source source = sources.remove();
-      if (source.rest.hasNext()) {
-        source.key = source.rest.next();
+      if (source.remaining.hasNext()) {
+        source.key = source.remaining.next();
         sources.add(source);
       }
     } while (!sources.isEmpty() && Arrays.equals(sources.element().key, key));

@@ -33,7 +33,7 @@ public final class OpenIndex implements LogIndex {
           filled(MIN_CAPACITY / LOAD_FACTOR));
     }
 
-    /** Returns arrays for a quarter more entries. To double the size would waste memory. */
+    /** Returns arrays that are 25% larger. Doubling the size would waste memory. */
     Table larger() {
       int size = offsets.length + offsets.length / 4 + MIN_CAPACITY;
       return new Table(
@@ -116,27 +116,27 @@ public final class OpenIndex implements LogIndex {
   }
 
   private void put(long offset, boolean isKeyed, int hash) {
-    Table grown = grown();
-    grown.offsets[size] = offset;
+    Table tableWithCapacity = tableWithCapacity();
+    tableWithCapacity.offsets[size] = offset;
     if (isKeyed) {
-      grown.hashes[size] = hash;
+      tableWithCapacity.hashes[size] = hash;
       keyed.set(size);
-      grown.link(size);
+      tableWithCapacity.link(size);
     }
     size++;
   }
 
-  private Table grown() {
-    Table now = table;
-    if (size == now.offsets.length) {
-      now = now.larger();
+  private Table tableWithCapacity() {
+    Table current = table;
+    if (size == current.offsets.length) {
+      current = current.larger();
     }
-    if (size >= LOAD_FACTOR * now.oldestInBucket.length) {
-      now = now.withMoreBuckets();
-      keyed.stream().forEach(now::link);
+    if (size >= LOAD_FACTOR * current.oldestInBucket.length) {
+      current = current.withMoreBuckets();
+      keyed.stream().forEach(current::link);
     }
-    table = now;
-    return now;
+    table = current;
+    return current;
   }
 
   @Override
@@ -163,21 +163,22 @@ public final class OpenIndex implements LogIndex {
 
   /** An iteration over the entries with one hash, from a slot on. */
   private static final class Walk implements IntSupplier {
-    private final Table seen;
+    private final Table snapshot;
     private final int hash;
     private final int upTo;
     private int slot;
 
-    Walk(Table seen, int hash, int from, int upTo) {
-      this.seen = seen;
+    Walk(Table snapshot, int hash, int from, int upTo) {
+      this.snapshot = snapshot;
       this.hash = hash;
       this.upTo = upTo;
-      // A read that continues begins with a slot of this very chain, so the walk can start there.
-      // Slots without a key have hash 0.
-      boolean isContinuation = from > 0 && from <= upTo && hash != 0 && seen.hashes[from] == hash;
-      slot = isContinuation ? from : seen.oldestInBucket[seen.bucket(hash)];
+      // A resumed read starts at a slot in the same chain, so the walk can start there. Slots
+      // without a key have hash 0.
+      boolean isContinuation =
+          from > 0 && from <= upTo && hash != 0 && snapshot.hashes[from] == hash;
+      slot = isContinuation ? from : snapshot.oldestInBucket[snapshot.bucket(hash)];
       while (slot != NONE && slot < from) {
-        slot = seen.newer[slot];
+        slot = snapshot.newer[slot];
       }
     }
 
@@ -185,8 +186,8 @@ public final class OpenIndex implements LogIndex {
     public int getAsInt() {
       while (slot != NONE && slot <= upTo) {
         int current = slot;
-        slot = seen.newer[slot];
-        if (seen.hashes[current] == hash) {
+        slot = snapshot.newer[slot];
+        if (snapshot.hashes[current] == hash) {
           return current;
         }
       }
@@ -221,9 +222,9 @@ public final class OpenIndex implements LogIndex {
   @Override
   public long nextIdempotent(long from, long otherwise) {
     int count = idempotentCount;
-    long[] seen = idempotent;
-    int next = BinarySearch.lowerBound(from, 0, count, i -> seen[i]);
-    return next < count ? Math.min(seen[next], otherwise) : otherwise;
+    long[] snapshot = idempotent;
+    int next = BinarySearch.lowerBound(from, 0, count, i -> snapshot[i]);
+    return next < count ? Math.min(snapshot[next], otherwise) : otherwise;
   }
 
   /** Returns the indexes, up to {@code lastIndex}, of the entries with an idempotency key. */
@@ -243,10 +244,12 @@ public final class OpenIndex implements LogIndex {
   }
 
   private OpenIndex first(int count, Set<Long> withoutKeys) {
-    long[] kept = idempotentUpTo(count);
+    long[] retained = idempotentUpTo(count);
     OpenIndex first =
         new OpenIndex(
-            seconds.first(count), Arrays.copyOf(kept, Math.max(16, kept.length)), kept.length);
+            seconds.first(count),
+            Arrays.copyOf(retained, Math.max(16, retained.length)),
+            retained.length);
     for (int slot = 0; slot < count; slot++) {
       boolean hasKey = isKeyed(slot) && !withoutKeys.contains(offset(slot));
       first.put(offset(slot), hasKey, hash(slot));

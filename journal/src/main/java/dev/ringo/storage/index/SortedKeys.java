@@ -58,9 +58,9 @@ public final class SortedKeys {
   }
 
   /** Size in bytes at which a block ends, after the key that reaches it. */
-  private static final int BLOCK = 4096;
+  private static final int BLOCK_BYTES = 4096;
 
-  private static final int MAX_BLOCK_BYTES = BLOCK + Frame.MAX_KEY_BYTES + 16;
+  private static final int MAX_BLOCK_BYTES = BLOCK_BYTES + Frame.MAX_KEY_BYTES + 16;
 
   private final Supplier<ByteBuffer> bytes;
   private final Header header;
@@ -77,8 +77,8 @@ public final class SortedKeys {
   }
 
   /** Returns keys in memory. */
-  public static SortedKeys of(byte[] encoded) {
-    ByteBuffer bytes = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
+  public static SortedKeys of(byte[] encode) {
+    ByteBuffer bytes = ByteBuffer.wrap(encode).order(ByteOrder.LITTLE_ENDIAN);
     return new SortedKeys(
         () -> bytes,
         Header.of(bytes),
@@ -91,7 +91,7 @@ public final class SortedKeys {
   }
 
   /** Encodes keys, each of which must be greater than the key before. */
-  public static byte[] encoded(long dataId, long upTo, Iterator<byte[]> keys) {
+  public static byte[] encode(long dataId, long upTo, Iterator<byte[]> keys) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(new byte[Header.BYTES]);
     ByteArrayOutputStream offsets = new ByteArrayOutputStream();
@@ -113,7 +113,7 @@ public final class SortedKeys {
 
   private static void fill(ByteBuffer block, Iterator<byte[]> keys) {
     byte[] before = {};
-    while (keys.hasNext() && block.position() < BLOCK) {
+    while (keys.hasNext() && block.position() < BLOCK_BYTES) {
       byte[] key = keys.next();
       int shared = Math.max(0, Arrays.mismatch(before, key));
       block.putShort((short) shared).putShort((short) (key.length - shared));
@@ -132,7 +132,7 @@ public final class SortedKeys {
 
   /** Returns the keys that are not below {@code min}. */
   public Iterator<byte[]> from(byte[] min) {
-    // The first block whose first key is greater. The block before it may have {@code least}.
+    // The first block whose first key is greater. The block before it may contain {@code min}.
     int block =
         BinarySearch.lowerBound(
             1, 0, header.blocks(), i -> Arrays.compareUnsigned(keyIn(block(i), new byte[0]), min));

@@ -27,7 +27,7 @@ final class ArrivalTimes {
   private long lastNanos;
 
   /** Records that the entries from an index on arrive at a time. */
-  synchronized void arrived(long index, long nanos) {
+  synchronized void recordArrival(long index, long nanos) {
     // The entries after this one were truncated.
     while (!marks.isEmpty() && marks.getLast().index() > index) {
       marks.removeLast();
@@ -41,13 +41,13 @@ final class ArrivalTimes {
 
   /** Removes marks that are too close together for their age. Even after years, 200 are left. */
   private void downsample(long now) {
-    long kept = 2 * marks.getFirst().nanos() - now;
+    long lastRetainedNanos = 2 * marks.getFirst().nanos() - now;
     for (Iterator<Mark> each = marks.iterator(); each.hasNext(); ) {
       long nanos = each.next().nanos();
-      if (nanos - kept < (now - nanos) / RESOLUTION) {
+      if (nanos - lastRetainedNanos < (now - nanos) / RESOLUTION) {
         each.remove();
       } else {
-        kept = nanos;
+        lastRetainedNanos = nanos;
       }
     }
   }

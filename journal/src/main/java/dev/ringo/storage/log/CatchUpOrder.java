@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param replicaSets replica sets up to that index, without those that no replica needs
  * @param completeFrom index by which every omitted entry was overwritten or deleted
- * @param newestSecond newest second in the ids of the entries up to that index
+ * @param newestSecond maximum timestamp of the entries up to that index
  */
 record CatchUpOrder(
     TableEntry[] sorted, List<Batch> replicaSets, long completeFrom, long newestSecond) {

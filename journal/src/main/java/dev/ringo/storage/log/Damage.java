@@ -50,7 +50,7 @@ public final class Damage {
   }
 
   /** Records that another replica asked for an entry that is damaged here. */
-  public void wanted(long index) {
+  public void markRequested(long index) {
     lastRequested = index;
   }
 

@@ -19,7 +19,7 @@ public final class DerivedFiles {
   /** Returns messages about a replica's damaged files. A missing file is not damaged. */
   public static List<String> damage(ChunkFile chunk) throws IOException {
     return damage(chunk.directory(), chunk.id()).stream()
-        .map(what -> chunk.name() + ": " + what)
+        .map(message -> chunk.name() + ": " + message)
         .toList();
   }
 
@@ -44,14 +44,14 @@ public final class DerivedFiles {
         .toList();
   }
 
-  private static Optional<String> damage(Path file, String what, Consumer<Path> check) {
+  private static Optional<String> damage(Path file, String message, Consumer<Path> check) {
     try {
       if (Files.exists(file)) {
         check.accept(file);
       }
       return Optional.empty();
     } catch (DamagedEntryException e) {
-      return Optional.of(what + ": " + e.getMessage());
+      return Optional.of(message + ": " + e.getMessage());
     }
   }
 

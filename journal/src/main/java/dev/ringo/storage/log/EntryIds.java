@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param max maximum number of ids retained
  * @param forgottenIndex index up to which ids may be missing
- * @param forgottenSecond the newest second in the missing ids
+ * @param forgottenSecond the maximum timestamp of the missing ids
  */
 public record EntryIds(
     int max, GrowingList<Known> known, long forgottenIndex, long forgottenSecond) {
@@ -28,9 +28,9 @@ public record EntryIds(
   }
 
   public static EntryIds of(
-      int max, long forgottenIndex, long forgottenSecond, List<Identity> kept) {
-    EntryIds ids = new EntryIds(max).forgotten(forgottenIndex, forgottenSecond);
-    for (Identity identity : kept) {
+      int max, long forgottenIndex, long forgottenSecond, List<Identity> retained) {
+    EntryIds ids = new EntryIds(max).withForgotten(forgottenIndex, forgottenSecond);
+    for (Identity identity : retained) {
       ids = ids.plus(identity.index(), identity.id(), identity.contentHash());
     }
     return ids;
@@ -40,7 +40,7 @@ public record EntryIds(
     return between(0, Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  /** Returns the newest second in the ids before an index, and in all missing ids. */
+  /** Returns the maximum timestamp of the ids before an index and of all missing ids. */
   long secondBefore(long index) {
     return known.between(0, slotAfter(index - 1)).stream()
         .mapToLong(entry -> new EntryId(entry.id()).seconds())
@@ -58,11 +58,12 @@ public record EntryIds(
 
   private EntryIds withoutFirst() {
     Known first = known.get(0);
-    return with(known.between(1, max)).forgotten(first.index(), new EntryId(first.id()).seconds());
+    return with(known.between(1, max))
+        .withForgotten(first.index(), new EntryId(first.id()).seconds());
   }
 
   /** Records that ids up to an index are missing, with seconds up to {@code second}. */
-  EntryIds forgotten(long index, long second) {
+  EntryIds withForgotten(long index, long second) {
     return new EntryIds(
         max, known, Math.max(forgottenIndex, index), Math.max(forgottenSecond, second));
   }

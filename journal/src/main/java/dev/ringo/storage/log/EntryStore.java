@@ -14,9 +14,9 @@ public interface EntryStore {
   /**
    * Adds the entries of a batch, and returns the offset of the first one.
    *
-   * @param written offset of the batch in the file of a journal on disk
+   * @param fileOffset offset of the batch in the file of a journal on disk
    */
-  long add(Batch batch, long written);
+  long add(Batch batch, long fileOffset);
 
   /** Reads entries by offset. Not thread-safe. */
   interface Reader {
@@ -25,8 +25,11 @@ public interface EntryStore {
     EntryScan at(long offset);
   }
 
-  /** Returns a reader that loads about {@code ahead} bytes at a time, for consecutive entries. */
-  Reader reader(int ahead);
+  /**
+   * Returns a reader that loads about {@code readAheadBytes} bytes at a time, for consecutive
+   * entries.
+   */
+  Reader reader(int readAheadBytes);
 
   /** Returns the journal's file with the entries; empty if they are in memory. */
   default Optional<EntryFile> journalFile() {

@@ -12,13 +12,13 @@ import java.util.Optional;
 public record FileEntries(EntryFile file) implements EntryStore {
 
   @Override
-  public long add(Batch batch, long written) {
-    return written;
+  public long add(Batch batch, long fileOffset) {
+    return fileOffset;
   }
 
   @Override
-  public Reader reader(int ahead) {
-    return new Window(Math.max(Frame.OVERHEAD, ahead));
+  public Reader reader(int readAheadBytes) {
+    return new Window(Math.max(Frame.OVERHEAD, readAheadBytes));
   }
 
   @Override
@@ -33,26 +33,26 @@ public record FileEntries(EntryFile file) implements EntryStore {
 
   /** A part of the file in memory, which may have the next entries too. */
   private final class Window implements Reader {
-    private final int ahead;
+    private final int readAheadBytes;
     private byte[] bytes = {};
     private long from;
 
-    Window(int ahead) {
-      this.ahead = ahead;
+    Window(int readAheadBytes) {
+      this.readAheadBytes = readAheadBytes;
     }
 
     @Override
     public EntryScan at(long offset) {
       long end = offset;
-      boolean ends = false;
-      while (!ends) {
+      boolean isLastFrame = false;
+      while (!isLastFrame) {
         load(offset, end, Frame.OVERHEAD);
         long length = Frame.lengthAt(bytes, (int) (end - from));
         if (length < 0 || length > Integer.MAX_VALUE / 2) {
           throw new DamagedEntryException(end, "no intact header");
         }
         load(offset, end, (int) length);
-        ends = Frame.at(bytes, (int) (end - from)).endsEntry();
+        isLastFrame = Frame.at(bytes, (int) (end - from)).endsEntry();
         end += length;
       }
       return new EntryScan(bytes, (int) (offset - from));
@@ -63,9 +63,9 @@ public record FileEntries(EntryFile file) implements EntryStore {
       if (keep >= from && offset + length <= from + bytes.length) {
         return;
       }
-      int wanted = (int) Math.max(ahead, offset + length - keep);
+      int bytesToRead = (int) Math.max(readAheadBytes, offset + length - keep);
       try {
-        bytes = file.read(keep, wanted);
+        bytes = file.read(keep, bytesToRead);
       } catch (UncheckedIOException e) {
         throw new DamagedEntryException(offset, e.getMessage());
       }

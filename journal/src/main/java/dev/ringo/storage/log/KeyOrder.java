@@ -56,7 +56,7 @@ final class KeyOrder {
    */
   private static final int SEARCH_SORT_DIVISOR = 16;
 
-  /** Bytes of a sorted key that the estimate for the memory of an entry includes. */
+  /** The key size, in bytes, that the per-entry memory estimate already covers. */
   private static final int SHORT_KEY = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyOrder.class);
@@ -79,10 +79,10 @@ final class KeyOrder {
       List<Integer> allLevels = new ArrayList<>(levels);
       all.add(run);
       allLevels.add(0);
-      return new Sorted(all, allLevels, run.upTo()).merged();
+      return new Sorted(all, allLevels, run.upTo()).mergeRuns();
     }
 
-    private Sorted merged() {
+    private Sorted mergeRuns() {
       int first = runs.size() - MERGE_FACTOR;
       if (first < 0 || !levels.get(first).equals(levels.get(runs.size() - 1))) {
         return this;
@@ -91,15 +91,15 @@ final class KeyOrder {
       List<Integer> allLevels = new ArrayList<>(levels.subList(0, first));
       all.add(SortedKeys.of(encode(0, runs.subList(first, runs.size()))));
       allLevels.add(levels.get(first) + 1);
-      return new Sorted(all, allLevels, upTo).merged();
+      return new Sorted(all, allLevels, upTo).mergeRuns();
     }
 
-    byte[] encode(long dataId, List<SortedKeys> some) {
-      return SortedKeys.encoded(dataId, upTo, new MergedKeys(from(some, new byte[0])));
+    byte[] encode(long dataId, List<SortedKeys> inputs) {
+      return SortedKeys.encode(dataId, upTo, new MergedKeys(from(inputs, new byte[0])));
     }
 
-    static List<Iterator<byte[]>> from(List<SortedKeys> some, byte[] min) {
-      return new ArrayList<>(some.stream().map(run -> run.from(min)).toList());
+    static List<Iterator<byte[]>> from(List<SortedKeys> inputs, byte[] min) {
+      return new ArrayList<>(inputs.stream().map(run -> run.from(min)).toList());
     }
   }
 
@@ -113,18 +113,18 @@ final class KeyOrder {
   private volatile boolean isInFile;
   private boolean isClosed;
 
-  /** The receiver of each change of {@link #counted}. */
+  /** Notified of each change to {@link #accountedBytes}. */
   private final LongConsumer memory;
 
   /** The memory used by long keys, in bytes, unless they will be written to a file. */
-  private long counted;
+  private long accountedBytes;
 
   private KeyOrder(int run, Optional<EntryFile> data, Sorted sorted, LongConsumer memory) {
     this.run = run;
     this.data = data;
     this.sorted = sorted;
     this.memory = memory;
-    count();
+    updateMemoryUsage();
   }
 
   private static Executor sorter() {
@@ -203,7 +203,7 @@ final class KeyOrder {
     while (upTo - now.upTo() >= min) {
       long last = Math.min(upTo, now.upTo() + run);
       Iterator<byte[]> keys = sortedKeys(scan, now.upTo() + 1, last, new byte[0]);
-      Sorted more = now.plus(SortedKeys.of(SortedKeys.encoded(0, last, keys)));
+      Sorted more = now.plus(SortedKeys.of(SortedKeys.encode(0, last, keys)));
       if (!replace(now, more)) {
         return;
       }
@@ -220,7 +220,7 @@ final class KeyOrder {
       return false;
     }
     sorted = after;
-    count();
+    updateMemoryUsage();
     return true;
   }
 
@@ -284,7 +284,7 @@ final class KeyOrder {
     }
   }
 
-  /** Whether enough keys are sorted for a search. If not, sorting is in flight. */
+  /** Whether enough keys are sorted for a search. If not, sorting is in progress. */
   boolean isReady(Supplier<LogScan> log, long upTo) {
     if (data.isPresent() && !isInFile && !isSorting.get()) {
       open();
@@ -294,26 +294,26 @@ final class KeyOrder {
     return upTo - sorted.upTo() <= (long) MAX_UNSORTED * run;
   }
 
-  /** Returns the wanted keys of the entries up to an index: as many as fit, at least one. */
-  Found find(LogScan scan, Selection wanted, long upTo, int maxEntries, int maxBytes) {
+  /** Returns the selected keys of the entries up to an index: as many as fit, at least one. */
+  Found find(LogScan scan, Selection selection, long upTo, int maxEntries, int maxBytes) {
     Sorted now = sorted;
-    List<Iterator<byte[]>> sources = Sorted.from(now.runs(), wanted.lowerBound());
+    List<Iterator<byte[]>> sources = Sorted.from(now.runs(), selection.lowerBound());
     if (now.upTo() < upTo) {
-      sources.add(sortedKeys(scan, now.upTo() + 1, upTo, wanted.lowerBound()));
+      sources.add(sortedKeys(scan, now.upTo() + 1, upTo, selection.lowerBound()));
     }
-    return wanted.page(new MergedKeys(sources), maxEntries, maxBytes);
+    return selection.page(new MergedKeys(sources), maxEntries, maxBytes);
   }
 
-  private synchronized void count() {
+  private synchronized void updateMemoryUsage() {
     long all = sorted.runs().stream().mapToLong(SortedKeys::length).sum();
     long bytes = isClosed || data.isPresent() ? 0 : Math.max(0, all - SHORT_KEY * sorted.upTo());
-    memory.accept(bytes - counted);
-    counted = bytes;
+    memory.accept(bytes - accountedBytes);
+    accountedBytes = bytes;
   }
 
   /** Stops sorting and memory accounting, and prevents further file writes. */
   synchronized void close() {
     isClosed = true;
-    count();
+    updateMemoryUsage();
   }
 }

@@ -52,14 +52,14 @@ public final class LeafHashes {
   /**
    * Reads about {@code bytes} more, and returns the number of bytes that it read.
    *
-   * @param seen receives all batches that are read
+   * @param onBatch receives all batches that are read
    */
-  public long read(StoredLog log, long upTo, int bytes, Consumer<Batch> seen) {
+  public long read(StoredLog log, long upTo, int bytes, Consumer<Batch> onBatch) {
     long read = 0;
     while (next <= upTo && read < bytes) {
-      long leafEnds = covered() + HashTree.LEAF;
-      read += readSome(log, Math.min(upTo, leafEnds), (int) (bytes - read), seen);
-      if (next > leafEnds) {
+      long leafEnd = covered() + HashTree.LEAF;
+      read += readSome(log, Math.min(upTo, leafEnd), (int) (bytes - read), onBatch);
+      if (next > leafEnd) {
         full.add(leaf());
         entries = new ArrayList<>();
         isReadable = true;
@@ -77,17 +77,17 @@ public final class LeafHashes {
     return isReadable ? MerkleTree.root(entries) : unreadable;
   }
 
-  private long readSome(StoredLog log, long upTo, int bytes, Consumer<Batch> seen) {
+  private long readSome(StoredLog log, long upTo, int bytes, Consumer<Batch> onBatch) {
     try {
-      return add(log.read(next, upTo, Math.min(bytes, LocalLog.MAX_READ_BYTES)), seen);
+      return add(log.read(next, upTo, Math.min(bytes, LocalLog.MAX_READ_BYTES)), onBatch);
     } catch (DamagedEntryException e) {
-      return readOne(log, seen);
+      return readOne(log, onBatch);
     }
   }
 
-  private long readOne(StoredLog log, Consumer<Batch> seen) {
+  private long readOne(StoredLog log, Consumer<Batch> onBatch) {
     try {
-      return add(log.read(next, next, LocalLog.MAX_READ_BYTES), seen);
+      return add(log.read(next, next, LocalLog.MAX_READ_BYTES), onBatch);
     } catch (DamagedEntryException e) {
       isReadable = false;
       next++;
@@ -95,11 +95,11 @@ public final class LeafHashes {
     }
   }
 
-  private long add(List<Batch> batches, Consumer<Batch> seen) {
+  private long add(List<Batch> batches, Consumer<Batch> onBatch) {
     long bytes = 0;
     for (Batch batch : batches) {
       hashEntries(batch, entries);
-      seen.accept(batch);
+      onBatch.accept(batch);
       bytes += batch.bytes().length;
       next = batch.last() + 1;
     }
@@ -114,12 +114,12 @@ public final class LeafHashes {
 
   /** Returns the tree up to an index; empty if that was not read, or the last leaf is too large. */
   public Optional<HashTree> tree(StoredLog log, long upTo) {
-    int wanted = (int) (upTo / HashTree.LEAF);
-    if (wanted > full.size()) {
+    int fullLeafCount = (int) (upTo / HashTree.LEAF);
+    if (fullLeafCount > full.size()) {
       return Optional.empty();
     }
-    List<byte[]> leaves = new ArrayList<>(full.subList(0, wanted));
-    long from = (long) wanted * HashTree.LEAF + 1;
+    List<byte[]> leaves = new ArrayList<>(full.subList(0, fullLeafCount));
+    long from = (long) fullLeafCount * HashTree.LEAF + 1;
     if (from <= upTo) {
       LeafHashes last = new LeafHashes();
       last.next = from;
@@ -157,16 +157,17 @@ public final class LeafHashes {
         return MerkleTree.root(
             ofLeaf.apply(leaf).subList((int) (from - begin), (int) (to - begin)));
       }
-      List<byte[]> whole = new ArrayList<>(full.subList((int) leaf, (int) (to / HashTree.LEAF)));
-      if (whole.contains(unreadable)) {
+      List<byte[]> leafHashes =
+          new ArrayList<>(full.subList((int) leaf, (int) (to / HashTree.LEAF)));
+      if (leafHashes.contains(unreadable)) {
         throw new DamagedEntryException(0, "an entry was damaged when it was last read");
       }
       if (to % HashTree.LEAF > 0) {
-        whole.add(
+        leafHashes.add(
             MerkleTree.root(
                 ofLeaf.apply(to / HashTree.LEAF).subList(0, (int) (to % HashTree.LEAF))));
       }
-      return MerkleTree.root(whole);
+      return MerkleTree.root(leafHashes);
     };
   }
 

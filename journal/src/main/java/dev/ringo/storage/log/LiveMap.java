@@ -33,19 +33,19 @@ public record LiveMap(
   /** Adds the newest entry. No read asks for a state before the index {@code settled}. */
   LiveMap with(TableKey key, TableEntry entry, long settled) {
     TableEntry before = find(key);
-    return replaced(key, before, entry.over(before, settled), written + bytes(entry));
+    return replace(key, before, entry.over(before, settled), written + bytes(entry));
   }
 
   /** Returns the map without the entries of a key that are above an index. */
   LiveMap without(TableKey key, long above) {
     TableEntry before = find(key);
-    TableEntry left = before == null ? null : before.at(above);
-    return TableEntry.depthOf(left) == TableEntry.depthOf(before)
+    TableEntry remaining = before == null ? null : before.at(above);
+    return TableEntry.depthOf(remaining) == TableEntry.depthOf(before)
         ? this
-        : replaced(key, before, left, written);
+        : replace(key, before, remaining, written);
   }
 
-  private LiveMap replaced(TableKey key, TableEntry before, TableEntry after, long nowWritten) {
+  private LiveMap replace(TableKey key, TableEntry before, TableEntry after, long nowWritten) {
     return new LiveMap(
         after == null ? map.removed(key) : map.updated(key, after),
         values + value(after) - value(before),
@@ -79,23 +79,23 @@ public record LiveMap(
   record Compacted(LiveMap map, long newestDropped) {}
 
   /** Drops entries overwritten up to an index, and tombstones up to {@code heldByAll}. */
-  Compacted compacted(long index, long heldByAll) {
+  Compacted compact(long index, long heldByAll) {
     long max = Math.min(index, heldByAll);
-    LiveMap left = this;
+    LiveMap remaining = this;
     long dropped = 0;
     for (Iterator<Tuple2<TableKey, TableEntry>> each = map.iterator(); each.hasNext(); ) {
       Tuple2<TableKey, TableEntry> pair = each.next();
       TableEntry before = pair._2();
-      TableEntry after = before.compacted(index, max);
+      TableEntry after = before.compact(index, max);
       if (TableEntry.depthOf(after) < before.depth()) {
         TableEntry settled = before.at(index);
         if (settled != null && settled.isTombstone() && settled.version() <= max) {
           dropped = Math.max(dropped, settled.version());
         }
-        left = left.replaced(pair._1(), before, after, written);
+        remaining = remaining.replace(pair._1(), before, after, written);
       }
     }
-    return new Compacted(left, dropped);
+    return new Compacted(remaining, dropped);
   }
 
   /** Returns the newest entries of the keys that have a value, in no order. */

@@ -38,9 +38,9 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
 
   private static final byte[] NOTHING = {};
 
-  /** Creates a scan that reads about {@code ahead} bytes at a time. */
-  LogScan(EntryStore store, LogIndex index, Damage damage, int ahead) {
-    this(store, index, damage, store.reader(ahead));
+  /** Creates a scan that reads about {@code readAheadBytes} bytes at a time. */
+  LogScan(EntryStore store, LogIndex index, Damage damage, int readAheadBytes) {
+    this(store, index, damage, store.reader(readAheadBytes));
   }
 
   private EntryScan entryAt(int slot) {
@@ -126,10 +126,10 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return found;
   }
 
-  Found ofKey(Selection wanted, long from, long upTo, int maxEntries, int maxBytes) {
+  Found ofKey(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
     List<byte[]> frames = new ArrayList<>();
     long bytes = 0;
-    int hash = Frame.crcOf(wanted.key());
+    int hash = Frame.crcOf(selection.key());
     IntSupplier walk = index.walk(hash, (int) from - 1, (int) upTo - 1);
     for (int slot = walk.getAsInt(); slot != LogIndex.NONE; slot = walk.getAsInt()) {
       if (frames.size() == maxEntries) {
@@ -137,11 +137,11 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       }
       EntryScan scan = entryOf(slot, hash);
       Frame frame = scan.frame();
-      if (!frame.hasKey(wanted.key())) {
+      if (!frame.hasKey(selection.key())) {
         // Either another key has the same hash, or this key is damaged, and the next line fails.
         readChecked(slot, frame::key);
         continue;
-      } else if (!wanted.times().has(frame.id())) {
+      } else if (!selection.times().contains(frame.id())) {
         continue;
       }
       byte[] found = readChecked(slot, scan::forReader);
@@ -172,15 +172,15 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       try {
         int slot = (int) next - 1;
         EntryScan entry = entryAt(slot);
-        boolean isWanted = !entry.frame().has(Frame.SKIP) && times.has(entry.frame().id());
-        byte[] item = isWanted ? readChecked(slot, entry::forReader) : NOTHING;
+        boolean isSelected = !entry.frame().has(Frame.SKIP) && times.contains(entry.frame().id());
+        byte[] item = isSelected ? readChecked(slot, entry::forReader) : NOTHING;
         bytes += item.length;
         if (bytes > maxBytes) {
           return new Found(items, next);
         }
         items.add(item);
-        entries += isWanted ? 1 : 0;
-        skippedBytes += isWanted ? 0 : entry.frame().length();
+        entries += isSelected ? 1 : 0;
+        skippedBytes += isSelected ? 0 : entry.frame().length();
       } catch (DamagedEntryException e) {
         if (items.isEmpty()) {
           throw e;
@@ -205,24 +205,25 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
 
   List<Batch> batches(LogRuns runs, long from, long upTo, int maxBytes) {
     List<Batch> batches = new ArrayList<>();
-    long left = maxBytes;
-    for (long next = from; next <= upTo && left > 0; ) {
+    long remainingBytes = maxBytes;
+    for (long next = from; next <= upTo && remainingBytes > 0; ) {
       int run = runs.at(next);
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       long first = next;
       for (long last = runs.last(run, upTo); next <= last; next++) {
         Optional<byte[]> read = bytesOf((int) next - 1, next == from);
-        if (read.isEmpty() || (read.get().length > left && next > from)) {
-          left = 0;
+        if (read.isEmpty() || (read.get().length > remainingBytes && next > from)) {
+          remainingBytes = 0;
           break;
         }
         bytes.writeBytes(read.get());
-        left -= read.get().length;
+        remainingBytes -= read.get().length;
       }
       if (next > first) {
-        LogRuns.Run shape = runs.runs().get(run);
+        LogRuns.Run currentRun = runs.runs().get(run);
         int count = (int) (next - first);
-        batches.add(new Batch(shape.epoch(), first, count, shape.kind(), bytes.toByteArray()));
+        batches.add(
+            new Batch(currentRun.epoch(), first, count, currentRun.kind(), bytes.toByteArray()));
       }
     }
     return batches;

@@ -46,12 +46,12 @@ record LogTail(GrowingList<Batch> batches, long bytes) {
   }
 
   LogTail upTo(long index) {
-    List<Batch> left = new ArrayList<>(before(index));
+    List<Batch> remaining = new ArrayList<>(before(index));
     above(index).stream()
         .limit(1)
         .filter(next -> next.first() <= index)
-        .forEach(partial -> left.add(partial.between(partial.first(), index)));
-    return of(left);
+        .forEach(partial -> remaining.add(partial.between(partial.first(), index)));
+    return of(remaining);
   }
 
   /** Returns the slot of the first batch that ends at or after an index, or else the size. */
@@ -62,20 +62,20 @@ record LogTail(GrowingList<Batch> batches, long bytes) {
   /** Returns the entries between two indexes: as many as fit, at least one. */
   List<Batch> read(long index, long upTo, int maxBytes) {
     List<Batch> read = new ArrayList<>();
-    int left = maxBytes;
-    for (Batch whole : above(index - 1)) {
-      if (whole.first() > upTo) {
+    int remaining = maxBytes;
+    for (Batch stored : above(index - 1)) {
+      if (stored.first() > upTo) {
         break;
       }
-      Batch batch = whole.between(Math.max(index, whole.first()), Math.min(upTo, whole.last()));
-      if (batch.bytes().length > left) {
+      Batch batch = stored.between(Math.max(index, stored.first()), Math.min(upTo, stored.last()));
+      if (batch.bytes().length > remaining) {
         if (read.isEmpty()) {
-          read.add(truncate(batch, left));
+          read.add(truncate(batch, remaining));
         }
         break;
       }
       read.add(batch);
-      left -= batch.bytes().length;
+      remaining -= batch.bytes().length;
     }
     return read;
   }

@@ -14,7 +14,7 @@ public final class MemoryEntries implements EntryStore {
 
   /** Returns the batch's number in the upper half; the lower half is an offset in its bytes. */
   @Override
-  public long add(Batch batch, long written) {
+  public long add(Batch batch, long fileOffset) {
     if (count == batches.length) {
       batches = Arrays.copyOf(batches, 2 * count);
     }
@@ -23,7 +23,7 @@ public final class MemoryEntries implements EntryStore {
   }
 
   @Override
-  public Reader reader(int ahead) {
+  public Reader reader(int readAheadBytes) {
     return offset -> new EntryScan(batches[(int) (offset >>> 32)].bytes(), (int) offset);
   }
 

@@ -87,7 +87,7 @@ public final class SealedIndexStore {
   }
 
   /** Records that the file could not be written. The next start tries again. */
-  public void failed(Throwable cause) {
+  public void onBuildFailed(Throwable cause) {
     isBuilding = false;
     LOG.warn("{} cannot be written: {}", file, cause.toString());
   }

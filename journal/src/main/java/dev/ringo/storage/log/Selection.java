@@ -11,21 +11,23 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The entries of a log that a read wants.
+ * Selects the entries that a read returns.
  *
- * @param key key of the entries, or the prefix of all wanted keys
- * @param after the key after which the wanted keys begin; empty to begin with the first key
- * @param times time span in which the entries were put; ignored for keys
+ * @param key the key of the entries, or the prefix of the keys to list
+ * @param after the exclusive lower bound of the keys to list; empty to start at the first key
+ * @param times the time range in which the entries were put; ignored when listing keys
  */
 public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
 
-  /** The form of an answer. */
+  /** What the reply contains. */
   public enum Kind {
     /** The frames of the entries of one key, one after the other. */
     @CodecTag(0)
     KEY,
 
-    /** The frame of each entry from the first index on; no bytes for an unwanted entry. */
+    /**
+     * The frame of each entry from the first index on; no bytes for an entry that is filtered out.
+     */
     @CodecTag(1)
     ALL,
 
@@ -52,12 +54,12 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
     return new Selection(Kind.KEYS, prefix, after, TimeSpan.ALWAYS);
   }
 
-  /** Returns a lower bound of the wanted keys. */
+  /** Returns a lower bound of the selected keys. */
   byte[] lowerBound() {
     return Arrays.compareUnsigned(key, after) > 0 ? key : after;
   }
 
-  /** Whether a key that is not below {@link #lowerBound} is wanted. */
+  /** Whether a key that is not below {@link #lowerBound} is selected. */
   boolean hasKey(byte[] found) {
     return found.length >= key.length
         && Arrays.equals(found, 0, key.length, key, 0, key.length)
@@ -65,7 +67,7 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
   }
 
   /**
-   * Returns the wanted keys out of some sorted ones: as many as fit, at least one.
+   * Returns a page of the selected keys: as many as fit, at least one.
    *
    * @param sorted keys from {@link #lowerBound} on
    */

@@ -35,7 +35,7 @@ public final class StoredLog implements LocalLog {
 
   public record Identity(long index, EntryId id, int contentHash, Optional<IdempotencyKey> key) {}
 
-  /** Identities of entries: all the wanted ones up to the index {@code through}, if complete. */
+  /** Identities of entries: all the requested ones up to the index {@code through}, if complete. */
   public record Identities(List<Identity> list, long through, boolean isComplete) {}
 
   /**
@@ -126,16 +126,16 @@ public final class StoredLog implements LocalLog {
         : Optional.empty();
   }
 
-  /** Adds the entries of the next batch, which a journal on disk wrote at {@code written}. */
-  public void add(Batch batch, long written) {
-    long offset = store.add(batch, written);
+  /** Adds the entries of the next batch, which a journal on disk wrote at {@code fileOffset}. */
+  public void add(Batch batch, long fileOffset) {
+    long offset = store.add(batch, fileOffset);
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     try {
       while (scan.next()) {
         add(scan, offset + scan.start(), scan.hasIdempotencyKey());
       }
     } catch (DamagedEntryException e) {
-      addRest(batch, offset, scan.start());
+      addAfterDamage(batch, offset, scan.start());
     }
     runs = runs.plus(batch);
   }
@@ -154,28 +154,28 @@ public final class StoredLog implements LocalLog {
   }
 
   /** Adds the rest of a batch from a damaged entry on: first lost entries, then intact ones. */
-  private void addRest(Batch batch, long offset, int damagedAt) {
+  private void addAfterDamage(Batch batch, long offset, int damagedAt) {
     long first = index.size() + 1L;
-    int left = (int) (batch.last() - index.size());
-    IntactSuffix intact = IntactSuffix.after(batch.bytes(), damagedAt, left);
-    EntryScan rest = new EntryScan(batch.bytes(), intact.from());
-    boolean ends = !rest.next();
-    int gapEnds = ends ? intact.from() : rest.end();
+    int remaining = (int) (batch.last() - index.size());
+    IntactSuffix intact = IntactSuffix.after(batch.bytes(), damagedAt, remaining);
+    EntryScan suffix = new EntryScan(batch.bytes(), intact.from());
+    boolean isSuffixEmpty = !suffix.next();
+    int gapEnd = isSuffixEmpty ? intact.from() : suffix.end();
     // The gap includes the first intact frame, which may be an entry without its metadata frames.
-    long last = first + left - intact.count() - (ends ? 1 : 0);
+    long last = first + remaining - intact.count() - (isSuffixEmpty ? 1 : 0);
     long at = offset + damagedAt;
     boolean keysKnown =
-        intact.count() == left && intact.isOnlyMetadataDamaged(batch.bytes(), damagedAt);
-    damage.add(new Damage.Gap(first, last, at, gapEnds - damagedAt, keysKnown));
+        intact.count() == remaining && intact.isOnlyMetadataDamaged(batch.bytes(), damagedAt);
+    damage.add(new Damage.Gap(first, last, at, gapEnd - damagedAt, keysKnown));
     if (keysKnown) {
       // Only this entry's metadata frames are damaged, and its offset is where they begin.
-      add(rest, at, false);
+      add(suffix, at, false);
     }
     while (index.size() < last) {
       index.add(LogScan.LOST);
     }
-    while (rest.next()) {
-      add(rest, offset + rest.start(), rest.hasIdempotencyKey());
+    while (suffix.next()) {
+      add(suffix, offset + suffix.start(), suffix.hasIdempotencyKey());
     }
   }
 
@@ -230,8 +230,8 @@ public final class StoredLog implements LocalLog {
         arrivals);
   }
 
-  private LogScan scan(int ahead) {
-    return new LogScan(store, index, damage, ahead);
+  private LogScan scan(int readAheadBytes) {
+    return new LogScan(store, index, damage, readAheadBytes);
   }
 
   @Override
@@ -263,19 +263,19 @@ public final class StoredLog implements LocalLog {
     return damage.blockedAt();
   }
 
-  /** Returns the wanted entries between two indexes. May fail if one of them is damaged. */
-  public Found find(Selection wanted, long from, long upTo, int maxEntries, int maxBytes) {
-    if (wanted.kind() == Selection.Kind.KEYS) {
-      return keys.find(scan(MAX_READ_BYTES), wanted, upTo, maxEntries, maxBytes);
+  /** Returns the selected entries between two indexes. May fail if one of them is damaged. */
+  public Found find(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
+    if (selection.kind() == Selection.Kind.KEYS) {
+      return keys.find(scan(MAX_READ_BYTES), selection, upTo, maxEntries, maxBytes);
     }
-    TimeSpan times = wanted.times();
-    // The time of a lost entry is not known, so the scan must meet it.
+    TimeSpan times = selection.times();
+    // The timestamp of a lost entry is unknown, so the scan must not skip it.
     boolean isLimited = !times.equals(TimeSpan.ALWAYS) && !damage.hasGapIn(from, upTo);
     long first = isLimited ? Math.max(from, firstSince(times.since())) : from;
     long last = isLimited ? Math.min(upTo, index.endBefore(times.until())) : upTo;
-    if (wanted.kind() == Selection.Kind.KEY) {
+    if (selection.kind() == Selection.Kind.KEY) {
       checkKeysAreKnown();
-      return scan(LogScan.ONE_ENTRY).ofKey(wanted, first, last, maxEntries, maxBytes);
+      return scan(LogScan.ONE_ENTRY).ofKey(selection, first, last, maxEntries, maxBytes);
     }
     return from < first && first <= last
         ? new Found(List.of(), first)
@@ -288,7 +288,7 @@ public final class StoredLog implements LocalLog {
     return scan(LogScan.ONE_ENTRY).entriesOf(key, (int) upTo, max);
   }
 
-  /** Whether the keys are sorted. If not, sorting is in flight. */
+  /** Whether the keys are sorted. If not, sorting is in progress. */
   public boolean hasSortedKeys(long upTo) {
     return keys.isReady(() -> scan(MAX_READ_BYTES), upTo);
   }
@@ -382,24 +382,24 @@ public final class StoredLog implements LocalLog {
    * Records that the entries from an index on arrive now. Not to be called for replayed entries.
    */
   public void recordArrival(long first) {
-    arrivals.arrived(first, System.nanoTime());
+    arrivals.recordArrival(first, System.nanoTime());
   }
 
-  /** Returns an index before which no entry has an id of this second or a later one. */
+  /** Returns an index before which all entries are older than the given second. */
   long firstSince(long second) {
     return index.firstSince(second) + 1L;
   }
 
   /**
-   * Returns an index before which all entries are older than {@code seconds}. The ids decide for
-   * entries that arrived before this process began.
+   * Returns an index before which all entries are older than {@code seconds}. Entries that arrived
+   * before this process started are dated by their ids.
    */
   public long firstWithin(long seconds, Instant now) {
     long byIds = firstSince(now.getEpochSecond() - seconds);
     return arrivals.firstSince(System.nanoTime() - TimeUnit.SECONDS.toNanos(seconds), byIds);
   }
 
-  /** Returns the newest second in the known ids up to an index, or a little after it. */
+  /** Returns the maximum known timestamp up to an index. A few later entries may be included. */
   public long newestSecond(long upTo) {
     return upTo == 0 ? 0 : index.newestSecond((int) upTo - 1);
   }

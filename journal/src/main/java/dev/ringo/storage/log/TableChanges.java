@@ -33,7 +33,7 @@ public record TableChanges(
   /**
    * Returns the next changes of all keys, in about {@code maxBytes}.
    *
-   * @param commit index up to which the log is known to be committed
+   * @param committed the index up to which the log is known to be committed
    */
   public static TableChanges of(
       TableLog log, EpochRuns runs, long committed, WatchPosition from, int maxBytes) {

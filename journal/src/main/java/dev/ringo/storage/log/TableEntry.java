@@ -40,7 +40,7 @@ public record TableEntry(
     if (batch.kind() == Batch.Kind.COMPACTED) {
       CompactedSpan.of(batch)
           .entries()
-          .forEach(left -> entries.add(of(left.index(), left.entry())));
+          .forEach(live -> entries.add(of(live.index(), live.entry())));
     } else if (batch.kind() == Batch.Kind.DATA) {
       long index = batch.first();
       for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); index++) {
@@ -68,7 +68,7 @@ public record TableEntry(
     }
     boolean isPowerOfTwo = Integer.bitCount(before.depth) == 1;
     boolean trims = before.version <= settled || (before.depth >= TRIM_THRESHOLD && isPowerOfTwo);
-    return onto(trims ? before.compacted(settled, Long.MIN_VALUE) : before);
+    return onto(trims ? before.compact(settled, Long.MIN_VALUE) : before);
   }
 
   static int depthOf(TableEntry entry) {
@@ -92,7 +92,7 @@ public record TableEntry(
   }
 
   /** Returns the entries above an index, and the newest below unless it is an old tombstone. */
-  public TableEntry compacted(long index, long heldByAll) {
+  public TableEntry compact(long index, long heldByAll) {
     if (older == null && version <= index) {
       return isTombstone && version <= heldByAll ? null : this;
     }

@@ -135,7 +135,7 @@ public final class TableLog implements LocalLog {
     if (batch.kind() == Batch.Kind.COMPACTED) {
       CompactedSpan span = CompactedSpan.of(batch);
       // The ids of the omitted entries are not known.
-      ids = ids.forgotten(batch.last(), span.newestSecond());
+      ids = ids.withForgotten(batch.last(), span.newestSecond());
       settled = Math.max(settled, span.completeFrom());
       horizon = Math.max(horizon, span.completeFrom());
     }
@@ -193,12 +193,12 @@ public final class TableLog implements LocalLog {
 
   /** Whether a compaction is worth it because short entries have replaced long ones. */
   public boolean hasShrunk(long max, long committed, int slot) {
-    long worthBelow = compactedBytes - threshold(max, slot);
-    if (map.bytes() >= worthBelow) {
+    long shrinkThreshold = compactedBytes - threshold(max, slot);
+    if (map.bytes() >= shrinkThreshold) {
       return false;
     }
     long upTo = tail.endOfBatchBefore(committed);
-    return upTo > compactedTo && mapUpTo(upTo).bytes() < worthBelow;
+    return upTo > compactedTo && mapUpTo(upTo).bytes() < shrinkThreshold;
   }
 
   private long threshold(long max, int slot) {
@@ -212,9 +212,9 @@ public final class TableLog implements LocalLog {
   public TableLog compacted(long committed, long heldByAll) {
     long upTo = Math.max(compactedTo, tail.endOfBatchBefore(Math.min(committed, last)));
     TableLog next = new TableLog(this);
-    LiveMap.Compacted left = map.compacted(upTo, Math.min(heldByAll, compactedTo));
-    next.map = left.map();
-    next.horizon = Math.max(horizon, left.newestDropped());
+    LiveMap.Compacted remaining = map.compact(upTo, Math.min(heldByAll, compactedTo));
+    next.map = remaining.map();
+    next.horizon = Math.max(horizon, remaining.newestDropped());
     next.compactedTo = upTo;
     next.settled = Math.max(settled, upTo);
     next.replicaSets = neededAbove(replicaSetsUpTo(upTo), heldByAll);
@@ -257,16 +257,18 @@ public final class TableLog implements LocalLog {
     map.forEachAt(Math.max(index, settled), (key, entry) -> action.accept(key.bytes(), entry));
   }
 
-  /** Returns the wanted keys that had a value at an index, sorted: as many as fit, at least one. */
-  public StoredLog.Found keys(Selection wanted, long index, int maxEntries, int maxBytes) {
+  /**
+   * Returns the selected keys that had a value at an index, sorted: as many as fit, at least one.
+   */
+  public StoredLog.Found keys(Selection selection, long index, int maxEntries, int maxBytes) {
     NavigableSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
     forEachAt(
         index,
         (key, entry) -> {
           boolean isFull = first.size() > maxEntries;
           if (!entry.isTombstone()
-              && wanted.hasKey(key)
-              && Arrays.compareUnsigned(key, wanted.lowerBound()) >= 0
+              && selection.hasKey(key)
+              && Arrays.compareUnsigned(key, selection.lowerBound()) >= 0
               && (!isFull || Arrays.compareUnsigned(key, first.last()) < 0)) {
             first.add(key);
             if (isFull) {
@@ -274,7 +276,7 @@ public final class TableLog implements LocalLog {
             }
           }
         });
-    return wanted.page(first.iterator(), maxEntries, maxBytes);
+    return selection.page(first.iterator(), maxEntries, maxBytes);
   }
 
   /**
@@ -292,11 +294,11 @@ public final class TableLog implements LocalLog {
     CatchUpOrder sorted = orders.computeIfAbsent(compacted, this::inOrder);
     List<Batch> batches = new ArrayList<>();
     long end = Math.min(upTo, compacted);
-    int left = maxBytes;
-    for (long next = from; next <= end && left > 0; ) {
-      Batch batch = sorted.batch(runs, next, end, left);
+    int remaining = maxBytes;
+    for (long next = from; next <= end && remaining > 0; ) {
+      Batch batch = sorted.batch(runs, next, end, remaining);
       batches.add(batch);
-      left -= batch.bytes().length;
+      remaining -= batch.bytes().length;
       next = batch.last() + 1;
     }
     return batches;
@@ -319,7 +321,7 @@ public final class TableLog implements LocalLog {
     return new StoredLog.Identities(list, through, true);
   }
 
-  /** Returns the newest second in the ids before an index, including unknown ids. */
+  /** Returns the maximum timestamp of the ids before an index, including unknown ids. */
   public long newestSecondBefore(long index) {
     return ids.secondBefore(index);
   }

@@ -91,17 +91,17 @@ final class TableParts implements Iterator<byte[]> {
 
   private static <T> byte[] part(
       int kind, Iterator<T> items, ToIntFunction<T> length, BinaryCodec<T> codec) {
-    List<T> some = new ArrayList<>();
+    List<T> page = new ArrayList<>();
     int bytes = OVERHEAD;
     while (items.hasNext() && bytes < BYTES) {
       T item = items.next();
-      some.add(item);
+      page.add(item);
       bytes += length.applyAsInt(item) + OVERHEAD;
     }
-    return WireWriter.encoded(
+    return WireWriter.toBytes(
         out -> {
           out.int8(kind);
-          codec.writeAll(out, some);
+          codec.writeAll(out, page);
         },
         bytes);
   }
@@ -118,7 +118,7 @@ final class TableParts implements Iterator<byte[]> {
         case ENTRIES ->
             BinaryCodec.of(LiveEntry.class)
                 .readAll(in)
-                .forEach(kept -> entries.add(TableEntry.of(kept.version(), kept.frames())));
+                .forEach(live -> entries.add(TableEntry.of(live.version(), live.frames())));
         case BATCHES -> tail.addAll(BinaryCodec.of(Batch.class).readAll(in));
         case IDS -> ids.addAll(BinaryCodec.of(Identity.class).readAll(in));
         default -> throw new IllegalArgumentException("unknown part of a table snapshot: " + kind);

@@ -37,14 +37,14 @@ final class MappedFileTest {
 
   /** With 65,530 mappings, Linux would give the JVM no more memory. */
   @Test
-  void releasedMappingsEndAlthoughTheHeapHasCapacity() throws IOException {
+  void releasedMappingsAreUnmappedWithoutHeapPressure() throws IOException {
     Path path = Files.write(directory.resolve("file"), new byte[1]);
     List<MappedFile> files =
         Stream.generate(() -> new MappedFile(path, 0, 1, crc -> true, () -> {}))
             .limit(55_000)
             .toList();
     files.subList(0, 30_000).forEach(MappedFile::bytes);
-    // The first mappings get old, so that the usual collections leave them alone.
+    // The first mappings are promoted to the old generation, so minor collections do not free them.
     System.gc();
     files.subList(30_000, files.size()).forEach(MappedFile::bytes);
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> MappedFile.mappings() < 47_000);

@@ -16,7 +16,7 @@ final class ArrivalTimesTest {
   @Test
   void anEntryThatArrivedSinceIsNeverLeftOut() {
     for (int i = 0; i < 10_000; i++) {
-      arrivals.arrived(i + 1, i * SPACING / 7);
+      arrivals.recordArrival(i + 1, i * SPACING / 7);
     }
     for (int i = 9_900; i < 10_000; i++) {
       assertThat(arrivals.firstSince(i * SPACING / 7, BY_IDS)).isBetween(i - 7L, i + 1L);
@@ -28,7 +28,7 @@ final class ArrivalTimesTest {
   @Test
   void anEntryThatArrivedLongAgoIsNotLeftOut() {
     for (int i = 0; i < 10_000; i++) {
-      arrivals.arrived(i + 1, i * SPACING / 7);
+      arrivals.recordArrival(i + 1, i * SPACING / 7);
     }
     for (int i = 0; i < 10_000; i++) {
       assertThat(arrivals.firstSince(i * SPACING / 7, Long.MAX_VALUE))
@@ -39,7 +39,7 @@ final class ArrivalTimesTest {
   @Test
   void idsDateEntriesFromBeforeTheProcessStarted() {
     assertThat(arrivals.firstSince(0, BY_IDS)).isEqualTo(BY_IDS);
-    arrivals.arrived(100, 10);
+    arrivals.recordArrival(100, 10);
     assertThat(arrivals.firstSince(0, BY_IDS)).isEqualTo(BY_IDS);
     assertThat(arrivals.firstSince(0, 200)).isEqualTo(100);
     assertThat(arrivals.firstSince(11, BY_IDS)).isGreaterThan(100);
@@ -47,9 +47,9 @@ final class ArrivalTimesTest {
 
   @Test
   void anIndexThatWasTruncatedAndIsGivenAgainIsNew() {
-    arrivals.arrived(1, 0);
-    arrivals.arrived(100, SPACING);
-    arrivals.arrived(50, 2 * SPACING);
+    arrivals.recordArrival(1, 0);
+    arrivals.recordArrival(100, SPACING);
+    arrivals.recordArrival(50, 2 * SPACING);
     assertThat(arrivals.firstSince(SPACING + 1, BY_IDS)).isEqualTo(1);
     assertThat(arrivals.firstSince(2 * SPACING + 1, BY_IDS)).isGreaterThan(50);
   }

@@ -58,7 +58,7 @@ final class LogScanTest {
   }
 
   @Test
-  void thereIsAnItemForEachIndexAnEmptyOneForWhatIsNoUserData() {
+  void eachIndexHasAnItemAndControlRecordsAreEmpty() {
     StoredLog log = logOf(true, barrier(), entry("a", "1"), barrier(), entry("b", ""));
     assertThat(all(log, 1, 4).frames())
         .extracting(LogScanTest::text)

@@ -82,7 +82,7 @@ final class StoredLogTest {
   }
 
   @Test
-  void whatIsTruncatedCanBeRewritten() {
+  void truncatedIndexesCanBeRewritten() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     log.add(batch(1, entry(1, "a", "old 1"), entry(1, "a", "old 2")), 0);
     StoredLog shorter = log.upTo(1);
@@ -226,7 +226,7 @@ final class StoredLogTest {
     }
   }
 
-  /** The time of a lost entry is not known, so it may be one of those that are wanted. */
+  /** The timestamp of a lost entry is unknown, so it may be in the requested range. */
   @Test
   void aReadByTimeDoesNotSkipALostEntry() {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});

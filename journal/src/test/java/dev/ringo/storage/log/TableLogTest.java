@@ -53,7 +53,7 @@ final class TableLogTest {
 
   /** Each compaction writes all tombstones that a replica elsewhere may still need. */
   @Test
-  void aLogThatKeepsItsTombstonesIsCompactedMoreAndMoreSeldom() {
+  void aLogThatKeepsItsTombstonesIsCompactedAtGrowingIntervals() {
     assertThat(deletedKeys(false).compactions()).isBetween(10, 60);
   }
 

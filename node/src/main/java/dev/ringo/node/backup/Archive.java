@@ -65,7 +65,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** A file that was added: its name without the folder, and its size in bytes. */
   record Added(String name, long size) {}
 
-  /** Keeps other commands from writing to the target until this one ends. */
+  /** Prevents other commands from writing to the target until this one exits. */
   void lock() throws IOException {
     store.lock();
   }
@@ -114,7 +114,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   InputStream open(String name) throws IOException {
     InputStream file = store.open(name);
     try {
-      return Encryption.decoded(trusted(name, file), this::key);
+      return Encryption.decode(trusted(name, file), this::key);
     } catch (IOException e) {
       file.close();
       throw e;
@@ -122,7 +122,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   private InputStream trusted(String name, InputStream file) throws IOException {
-    return encryption.isPresent() ? Encryption.required(name, file) : file;
+    return encryption.isPresent() ? Encryption.requireEncrypted(name, file) : file;
   }
 
   private Encryption key() {
@@ -194,14 +194,15 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
 
   Backup read(String backup) throws IOException {
     try (InputStream file = store.open(backup)) {
-      return Backup.readFrom(backup, Encryption.list(backup, file, this::key));
+      return Backup.readFrom(backup, Encryption.decodeManifest(backup, file, this::key));
     }
   }
 
   /** Reads a manifest like {@link #read}, but with a key only an encrypted one. */
   Backup readTrusted(String backup) throws IOException {
     try (InputStream file = store.open(backup)) {
-      return Backup.readFrom(backup, Encryption.list(backup, trusted(backup, file), this::key));
+      return Backup.readFrom(
+          backup, Encryption.decodeManifest(backup, trusted(backup, file), this::key));
     }
   }
 
@@ -244,8 +245,8 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     for (String backup : backups()) {
       int last = known.size() - 1;
       // The entries of a damaged manifest still exist: group it with the preceding manifests.
-      Instant otherwise = last < 0 ? Instant.EPOCH : known.get(last).begin();
-      Instant begin = readIfIntact(backup).map(Backup::begin).orElse(otherwise);
+      Instant fallback = last < 0 ? Instant.EPOCH : known.get(last).begin();
+      Instant begin = readIfIntact(backup).map(Backup::begin).orElse(fallback);
       if (last >= 0 && known.get(last).begin().equals(begin)) {
         known.set(last, known.get(last).with(timeOf(backup)));
       } else {

@@ -41,7 +41,7 @@ final class Archiver {
   /** Number of parallel streams. A gateway needs memory for each. */
   private static final int READERS = 3;
 
-  /** Number of unavailable domains and tables after which the others are not waited for. */
+  /** Number of unavailable domains and tables after which further ones are no longer retried. */
   private static final int MAX_AWAITED = 10;
 
   /** Fields of a retention policy reply that report status and are not settings. */
@@ -55,7 +55,10 @@ final class Archiver {
   /** Pieces of a domain, and the failure that ended the read after them, if there was one. */
   private record Read(List<Piece> pieces, Optional<CommandFailure> failure) {
 
-    /** Appends the pieces to a list. Throws the failure then, so that nothing follows them. */
+    /**
+     * Appends the pieces to a list, then throws the failure, if any, so that nothing is appended
+     * after a gap.
+     */
     void appendTo(List<Piece> all) {
       all.addAll(pieces);
       if (failure.isPresent()) {
@@ -118,11 +121,11 @@ final class Archiver {
     Part known = new Part(part.options(), List.copyOf(part.pieces()));
     try {
       if (part.isTable()) {
-        List<Piece> all = ofTable(part, "");
+        List<Piece> all = archiveTable(part, "");
         part.pieces().clear();
         part.pieces().addAll(all);
       } else {
-        collectRest(part);
+        collectRemaining(part);
       }
     } catch (CommandFailure e) {
       if (part.entries() < known.entries()) {
@@ -130,7 +133,7 @@ final class Archiver {
         part.pieces().clear();
         part.pieces().addAll(known.pieces());
       }
-      // A lost value is not waited for.
+      // A lost value is a permanent failure and does not count as unavailable.
       unavailable += e.isTemporary() ? 1 : 0;
       throw e;
     } finally {
@@ -138,8 +141,8 @@ final class Archiver {
     }
   }
 
-  /** Collects the chunks of a domain after its known pieces, some of them at the same time. */
-  private void collectRest(Part part) throws IOException {
+  /** Archives the chunks of a domain that follow its known pieces, several in parallel. */
+  private void collectRemaining(Part part) throws IOException {
     long newest = Reply.number(part.options(), "chunks") - 1;
     List<Piece> pieces = part.pieces();
     // An earlier version ended pieces between two cursors, where no read can begin.
@@ -158,10 +161,10 @@ final class Archiver {
           position = checkpointed.get().next();
         } else if (from.chunk() < newest) {
           long next = from.chunk() + 1;
-          connections.send(() -> ofDomain(part, from, "&to=" + next));
+          connections.send(() -> archiveDomain(part, from, "&to=" + next));
           position = DomainPosition.at(next + ":1");
         } else {
-          connections.send(() -> ofDomain(part, from, ""));
+          connections.send(() -> archiveDomain(part, from, ""));
           connections.awaitAll();
           return;
         }
@@ -173,12 +176,12 @@ final class Archiver {
     if (listed.containsKey("table")) {
       return listed;
     }
-    String path = Paths.RULES + listed.get("path");
-    Map<Object, Object> rules =
+    String path = Paths.RETENTION + listed.get("path");
+    Map<Object, Object> policy =
         new LinkedHashMap<>(new Retries().retry(() -> gateway.get(path).map()));
-    rules.keySet().removeAll(STATUS_FIELDS);
+    policy.keySet().removeAll(STATUS_FIELDS);
     Map<Object, Object> options = new LinkedHashMap<>(listed);
-    options.put(Backup.RULES, rules);
+    options.put(Backup.RETENTION_FIELD, policy);
     return options;
   }
 
@@ -186,13 +189,13 @@ final class Archiver {
   Optional<Part> tokens() throws IOException {
     Part part = new Part(Json.object("path", TOKENS, "table", true), new ArrayList<>());
     try {
-      part.pieces().addAll(ofTable(part, "?backup"));
+      part.pieces().addAll(archiveTable(part, "?backup"));
       return Optional.of(part);
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.NOT_FOUND) {
         return Optional.empty();
       }
-      throw e.of("the tokens");
+      throw e.withSubject("the tokens");
     }
   }
 
@@ -201,7 +204,7 @@ final class Archiver {
     return before.checkpointed().stream()
         .filter(
             checkpoint ->
-                checkpoint.isOf(part.options())
+                checkpoint.isSameAs(part.options())
                     && from.cursor().equals(checkpoint.options().get(FROM))
                     && from.after() == Reply.number(checkpoint.options(), AFTER))
         .map(checkpoint -> checkpoint.pieces().get(0))
@@ -209,14 +212,14 @@ final class Archiver {
         .findFirst();
   }
 
-  private List<Piece> ofTable(Part part, String query) throws IOException {
+  private List<Piece> archiveTable(Part part, String query) throws IOException {
     String path = Paths.TABLES + part.path() + query;
     List<Piece> pieces = new ArrayList<>();
     collect(part, DomainPosition.FIRST, from -> new TableEntries(gateway, path), pieces);
     return pieces;
   }
 
-  private Read ofDomain(Part part, DomainPosition begin, String query) throws IOException {
+  private Read archiveDomain(Part part, DomainPosition begin, String query) throws IOException {
     String path = Paths.DOMAINS + "/" + part.path();
     String limited = unavailable < MAX_AWAITED ? query : query + "&timeout=5000";
     List<Piece> pieces = new ArrayList<>();
@@ -241,13 +244,13 @@ final class Archiver {
   private void collect(
       Part part,
       DomainPosition begin,
-      Function<DomainPosition, EntrySource> opening,
+      Function<DomainPosition, EntrySource> openSource,
       List<Piece> pieces)
       throws IOException {
-    Retries left = retries();
+    Retries retries = retries();
     while (true) {
       DomainPosition position = begin;
-      try (EntrySource from = opening.apply(position)) {
+      try (EntrySource from = openSource.apply(position)) {
         PieceWriter writer = new PieceWriter(from, part.isTable());
         while (writer.hasMore()) {
           Piece piece = writer.next();
@@ -262,7 +265,7 @@ final class Archiver {
           throw e;
         }
         pieces.clear();
-        left.backOff(e);
+        retries.backOff(e);
       }
     }
   }
@@ -284,16 +287,16 @@ final class Archiver {
   private final class PieceWriter {
 
     private final EntrySource from;
-    private final boolean isOfTable;
+    private final boolean isTable;
     private Optional<Entry> entry = Optional.empty();
     private Optional<CommandFailure> failure = Optional.empty();
     private boolean isAtEnd;
     private long length;
     private long count;
 
-    PieceWriter(EntrySource from, boolean isOfTable) {
+    PieceWriter(EntrySource from, boolean isTable) {
       this.from = from;
-      this.isOfTable = isOfTable;
+      this.isTable = isTable;
     }
 
     boolean hasMore() throws IOException {
@@ -311,7 +314,7 @@ final class Archiver {
       try {
         entry = from.next();
       } catch (CommandFailure e) {
-        if (isOfTable || from.position().after() > 0) {
+        if (isTable || from.position().after() > 0) {
           throw e;
         }
         entry = Optional.empty();

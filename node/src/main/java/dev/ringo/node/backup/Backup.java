@@ -23,16 +23,17 @@ import java.util.stream.Stream;
  *
  * @param begin no entry was read before this time, that of the last full backup
  * @param erased the keys that were erased before the backup
- * @param incomplete the paths of the parts that lack their last entries, which could not be read
+ * @param incomplete the paths of the parts that are missing their last entries, which could not be
+ *     read
  */
 record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Part> parts) {
 
   /** The field with the retention policy of a domain. */
-  static final String RULES = "rules";
+  static final String RETENTION_FIELD = "rules";
 
   /** Fields of a domain's line that are not options of its creation. */
   private static final Set<String> DESCRIPTION =
-      Set.of("domain", "path", "id", "creation", "chunks", "table", RULES);
+      Set.of("domain", "path", "id", "creation", "chunks", "table", RETENTION_FIELD);
 
   /**
    * Some entries of a domain or table, stored as one object.
@@ -75,7 +76,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     }
 
     /** Whether a domain or table is the same one, and not an earlier one of the same name. */
-    boolean isOf(Map<?, ?> other) {
+    boolean isSameAs(Map<?, ?> other) {
       return Stream.of("path", "id", "creation")
           .allMatch(field -> Objects.equals(options.get(field), other.get(field)));
     }
@@ -96,17 +97,18 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     /**
      * Returns the queries that set the retention policy of the domain, one for each request.
      *
-     * @param existing the names of the rules that the domain has, and keeps. Holds are added
+     * @param existing the retention settings that the domain already has, which are not
+     *     overwritten. Holds are always added
      */
     List<String> retentionQueries(Set<?> existing) {
       List<String> queries = new ArrayList<>();
-      if (options.get(RULES) instanceof Map<?, ?> rules) {
-        rules.forEach(
-            (rule, value) -> {
+      if (options.get(RETENTION_FIELD) instanceof Map<?, ?> policy) {
+        policy.forEach(
+            (setting, value) -> {
               if (value instanceof List<?> holds) {
                 holds.forEach(key -> queries.add("?hold=" + key));
-              } else if (!existing.contains(rule)) {
-                queries.add("?" + rule + "=" + value);
+              } else if (!existing.contains(setting)) {
+                queries.add("?" + setting + "=" + value);
               }
             });
       }
@@ -129,7 +131,7 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
         .count();
   }
 
-  /** Returns the paths of the parts that have their last entries. */
+  /** Returns the paths of the parts that were backed up completely. */
   Set<String> completePaths() {
     return parts.stream()
         .map(Part::path)

@@ -77,26 +77,26 @@ public final class BackupCommand implements Callable<Integer> {
     try (Archive archive = target.open()) {
       archive.lock();
       Instant now = now();
-      ReusablePieces before = isFull ? ReusablePieces.none(now) : reusable(archive, now);
+      ReusablePieces reusable = isFull ? ReusablePieces.none(now) : reusable(archive, now);
       String id = archive.id();
       // Recorded first, as an interrupted backup may hold erased keys, too.
       List<KnownBackups> known = archive.known(target.location());
       String time = archive.timeAfterLast(now);
-      known.add(new KnownBackups(target.location(), before.begin(), time, time, 1));
+      known.add(new KnownBackups(target.location(), reusable.begin(), time, time, 1));
       KnownBackups.set(id, known, gateway);
       Archiver archiver =
-          new Archiver(gateway, archive, compresses, rateLimit, before, Retries.LIMIT);
+          new Archiver(gateway, archive, compresses, rateLimit, reusable, Retries.LIMIT);
       Map<String, String> incomplete = new TreeMap<>();
       // Checked before listing, as a node may come back while the backup runs.
       boolean isListComplete = hasAllNodes();
       List<Part> parts = parts(archiver, incomplete);
       List<Part> unlisted = isListComplete ? List.of() : unlisted(archive, parts);
       for (Part part : unlisted) {
-        parts.add(new Part(part.options(), before.piecesOf(part.options())));
+        parts.add(new Part(part.options(), reusable.piecesOf(part.options())));
         incomplete.put(part.path(), part.path() + ": it is not listed, and nodes may be missing");
       }
       ErasedIds erased = ErasedIds.in(archive, gateway);
-      Backup backup = new Backup(before.begin(), erased, List.copyOf(incomplete.keySet()), parts);
+      Backup backup = new Backup(reusable.begin(), erased, List.copyOf(incomplete.keySet()), parts);
       archive.add(time, backup);
       // An old backup may be the only complete one of a temporarily unavailable domain.
       if (keep.isPresent() && !archiver.foundUnavailable() && unlisted.isEmpty()) {
@@ -159,11 +159,11 @@ public final class BackupCommand implements Callable<Integer> {
         new Retries().retry(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
       try {
         Part part = archiver.known(options);
-        complete(archiver, part).ifPresent(why -> incomplete.put(part.path(), why));
+        complete(archiver, part).ifPresent(reason -> incomplete.put(part.path(), reason));
         parts.add(part);
       } catch (CommandFailure e) {
         if (e.exitCode() != ExitCode.NOT_FOUND) {
-          throw e.of(String.valueOf(options.get("path")));
+          throw e.withSubject(String.valueOf(options.get("path")));
         }
         // The domain was deleted during the backup.
       }
@@ -182,7 +182,7 @@ public final class BackupCommand implements Callable<Integer> {
       }
       // Fails if no gateway answers, and then the others could not be read either.
       new Retries().retry(() -> gateway.get("/alive").text());
-      return Optional.of(e.of(part.path()).getMessage());
+      return Optional.of(e.withSubject(part.path()).getMessage());
     }
   }
 

@@ -28,19 +28,19 @@ final class BucketStore implements Store {
 
   static final String SCHEME = "s3://";
 
-  private static final Duration RENEWAL = Duration.ofSeconds(10);
-  private static final String REPLICA = "copy";
+  private static final Duration LEASE_RENEWAL_INTERVAL = Duration.ofSeconds(10);
+  private static final String DOWNLOAD_FILE = "copy";
 
   private final S3Client s3;
   private final String bucket;
 
-  /** The beginning of all names in the bucket. */
+  /** The prefix of all object keys. */
   private final String prefix;
 
   private Optional<Path> incoming = Optional.empty();
 
   /** The name of the file that was opened last, and is still in the local directory. */
-  private String copied = "";
+  private String downloadedName = "";
 
   private volatile Optional<Lease> lease = Optional.empty();
 
@@ -48,8 +48,8 @@ final class BucketStore implements Store {
   BucketStore(String target, Optional<URI> endpoint, AwsCredentialsProvider credentials) {
     String[] parts = target.substring(SCHEME.length()).split("/+", 2);
     this.bucket = parts[0];
-    String below = parts.length < 2 ? "" : parts[1];
-    this.prefix = below.isEmpty() || below.endsWith("/") ? below : below + "/";
+    String path = parts.length < 2 ? "" : parts[1];
+    this.prefix = path.isEmpty() || path.endsWith("/") ? path : path + "/";
     this.s3 = S3Clients.create(endpoint, credentials, new LeaseCheck());
   }
 
@@ -67,7 +67,7 @@ final class BucketStore implements Store {
 
   @Override
   public void lock() throws IOException {
-    lease = Optional.of(new Lease(this, RENEWAL));
+    lease = Optional.of(new Lease(this, LEASE_RENEWAL_INTERVAL));
   }
 
   @Override
@@ -107,16 +107,16 @@ final class BucketStore implements Store {
     }
   }
 
-  /** Copies the file first, as a service ends connections on which nothing is read for long. */
+  /** Downloads the file first, because S3 closes connections that are idle for too long. */
   @Override
   public InputStream open(String name) throws IOException {
-    Path replica = incoming().resolve(REPLICA);
-    if (!copied.equals(name)) {
-      copied = "";
-      download(name, replica);
-      copied = name;
+    Path localCopy = incoming().resolve(DOWNLOAD_FILE);
+    if (!downloadedName.equals(name)) {
+      downloadedName = "";
+      download(name, localCopy);
+      downloadedName = name;
     }
-    return Files.newInputStream(replica);
+    return Files.newInputStream(localCopy);
   }
 
   private void download(String name, Path file) throws NoSuchFileException {
@@ -165,7 +165,7 @@ final class BucketStore implements Store {
       }
     } finally {
       if (incoming.isPresent()) {
-        Files.deleteIfExists(incoming.get().resolve(REPLICA));
+        Files.deleteIfExists(incoming.get().resolve(DOWNLOAD_FILE));
         Files.deleteIfExists(incoming.get());
       }
     }

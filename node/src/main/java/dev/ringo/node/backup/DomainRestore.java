@@ -75,7 +75,7 @@ final class DomainRestore {
     // entries.
     if (begin == 0 && name.equals(part.path())) {
       for (String query : part.retentionQueries(isNew ? Set.of() : retentionPolicy().keySet())) {
-        retries.retry(() -> gateway.post(Paths.RULES + part.path() + query).text());
+        retries.retry(() -> gateway.post(Paths.RETENTION + part.path() + query).text());
       }
     }
     done = begin;
@@ -205,13 +205,13 @@ final class DomainRestore {
         missing -= erased.test(next.get()) ? 0 : 1;
       }
     }
-    boolean isKept = expired == 0;
+    boolean isRetained = expired == 0;
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
       for (Optional<Entry> next = entries.next();
           next.isPresent() && entries.position() <= end;
           next = entries.next()) {
-        isKept |= next.map(Entry::id).equals(first);
-        missing += isKept && !erased.test(next.get()) ? 1 : 0;
+        isRetained |= next.map(Entry::id).equals(first);
+        missing += isRetained && !erased.test(next.get()) ? 1 : 0;
       }
     }
     // Chunks that expired meanwhile look like a gap.
@@ -228,7 +228,7 @@ final class DomainRestore {
   }
 
   private Map<?, ?> retentionPolicy() {
-    return retries.retry(() -> gateway.get(Paths.RULES + name).map());
+    return retries.retry(() -> gateway.get(Paths.RETENTION + name).map());
   }
 
   /** Returns the last entry from a chunk on. Reads only the end of the chunk if possible. */

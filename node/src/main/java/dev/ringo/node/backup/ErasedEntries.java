@@ -44,7 +44,7 @@ record ErasedEntries(ErasedIds ids, Map<Object, Set<Object>> backedUp, Map<Objec
     }
   }
 
-  /** Returns the test for the entries of a domain that is restored under a path. */
+  /** Returns a predicate that matches the erased entries of a domain restored under a path. */
   Predicate<Entry> of(Part part, String path) {
     Set<Object> creations = new HashSet<>(backedUp.getOrDefault(part.path(), Set.of()));
     Stream.of(part.path(), path)

@@ -32,10 +32,10 @@ final class Lease implements AutoCloseable {
 
   private static final String FOLDER = "lease";
 
-  /** Number of missed replacements after which others remove the file. */
+  /** Number of missed renewals after which the lease is considered expired. */
   private static final int MAX_MISSED_RENEWALS = 6;
 
-  /** Number of intervals after which a program gives up if others always begin at the same time. */
+  /** Number of intervals after which acquisition fails if other processes keep contending. */
   private static final int MAX_INTERVALS = 30;
 
   private final Store store;
@@ -49,7 +49,7 @@ final class Lease implements AutoCloseable {
           });
 
   private final ScheduledFuture<?> renewing;
-  private String own = "";
+  private String leaseFile = "";
   private volatile long renewedNanos;
 
   /** Acquires the lease, waiting for a stale one to expire. Fails if another process holds it. */
@@ -60,14 +60,14 @@ final class Lease implements AutoCloseable {
     awaitRelease(store.list(FOLDER));
     renew();
     while (store.list(FOLDER).size() > 1) {
-      // Another program has begun at the same time.
-      store.delete(own);
-      own = "";
+      // Another process is acquiring the lease concurrently.
+      store.delete(leaseFile);
+      leaseFile = "";
       if (System.nanoTime() - begin > MAX_INTERVALS * interval.toNanos()) {
         throw CommandFailure.failed(
             "other backups to the same target keep starting; run them one at a time");
       }
-      Retries.pause(ThreadLocalRandom.current().nextLong(interval.toNanos()));
+      Retries.sleep(ThreadLocalRandom.current().nextLong(interval.toNanos()));
       awaitRelease(store.list(FOLDER));
       renew();
     }
@@ -82,7 +82,7 @@ final class Lease implements AutoCloseable {
     }
     System.err.println("ringo backup: waiting, as another backup is in progress or was killed");
     for (int i = 0; i < 2 * MAX_MISSED_RENEWALS; i++) {
-      Retries.pause(interval.toNanos());
+      Retries.sleep(interval.toNanos());
       List<String> now = store.list(FOLDER);
       if (now.isEmpty()) {
         return;
@@ -90,8 +90,8 @@ final class Lease implements AutoCloseable {
         throw CommandFailure.failed("another backup to the same target is in progress");
       }
     }
-    for (String left : others) {
-      store.delete(left);
+    for (String stale : others) {
+      store.delete(stale);
     }
   }
 
@@ -113,15 +113,15 @@ final class Lease implements AutoCloseable {
     } finally {
       Files.deleteIfExists(file);
     }
-    String before = own;
-    own = next;
+    String previous = leaseFile;
+    leaseFile = next;
     renewedNanos = now;
-    if (!before.isEmpty()) {
-      store.delete(before);
+    if (!previous.isEmpty()) {
+      store.delete(previous);
     }
   }
 
-  /** Fails if another program may hold the lease by now, as this one has not renewed it in time. */
+  /** Fails if the lease was not renewed in time, as another process may hold it by now. */
   void check() {
     if (System.nanoTime() - renewedNanos > MAX_MISSED_RENEWALS * interval.toNanos()) {
       throw CommandFailure.failed("the backup target was unresponsive for too long");
@@ -137,6 +137,6 @@ final class Lease implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    store.delete(own);
+    store.delete(leaseFile);
   }
 }

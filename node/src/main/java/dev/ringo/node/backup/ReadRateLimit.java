@@ -17,7 +17,7 @@ final class ReadRateLimit {
 
   private static final int PART_BYTES = 64 * 1024;
 
-  /** Time that may be made up for later, as pauses last longer than asked. */
+  /** Burst allowance, which compensates for sleeps that last longer than requested. */
   private static final long CREDIT_NANOS = 20_000_000;
 
   private static final Pattern RATE = Pattern.compile("(\\d{1,9})([kMG])B");
@@ -53,23 +53,23 @@ final class ReadRateLimit {
             out.write(bytes, offset, length);
             owed += length;
             if (owed >= PART_BYTES) {
-              read(owed);
+              acquire(owed);
               owed = 0;
             }
           }
         };
     entry.copyTo(counted);
-    read(counted.owed);
+    acquire(counted.owed);
   }
 
-  /** Waits as long as reading some bytes has to take. */
-  private void read(long bytes) {
+  /** Blocks until the rate limit allows the given number of bytes. */
+  private void acquire(long bytes) {
     long now = System.nanoTime();
     long end;
     synchronized (this) {
       freeNanos = Math.max(freeNanos, now - CREDIT_NANOS) + (long) (1e9 * bytes / bytesPerSecond);
       end = freeNanos;
     }
-    Retries.pause(end - now);
+    Retries.sleep(end - now);
   }
 }

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 public final class RestoreCommand implements Callable<Integer> {
 
   /** The format of the times that name backups. */
-  private static final String TIMES = "0000-00-00T00:00:00Z";
+  private static final String TIME_TEMPLATE = "0000-00-00T00:00:00Z";
 
   @Mixin private TargetOptions target;
 
@@ -64,7 +64,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (time.filter(at -> !TIMES.startsWith(at.replaceAll("[0-9]", "0"))).isPresent()) {
+    if (time.filter(at -> !TIME_TEMPLATE.startsWith(at.replaceAll("[0-9]", "0"))).isPresent()) {
       throw CommandFailure.usage(
           "--at " + time.get() + ": must be a time like 2026-12-20 or 2026-12-20T21:26:26Z");
     }
@@ -75,7 +75,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Backup backup = archive.readTrusted(choose(archive.backups()));
       List<Part> parts =
           backup.parts().stream()
-              .filter(part -> name.map(wanted -> isOf(part, wanted)).orElse(true))
+              .filter(part -> name.map(requested -> hasName(part, requested)).orElse(true))
               .toList();
       if (parts.isEmpty() && name.isPresent()) {
         throw CommandFailure.notFound("the backup has no domain or table " + name.get());
@@ -111,7 +111,7 @@ public final class RestoreCommand implements Callable<Integer> {
   /**
    * Compares a name with a path, which earlier releases encoded differently if it consists of dots.
    */
-  private static boolean isOf(Part part, String name) {
+  private static boolean hasName(Part part, String name) {
     return Arrays.equals(
         PercentEncoding.decodeText(part.path()), name.getBytes(StandardCharsets.UTF_8));
   }
@@ -135,7 +135,7 @@ public final class RestoreCommand implements Callable<Integer> {
         printNotice("skipping the tokens, as this cluster uses none");
         return;
       }
-      throw e.of(path);
+      throw e.withSubject(path);
     }
   }
 
@@ -148,13 +148,13 @@ public final class RestoreCommand implements Callable<Integer> {
       return true;
     }
     String names = String.join(", ", missing);
-    boolean isWanted = name.isPresent();
+    boolean isRequested = name.isPresent();
     printNotice(
-        isWanted
+        isRequested
             ? "restoring these tokens: " + names
             : "skipping tokens that may have been revoked: %s. Pass the NAME %s to restore them"
                 .formatted(names, Archiver.TOKENS));
-    return isWanted;
+    return isRequested;
   }
 
   private void printNotice(String notice) {
@@ -165,8 +165,9 @@ public final class RestoreCommand implements Callable<Integer> {
     return backups.stream()
         .filter(
             backup -> {
-              String of = Archive.timeOf(backup);
-              return time.map(at -> of.startsWith(at) || of.compareTo(at) <= 0).orElse(true);
+              String backupTime = Archive.timeOf(backup);
+              return time.map(at -> backupTime.startsWith(at) || backupTime.compareTo(at) <= 0)
+                  .orElse(true);
             })
         .reduce((earlier, later) -> later)
         .orElseThrow(

@@ -36,7 +36,7 @@ record ReusablePieces(Instant begin, List<Part> last, List<Part> checkpointed) {
   /** Returns the pieces of a domain or table in the last backup, given its fields. */
   List<Piece> piecesOf(Map<?, ?> options) {
     return last.stream()
-        .filter(part -> part.isOf(options))
+        .filter(part -> part.isSameAs(options))
         .flatMap(part -> part.pieces().stream())
         .toList();
   }

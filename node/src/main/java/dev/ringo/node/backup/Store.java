@@ -8,10 +8,10 @@ import java.util.List;
 /** The storage of backups: files in folders, which are added atomically and never changed. */
 interface Store extends AutoCloseable {
 
-  /** The beginning of the names of files in {@link #incoming}, before a number and ".tmp". */
+  /** The prefix of file names in {@link #incoming}, followed by a number and ".tmp". */
   String UNFINISHED = "ringo";
 
-  /** Keeps other commands from writing to the store until this one ends, even if it is killed. */
+  /** Prevents other commands from writing to the store until this one exits or is killed. */
   void lock() throws IOException;
 
   /** Returns a local directory for files before they are added. */

@@ -49,7 +49,7 @@ final class TargetOptions {
     }
   }
 
-  /** Returns the full path or URL of the backups, which is also clear to readers elsewhere. */
+  /** Returns the absolute path or URL of the backups. */
   String location() {
     return target.startsWith(BucketStore.SCHEME)
         ? target

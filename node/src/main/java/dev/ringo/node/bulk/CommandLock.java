@@ -15,14 +15,14 @@ record CommandLock(JournalLock lock) implements AutoCloseable {
   /**
    * Takes the lock, whose own file is beside the given one.
    *
-   * @param what the command, for the message if another one has the lock
+   * @param command the command, for the message if another one has the lock
    */
-  static CommandLock acquire(Path file, String what) throws IOException {
+  static CommandLock acquire(Path file, String command) throws IOException {
     Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
     while (true) {
       JournalLock lock =
           JournalLock.tryAcquireFile(lockFile)
-              .orElseThrow(() -> CommandFailure.failed("another " + what + " is in progress"));
+              .orElseThrow(() -> CommandFailure.failed("another " + command + " is in progress"));
       if (isAt(lockFile, lock.channel())) {
         return new CommandLock(lock);
       }
@@ -42,9 +42,10 @@ record CommandLock(JournalLock lock) implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (lock) {
-      // Still locked, as it may be the file of another command afterwards.
+      // Delete while holding the lock: afterwards the file may belong to another command.
       Files.deleteIfExists(lock.file());
-      // Its size tells it from a new file, for a command that has opened it already.
+      // The nonzero size lets a command that already opened this file distinguish it from a new
+      // one.
       lock.channel().write(ByteBuffer.allocate(1));
     }
   }

@@ -30,7 +30,7 @@ final class CsvSource extends TextSource {
 
   private static final int MAX_ROW_CHARS = 100 << 20;
 
-  /** The first line of some files of Excel, which names the delimiter. */
+  /** The "sep=" line with which some Excel files declare their delimiter. */
   private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r])\"?\r?");
 
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*(\"|$)");
@@ -57,7 +57,7 @@ final class CsvSource extends TextSource {
     Matcher separator = SEPARATOR_LINE.matcher(peekLine());
     Optional<Character> named =
         separator.matches() ? Optional.of(separator.group(1).charAt(0)) : Optional.empty();
-    for (int c = 0; named.isPresent() && c >= 0 && c != '\n'; c = character()) {
+    for (int c = 0; named.isPresent() && c >= 0 && c != '\n'; c = readChar()) {
       // The loop reads to the end of the line.
     }
     String header = peekLine();
@@ -198,7 +198,7 @@ final class CsvSource extends TextSource {
     public int read(char[] buffer, int offset, int length) throws IOException {
       int count = 0;
       while (count < length) {
-        int c = character();
+        int c = readChar();
         if (c < 0) {
           isAtEnd = count == 0;
           break;

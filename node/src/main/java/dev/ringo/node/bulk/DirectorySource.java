@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** The files below a directory, sorted by their names. The key of a file is its path. */
 final class DirectorySource extends ImportSource {
 
-  private static final char NOT_A_CHARACTER = '\uFFFD';
+  private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
   private final Path directory;
   private final boolean namesAreEncoded;
@@ -31,9 +31,9 @@ final class DirectorySource extends ImportSource {
     open.push(sorted(directory));
   }
 
-  private Iterator<Path> sorted(Path below) throws IOException {
+  private Iterator<Path> sorted(Path parent) throws IOException {
     Comparator<Path> order = namesAreEncoded ? FileNames.ORDER : Comparator.naturalOrder();
-    try (Stream<Path> found = Files.list(below)) {
+    try (Stream<Path> found = Files.list(parent)) {
       return found.sorted(order).toList().iterator();
     }
   }
@@ -61,7 +61,7 @@ final class DirectorySource extends ImportSource {
   }
 
   private byte[] keyOf(String name) {
-    if (name.indexOf(NOT_A_CHARACTER) >= 0) {
+    if (name.indexOf(REPLACEMENT_CHARACTER) >= 0) {
       throw CommandFailure.failed(
           name + " has a name that is not UTF-8: rename it, or put it with 'ringo put --file'");
     }

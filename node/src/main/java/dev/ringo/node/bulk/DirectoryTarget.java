@@ -27,7 +27,7 @@ final class DirectoryTarget implements ExportTarget {
   private static final String FILE = "file";
 
   /** Number of files that are synced at the same time, which takes a tenth of the time. */
-  private static final int SYNCS = 8;
+  private static final int SYNC_PARALLELISM = 8;
 
   private static final int MAX_ADDED = 10_000;
 
@@ -135,7 +135,7 @@ final class DirectoryTarget implements ExportTarget {
   public Map<String, Object> sync() throws IOException {
     Set<Path> directories = new HashSet<>();
     try (Connections<Path> syncs =
-        new Connections<>(SYNCS, file -> addDirectories(file, directories))) {
+        new Connections<>(SYNC_PARALLELISM, file -> addDirectories(file, directories))) {
       for (Path file : added) {
         syncs.send(() -> force(file));
       }
@@ -149,9 +149,9 @@ final class DirectoryTarget implements ExportTarget {
   }
 
   private void addDirectories(Path file, Set<Path> directories) {
-    Path above = file.getParent();
-    while (above.startsWith(directory) && directories.add(above)) {
-      above = above.getParent();
+    Path parent = file.getParent();
+    while (parent.startsWith(directory) && directories.add(parent)) {
+      parent = parent.getParent();
     }
   }
 

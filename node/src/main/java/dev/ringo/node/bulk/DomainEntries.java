@@ -127,11 +127,11 @@ public final class DomainEntries implements EntrySource {
     private final CRC32 crc = new CRC32();
 
     private long returned;
-    private InputStream rest;
+    private InputStream remaining;
 
     BlobStream(Entry entry) {
       this.id = entry.id();
-      this.rest = entry.value();
+      this.remaining = entry.value();
     }
 
     @Override
@@ -142,20 +142,20 @@ public final class DomainEntries implements EntrySource {
 
     @Override
     public int read(byte[] to, int offset, int length) throws IOException {
-      for (int breaks = 0; ; breaks++) {
-        if (breaks > 0) {
-          findAgain();
+      for (int disconnects = 0; ; disconnects++) {
+        if (disconnects > 0) {
+          reopen();
         }
         try {
-          if (breaks > 0 && !skipsWhatWasReturned()) {
+          if (disconnects > 0 && !skipAndVerifyPrefix()) {
             break;
           }
-          int read = rest.read(to, offset, length);
+          int read = remaining.read(to, offset, length);
           crc.update(to, offset, Math.max(0, read));
           returned += Math.max(0, read);
           return read;
         } catch (CommandFailure e) {
-          if (breaks == MAX_STALLED_RETRIES) {
+          if (disconnects == MAX_STALLED_RETRIES) {
             throw e;
           }
           rewindToCursor(e);
@@ -164,9 +164,9 @@ public final class DomainEntries implements EntrySource {
       throw CommandFailure.temporary("the value of entry " + id + " was corrupted in transit");
     }
 
-    private void findAgain() throws IOException {
+    private void reopen() throws IOException {
       toSkip.remove(id);
-      rest =
+      remaining =
           nextOfStream()
               .filter(entry -> entry.id().equals(id))
               .map(Entry::value)
@@ -177,10 +177,10 @@ public final class DomainEntries implements EntrySource {
     }
 
     /** The new stream checks only its own bytes, so they must equal those that were returned. */
-    private boolean skipsWhatWasReturned() throws IOException {
-      CheckedInputStream again = new CheckedInputStream(rest, new CRC32());
-      again.skipNBytes(returned);
-      return again.getChecksum().getValue() == crc.getValue();
+    private boolean skipAndVerifyPrefix() throws IOException {
+      CheckedInputStream prefix = new CheckedInputStream(remaining, new CRC32());
+      prefix.skipNBytes(returned);
+      return prefix.getChecksum().getValue() == crc.getValue();
     }
   }
 

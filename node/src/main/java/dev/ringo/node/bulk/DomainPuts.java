@@ -49,14 +49,14 @@ final class DomainPuts implements Puts {
 
   @Override
   public void batch(List<Item> items) throws IOException {
-    List<Item> left = new ArrayList<>(items);
-    while (!left.isEmpty()) {
-      int before = left.size();
-      CommandFailure failure = send(left);
-      if (left.size() < before) {
+    List<Item> pending = new ArrayList<>(items);
+    while (!pending.isEmpty()) {
+      int before = pending.size();
+      CommandFailure failure = send(pending);
+      if (pending.size() < before) {
         retries.reset();
       }
-      if (!left.isEmpty()) {
+      if (!pending.isEmpty()) {
         retries.backOff(failure);
       }
     }
@@ -77,32 +77,32 @@ final class DomainPuts implements Puts {
         stored.item(item);
         return;
       } catch (CommandFailure e) {
-        retries.backOff(e.of(item.name()));
+        retries.backOff(e.withSubject(item.name()));
       }
     }
   }
 
   /** Sends a batch once. Removes the stored items, and returns why the others failed. */
-  private CommandFailure send(List<Item> left) throws IOException {
+  private CommandFailure send(List<Item> pending) throws IOException {
     CommandFailure failure = CommandFailure.temporary("the reply to a batch was truncated");
-    List<Item> open = new ArrayList<>(left);
+    List<Item> batch = new ArrayList<>(pending);
     Request request =
         gateway
             .post(Paths.domain(domain) + "?batch")
             .with("Content-Type", "application/x-ndjson")
             .with("Accept", "application/x-ndjson");
-    try (BufferedReader lines = request.send(body(open)).lines()) {
-      for (Item item : open) {
+    try (BufferedReader lines = request.send(body(batch)).lines()) {
+      for (Item item : batch) {
         String line = lines.readLine();
         if (line == null || line.startsWith("{")) {
           return failure;
         }
         List<?> reply = Reply.list(Reply.parse(line));
         if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
-          left.remove(item);
+          pending.remove(item);
           stored.item(item);
         } else {
-          failure = refused(reply).of(item.name());
+          failure = refused(reply).withSubject(item.name());
         }
       }
       return failure;

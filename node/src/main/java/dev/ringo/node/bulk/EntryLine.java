@@ -15,8 +15,9 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * An entry as a line of JSON. For people: {@code key} and {@code value}, or {@code key64} and
- * {@code value64} in base64 if they are long or not UTF-8. For imports: the gateway's format.
+ * An entry as a JSON line. The human-readable format has {@code key} and {@code value}, or {@code
+ * key64} and {@code value64} in base64 if they are large or not UTF-8. Exports use the gateway's
+ * format.
  */
 public final class EntryLine {
 
@@ -40,7 +41,7 @@ public final class EntryLine {
     }
   }
 
-  /** Writes an entry of a domain for people. Does not hold blobs in memory. */
+  /** Writes an entry of a domain in the human-readable format. Does not hold blobs in memory. */
   static void write(EntryId id, byte[] key, InputStream value, int length, OutputStream out)
       throws IOException {
     write(
@@ -77,7 +78,7 @@ public final class EntryLine {
         });
   }
 
-  /** Writes an entry of a table for people. A deleted key has no value. */
+  /** Writes an entry of a table in the human-readable format. A deleted key has no value. */
   public static void write(Map<?, ?> entry, OutputStream out) throws IOException {
     write(
         out,

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExportCommand implements Callable<Integer> {
 
-  private static final long SAVE_NANOS = 1_000_000_000;
+  private static final long SAVE_INTERVAL_NANOS = 1_000_000_000;
   private static final String LINES = ".*\\.(jsonl|ndjson|json)";
 
   private static final String PARQUET = ".*\\.parquet";
@@ -95,7 +95,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Mixin private JsonOption json;
 
   /** The number of entries of the table, or empty for a domain. */
-  private OptionalLong inTable = OptionalLong.empty();
+  private OptionalLong tableSize = OptionalLong.empty();
 
   private String creation = "";
 
@@ -110,8 +110,8 @@ public final class ExportCommand implements Callable<Integer> {
     if (!isParquet && (columns != null || isBinary)) {
       throw CommandFailure.usage("--columns and --binary are for a TARGET that ends with .parquet");
     }
-    inTable = TableEntries.number(domain, gateway);
-    if (inTable.isPresent() && from != null) {
+    tableSize = TableEntries.count(domain, gateway);
+    if (tableSize.isPresent() && from != null) {
       throw CommandFailure.usage("--from is for domains: the entries of a table have no order");
     }
     Retries retries = new Retries();
@@ -127,7 +127,7 @@ public final class ExportCommand implements Callable<Integer> {
           }
           return ExitCode.OK;
         } catch (CommandFailure e) {
-          if (inTable.isEmpty() || target.equals("-")) {
+          if (tableSize.isEmpty() || target.equals("-")) {
             throw e;
           }
           // A table is read from the beginning again.
@@ -143,7 +143,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private EntrySource open(DomainPosition begin) {
-    return inTable.isPresent()
+    return tableSize.isPresent()
         ? new TableEntries(gateway, Paths.table(domain))
         : new DomainEntries(gateway, Paths.domain(domain), begin, false, "");
   }
@@ -156,10 +156,10 @@ public final class ExportCommand implements Callable<Integer> {
     try (EntrySource entries = open(begin);
         OutputStream out = StandardOutput.open()) {
       for (Optional<Entry> entry = entries.next(); entry.isPresent(); entry = entries.next()) {
-        EntryLine.writeExport(entry.get(), inTable.isPresent(), out);
+        EntryLine.writeExport(entry.get(), tableSize.isPresent(), out);
       }
       out.flush();
-      if (inTable.isEmpty()) {
+      if (tableSize.isEmpty()) {
         System.err.println("to resume from here later: --from " + entries.position().cursor());
       }
     }
@@ -178,7 +178,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  /** Writes a temporary file first: without its end, a Parquet file is of no use. */
+  /** Writes to a temporary file first, as a Parquet file is unreadable without its footer. */
   private void exportToParquet(DomainPosition begin, Path path, List<Column> chosen)
       throws IOException {
     if (Files.exists(path)) {
@@ -190,7 +190,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (EntrySource entries = open(begin)) {
       Optional<Entry> entry = entries.next();
       Files.deleteIfExists(unfinished);
-      ParquetFile file = new ParquetFile(unfinished, chosen, isBinary, inTable.isPresent());
+      ParquetFile file = new ParquetFile(unfinished, chosen, isBinary, tableSize.isPresent());
       long done = 0;
       try (file) {
         for (; entry.isPresent(); entry = entries.next()) {
@@ -207,7 +207,7 @@ public final class ExportCommand implements Callable<Integer> {
             file.typeMismatches());
       }
       json.report("exported: " + done + " entries", Json.object("exported", done));
-      if (inTable.isEmpty()) {
+      if (tableSize.isEmpty()) {
         System.err.println("to export later entries: --from " + entries.position().cursor());
       }
     } finally {
@@ -265,7 +265,8 @@ public final class ExportCommand implements Callable<Integer> {
           "the state belongs to the export of another domain or table: choose another"
               + " TARGET or --state");
     }
-    // The name of a state beside its target says enough, and an older state names no target.
+    // A state file next to its target is identified by its name, and older state files record no
+    // target.
     if (!state.existingPath().equals(Optional.of(stateBeside(path)))
         && last.get("target") instanceof String recorded
         && !recorded.equals(relativeTarget)
@@ -281,9 +282,9 @@ public final class ExportCommand implements Callable<Integer> {
       return;
     }
     // A table is written again, so its state counts no entries.
-    if (inTable.isPresent()
+    if (tableSize.isPresent()
         ? Reply.number(last, "entries") > 0
-        : DomainCommands.isOther(last.get("creation"), creation)) {
+        : DomainCommands.isRecreated(last.get("creation"), creation)) {
       throw CommandFailure.failed(
           target
               + " is the export of an earlier domain of this name: remove it, or choose another");
@@ -296,17 +297,17 @@ public final class ExportCommand implements Callable<Integer> {
   private ExportTarget to(Path path) {
     String name = String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
     if (Files.isDirectory(path) || target.endsWith("/")) {
-      return new DirectoryTarget(path, inTable.isPresent());
+      return new DirectoryTarget(path, tableSize.isPresent());
     }
     if (name.matches(OTHER_FILE)) {
       requireDirectoryOf(path);
     }
     if (name.matches(LINES)) {
-      return new FileTarget(path, Optional.empty(), inTable.isPresent());
+      return new FileTarget(path, Optional.empty(), tableSize.isPresent());
     }
     if (name.matches(CSV)) {
       Optional<String> delimiter = Optional.of(name.endsWith(".tsv") ? "\t" : ",");
-      return new FileTarget(path, delimiter, inTable.isPresent());
+      return new FileTarget(path, delimiter, tableSize.isPresent());
     }
     if (name.matches(OTHER_FILE)) {
       throw CommandFailure.usage(
@@ -314,7 +315,7 @@ public final class ExportCommand implements Callable<Integer> {
                   + " directory of that name")
               .formatted(target));
     }
-    return new DirectoryTarget(path, inTable.isPresent());
+    return new DirectoryTarget(path, tableSize.isPresent());
   }
 
   /** Copies the entries from a position on to the target, which holds those before it. */
@@ -332,14 +333,15 @@ public final class ExportCommand implements Callable<Integer> {
       long savedNanos = System.nanoTime();
       for (; entry.isPresent(); entry = entries.next()) {
         // Only the first entry after a cursor has an exact position to resume from.
-        if (entries.position().after() == 1 && System.nanoTime() - savedNanos > SAVE_NANOS) {
+        if (entries.position().after() == 1
+            && System.nanoTime() - savedNanos > SAVE_INTERVAL_NANOS) {
           save(entries.position(), done, to, state);
           savedNanos = System.nanoTime();
         }
         to.add(entry.get(), state);
         progress.update(++done);
       }
-      if (inTable.isEmpty()) {
+      if (tableSize.isEmpty()) {
         save(entries.position(), done, to, state);
       } else {
         // The state of a table's export keeps the beginning, with a record for each file.
@@ -366,8 +368,8 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private long totalEntries() {
-    if (inTable.isPresent()) {
-      return inTable.getAsLong();
+    if (tableSize.isPresent()) {
+      return tableSize.getAsLong();
     }
     List<Map<?, ?>> replicas = gateway.get(Paths.replicasOf(domain)).rows();
     return Reply.maxPerChunk(replicas, "num_entries").values().stream().mapToLong(n -> n).sum();

@@ -114,21 +114,21 @@ public final class ImportCommand implements Callable<Integer> {
     List<Map<?, ?>> saved = saved(state, name);
     Destination destination = Destination.of(domain, gateway);
     Object creation = saved.isEmpty() ? "" : saved.get(0).get("creation");
-    boolean isOther = DomainCommands.isOther(creation, destination.creation());
+    boolean isRecreated = DomainCommands.isRecreated(creation, destination.creation());
     // The values of the same domain may have expired. The keys of the same table may have been
     // deleted, but a table of another cluster can look the same.
     boolean isTable = destination.isTable();
-    boolean isMaybeOther = isTable ? isOther : !destination.creation().equals(creation);
+    boolean mayBeRecreated = isTable ? isRecreated : !destination.creation().equals(creation);
     boolean isGone =
-        Importer.storedItems(saved) > 0 && (isTable || isMaybeOther) && destination.isEmpty();
-    if (isGone && isMaybeOther) {
+        Importer.storedItems(saved) > 0 && (isTable || mayBeRecreated) && destination.isEmpty();
+    if (isGone && mayBeRecreated) {
       printNotice("is no longer in " + domain + ", which is empty: importing everything again");
       saved = List.of();
-    } else if (isGone || isOther) {
-      String why =
+    } else if (isGone || isRecreated) {
+      String reason =
           isGone ? "is no longer in %s, which is empty" : "was imported before %s was recreated";
       printNotice(
-          (why + ": delete %s to import everything again")
+          (reason + ": delete %s to import everything again")
               .formatted(domain, state.existingPath().orElseThrow()));
     }
     ImportSource from = options.open(path);

@@ -19,22 +19,22 @@ abstract class ImportSource implements Closeable {
   private String digest = "";
 
   /** Digest of all items but the last one. */
-  private String before = "";
+  private String previousDigest = "";
 
   private Optional<Item> newest = Optional.empty();
-  private Optional<Item> again = Optional.empty();
+  private Optional<Item> pushedBack = Optional.empty();
 
   abstract Optional<Item> read() throws IOException;
 
   /** Returns the next item, or empty at the end. */
   final Optional<Item> next() throws IOException {
-    Optional<Item> item = again.isPresent() ? again : read();
-    again = Optional.empty();
+    Optional<Item> item = pushedBack.isPresent() ? pushedBack : read();
+    pushedBack = Optional.empty();
     if (item.isPresent()) {
       items++;
       newest = item;
       last = item.get().name();
-      before = digest;
+      previousDigest = digest;
       digest = item.get().digest(digest);
     }
     return item;
@@ -42,31 +42,33 @@ abstract class ImportSource implements Closeable {
 
   /** Returns the position after the last item, for {@link #resume}. */
   final Map<String, Object> position() {
-    return Json.object("read", items, "last", last, "before", before, "digest", digest);
+    return Json.object("read", items, "last", last, "before", previousDigest, "digest", digest);
   }
 
   /** Skips the items before a position. Returns false if they have changed. */
   final boolean resume(Map<?, ?> position) throws IOException {
     try {
-      for (long left = Reply.number(position, "read"); left > 0 && next().isPresent(); left--) {
+      for (long remaining = Reply.number(position, "read");
+          remaining > 0 && next().isPresent();
+          remaining--) {
         // The item is stored already.
       }
-    } catch (CommandFailure wrongNow) {
+    } catch (CommandFailure e) {
       return false;
     }
     if (digest.equals(position.get("digest"))) {
       return true;
     }
     boolean isOfText = newest.filter(item -> item.file().isEmpty()).isPresent();
-    if (!isOfText || !before.equals(position.get("before"))) {
+    if (!isOfText || !previousDigest.equals(position.get("before"))) {
       return false;
     }
     // The line was being written when it was read.
     System.err.println(
         "ringo import: " + last + " has changed: it is stored again, and the earlier entry stays");
-    again = newest;
+    pushedBack = newest;
     items--;
-    digest = before;
+    digest = previousDigest;
     return true;
   }
 

@@ -17,8 +17,8 @@ final class Importer {
 
   private static final int BATCH_ITEMS = 500;
   private static final int BATCH_BYTES = 4 << 20;
-  private static final long SAVE_NANOS = 1_000_000_000;
-  private static final long WINDOW_SECONDS = 600;
+  private static final long SAVE_INTERVAL_NANOS = 1_000_000_000;
+  private static final long DEDUPLICATION_WINDOW_SECONDS = 600;
 
   private static final String IMPORT = "import";
   private static final String OK = "ok";
@@ -61,8 +61,8 @@ final class Importer {
     this.sourceName = sourceName;
     this.source = source;
     this.state = state;
-    Object begun = saved.isEmpty() ? null : saved.get(0).get(IMPORT);
-    this.importId = begun == null ? UUID.randomUUID().toString() : begun.toString();
+    Object savedId = saved.isEmpty() ? null : saved.get(0).get(IMPORT);
+    this.importId = savedId == null ? UUID.randomUUID().toString() : savedId.toString();
     this.puts = destination.puts(importId, this::stored);
     this.progress = new Progress(source.unit());
     this.begin = source.done();
@@ -94,7 +94,7 @@ final class Importer {
         sent = sent == 0 ? time : Math.min(sent, time);
       }
     }
-    if (sent > 0 && now() - sent > WINDOW_SECONDS) {
+    if (sent > 0 && now() - sent > DEDUPLICATION_WINDOW_SECONDS) {
       System.err.println(
           "ringo import: up to "
               + BATCH_ITEMS
@@ -157,7 +157,7 @@ final class Importer {
       }
       sendBatch();
     }
-    if (System.nanoTime() - savedNanos > SAVE_NANOS) {
+    if (System.nanoTime() - savedNanos > SAVE_INTERVAL_NANOS) {
       save();
     }
   }
@@ -172,7 +172,7 @@ final class Importer {
     batchBytes = 0;
   }
 
-  /** Records when a request was sent that has no answer yet, or 0 when all are answered. */
+  /** Records the send time of the request in flight, or 0 if there is none. */
   private void recordSent(long time) throws IOException {
     if (!beginning.isEmpty()) {
       write(beginning);

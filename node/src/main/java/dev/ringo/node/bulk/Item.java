@@ -12,14 +12,14 @@ import java.util.Optional;
 /** An item of an import, with a name such as "line 7". The value is in memory or in a file. */
 record Item(String name, byte[] key, byte[] value, Optional<Path> file) {
 
-  /** Returns the item with its value in memory, unless the value is long. */
+  /** Returns the item with its value in memory, unless the value is large. */
   Item load() throws IOException {
     return file.isPresent() && Files.size(file.get()) <= EntryStream.MAX_IN_MEMORY
         ? new Item(name, key, Files.readAllBytes(file.get()), Optional.empty())
         : this;
   }
 
-  /** Whether the value is too long for a batch. */
+  /** Whether the value is too large for a batch. */
   boolean isLarge() {
     return file.isPresent() || value.length > EntryStream.MAX_IN_MEMORY;
   }

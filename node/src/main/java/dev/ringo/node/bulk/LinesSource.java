@@ -26,8 +26,8 @@ final class LinesSource extends TextSource {
     StringBuilder line = new StringBuilder();
     while (true) {
       beginItem();
-      int c = character();
-      for (; c >= 0 && c != '\n'; c = character()) {
+      int c = readChar();
+      for (; c >= 0 && c != '\n'; c = readChar()) {
         add(c, line, MAX_CHARACTERS);
       }
       String text = line.toString();

@@ -15,6 +15,6 @@ interface Puts {
   /** Puts items, and returns when all are stored. */
   void batch(List<Item> items) throws IOException;
 
-  /** Puts a long item in a request of its own. */
+  /** Puts a large item in a request of its own. */
   void single(Item item) throws IOException;
 }

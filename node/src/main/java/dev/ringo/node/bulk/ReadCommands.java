@@ -144,10 +144,10 @@ public final class ReadCommands {
     if (limit != null && limit < 0) {
       throw CommandFailure.usage("--limit " + limit + ": must be 0 or more");
     }
-    long left = limit == null ? Long.MAX_VALUE : limit;
+    long remaining = limit == null ? Long.MAX_VALUE : limit;
     try (from;
         OutputStream out = StandardOutput.open()) {
-      while (left-- > 0) {
+      while (remaining-- > 0) {
         Optional<Entry> next = from.next();
         if (next.isEmpty()) {
           return;
@@ -170,9 +170,9 @@ public final class ReadCommands {
       throws IOException {
     AtomicInteger damaged = new AtomicInteger();
     Consumer<String> report =
-        what -> {
+        message -> {
           damaged.incrementAndGet();
-          System.err.println("ringo cat: " + what);
+          System.err.println("ringo cat: " + message);
         };
     NodeDirectory.read(directory);
     try (OutputStream out = StandardOutput.open();
@@ -198,9 +198,9 @@ public final class ReadCommands {
   private static void printBlob(
       EntryReader.Entry entry, StoredBlob value, Consumer<String> report, OutputStream out)
       throws IOException {
-    Optional<String> wrong = value.damage();
-    if (wrong.isPresent()) {
-      report.accept(wrong.get());
+    Optional<String> damage = value.damage();
+    if (damage.isPresent()) {
+      report.accept(damage.get());
       return;
     }
     try (InputStream bytes = value.open()) {

@@ -65,11 +65,12 @@ final class SourceOptions {
     if (path.isPresent() && Files.isDirectory(path.get())) {
       return new DirectorySource(path.get(), encoded);
     }
-    Format of = format.orElseGet(() -> path.map(SourceOptions::formatOf).orElse(Format.JSONL));
-    Optional<Character> parts = delimiter(path);
+    Format sourceFormat =
+        format.orElseGet(() -> path.map(SourceOptions::formatOf).orElse(Format.JSONL));
+    Optional<Character> separator = delimiter(path);
     Optional<Charset> named = encoding.map(SourceOptions::charset);
-    return of == Format.CSV
-        ? new CsvSource(path, named, parts, keyColumn, valueColumn)
+    return sourceFormat == Format.CSV
+        ? new CsvSource(path, named, separator, keyColumn, valueColumn)
         : new LinesSource(path, named);
   }
 

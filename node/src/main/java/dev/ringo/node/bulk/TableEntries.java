@@ -25,7 +25,7 @@ public final class TableEntries implements EntrySource {
   private final BufferedReader lines;
 
   /** Returns the number of entries of a table, or empty if there is no table of this name. */
-  static OptionalLong number(String name, GatewayClient gateway) {
+  static OptionalLong count(String name, GatewayClient gateway) {
     return new Retries()
         .retry(
             () -> {

@@ -87,7 +87,7 @@ public final class TablePuts implements Puts {
                 return item;
               });
     } catch (CommandFailure e) {
-      throw e.of(item.name());
+      throw e.withSubject(item.name());
     }
   }
 }

@@ -29,7 +29,7 @@ abstract class TextSource extends ImportSource {
   private final Optional<Path> file;
   private final Optional<Charset> encoding;
   private final Reader in;
-  private int before;
+  private int previous;
   private long bytes;
   private long line = 1;
 
@@ -69,17 +69,17 @@ abstract class TextSource extends ImportSource {
   }
 
   /** Reads a character, or -1 at the end. Refuses undecodable bytes and 0, a sign of UTF-16. */
-  final int character() throws IOException {
+  final int readChar() throws IOException {
     int c = in.read();
-    boolean isHalf =
-        c >= 0 && Character.isLowSurrogate((char) c) && !Character.isHighSurrogate((char) before);
-    if (c == 0 || isHalf) {
+    boolean isLoneSurrogate =
+        c >= 0 && Character.isLowSurrogate((char) c) && !Character.isHighSurrogate((char) previous);
+    if (c == 0 || isLoneSurrogate) {
       throw CommandFailure.failed(
           ("line %d is not valid %s; set the file's encoding with --encoding, such as"
                   + " windows-1252 for Excel files")
               .formatted(line, encoding.map(Charset::name).orElse("UTF-8")));
     }
-    before = c;
+    previous = c;
     line += c == '\n' ? 1 : 0;
     bytes += c < 0 ? 0 : c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate((char) c) ? 2 : 3;
     return c;
@@ -122,8 +122,8 @@ abstract class TextSource extends ImportSource {
     return new Item("line " + first, key, value, Optional.empty());
   }
 
-  final CommandFailure invalid(String why) {
-    return CommandFailure.failed("line " + first + ": " + why);
+  final CommandFailure invalid(String reason) {
+    return CommandFailure.failed("line " + first + ": " + reason);
   }
 
   @Override

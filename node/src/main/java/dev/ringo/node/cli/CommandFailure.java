@@ -88,8 +88,8 @@ public final class CommandFailure extends RuntimeException {
   }
 
   /** Returns the failure with the affected item at the beginning of its message. */
-  public CommandFailure of(String what) {
-    return new CommandFailure(exitCode, what + ": " + getMessage(), kind);
+  public CommandFailure withSubject(String subject) {
+    return new CommandFailure(exitCode, subject + ": " + getMessage(), kind);
   }
 
   public boolean isTemporary() {

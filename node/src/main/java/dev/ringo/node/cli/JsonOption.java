@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The option that prints JSON for programs instead of text for people. */
+/** The {@code --json} option, which selects machine-readable output. */
 public final class JsonOption {
 
   @Option(names = "--json", description = "Prints one JSON object per line.")

@@ -54,7 +54,7 @@ public final class Progress {
     total = to;
   }
 
-  /** Shows the amount that is done, including the amount before the beginning. */
+  /** Shows the completed amount, including what earlier runs completed. */
   public void update(long done) {
     long now = System.nanoTime();
     if (isShown && now - shownNanos > REFRESH_NANOS) {

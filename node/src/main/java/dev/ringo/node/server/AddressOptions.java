@@ -67,13 +67,13 @@ public final class AddressOptions {
   /** Returns the node's address. Parts that are not given come from the last address. */
   public NodeAddress address(Supplier<Optional<NodeAddress>> last) {
     boolean isComplete = host.isPresent() && port.isPresent() && httpPort.isPresent();
-    NodeAddress otherwise =
+    NodeAddress fallback =
         (isComplete ? Optional.<NodeAddress>empty() : last.get()).orElse(NodeAddress.DEFAULT);
     UserSettings given = given();
     return new NodeAddress(
-        given.text(UserSettings.HOST).orElse(otherwise.host()),
-        given.port(UserSettings.PORT).orElse(otherwise.port()),
-        given.port(UserSettings.HTTP_PORT).orElse(otherwise.httpPort()));
+        given.text(UserSettings.HOST).orElse(fallback.host()),
+        given.port(UserSettings.PORT).orElse(fallback.port()),
+        given.port(UserSettings.HTTP_PORT).orElse(fallback.httpPort()));
   }
 
   public Optional<Path> configFile() {

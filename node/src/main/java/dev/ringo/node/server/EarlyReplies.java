@@ -24,7 +24,7 @@ public final class EarlyReplies extends TurboFilter {
   }
 
   private static boolean isWarning(String format, Object[] parameters) {
-    boolean isWhole = parameters == null || parameters.length == 0;
-    return (isWhole ? format : String.valueOf(parameters[0])).startsWith(WARNING);
+    boolean isPreformatted = parameters == null || parameters.length == 0;
+    return (isPreformatted ? format : String.valueOf(parameters[0])).startsWith(WARNING);
   }
 }

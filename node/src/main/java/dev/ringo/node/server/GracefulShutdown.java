@@ -19,11 +19,13 @@ final class GracefulShutdown {
   static final class StopRequested implements Reason {}
 
   private final Duration limit;
-  private final Thread withoutSystem = new Thread(this::halt, "ringo-stop");
+  private final Thread fallbackHook = new Thread(this::halt, "ringo-stop");
   private volatile int exitCode = ExitCode.OK;
-  private volatile ActorSystem<?> covered;
+  private volatile ActorSystem<?> registered;
 
-  /** The shutdown hook of the covered system. It is cancelled so that the system can be freed. */
+  /**
+   * The shutdown hook of the registered system. It is cancelled so that the system can be freed.
+   */
   private Cancellable hook = Cancellable.alreadyCancelled();
 
   private GracefulShutdown(Duration limit) {
@@ -32,17 +34,17 @@ final class GracefulShutdown {
 
   static GracefulShutdown install(Duration limit) {
     GracefulShutdown stop = new GracefulShutdown(limit);
-    Runtime.getRuntime().addShutdownHook(stop.withoutSystem);
+    Runtime.getRuntime().addShutdownHook(stop.fallbackHook);
     return stop;
   }
 
-  /** Makes the process stop this actor system when it ends, instead of an earlier one. */
+  /** Registers the actor system to stop on process exit, replacing any earlier one. */
   void register(ActorSystem<?> system) {
-    covered = system;
+    registered = system;
     // Akka closes the connections only after the hooks in its own list.
     hook.cancel();
     hook = CoordinatedShutdown.get(system).addCancellableJvmShutdownHook(() -> stopAndHalt(system));
-    Runtime.getRuntime().removeShutdownHook(withoutSystem);
+    Runtime.getRuntime().removeShutdownHook(fallbackHook);
   }
 
   void setExitCode(int newExitCode) {
@@ -66,7 +68,7 @@ final class GracefulShutdown {
   }
 
   private void stopAndHalt(ActorSystem<?> system) {
-    if (system != covered) {
+    if (system != registered) {
       return;
     }
     if (!stop(system)) {

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The other members of a node's last cluster, on disk in the file {@code members}. Former members
- * count for a while longer. Otherwise, when a cluster is stopped node by node, the last nodes would
- * take themselves for the whole cluster.
+ * are retained for a grace period. Otherwise, when a cluster is stopped node by node, the last
+ * nodes would mistake themselves for the whole cluster.
  */
 final class LastMembers {
 

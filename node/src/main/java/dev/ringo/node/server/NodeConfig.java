@@ -61,10 +61,10 @@ public final class NodeConfig {
     }
     Config given =
         byOptions
-            .withFallback(changes(options.settings()))
+            .withFallback(overrides(options.settings()))
             .withFallback(ConfigFactory.defaultOverrides())
             .withFallback(SettingsFile.read(options.configFile()));
-    return encrypted(withDefaults(given, options.directory().isPresent()), options);
+    return withTls(withDefaults(given, options.directory().isPresent()), options);
   }
 
   /** Adds the defaults for a node on disk or in memory. */
@@ -79,7 +79,7 @@ public final class NodeConfig {
    * Turns on encryption, with the certificates in {@code ringo.tls.directory}, or else in the
    * node's own directory if other machines can reach the node or the directory has certificates.
    */
-  private static Config encrypted(Config config, NodeOptions options) {
+  private static Config withTls(Config config, NodeOptions options) {
     String named = config.getString(TLS_DIRECTORY);
     Optional<String> own =
         options
@@ -100,7 +100,7 @@ public final class NodeConfig {
   /** Returns the settings of {@code --set}, of system properties and of the file. */
   static UserSettings given(Optional<Path> configFile, List<String> settings) {
     Config file = SettingsFile.read(configFile);
-    Config given = changes(settings).withFallback(ConfigFactory.defaultOverrides());
+    Config given = overrides(settings).withFallback(ConfigFactory.defaultOverrides());
     // The file may refer to defaults, which take time to read.
     return new UserSettings(
         file.isEmpty()
@@ -113,7 +113,7 @@ public final class NodeConfig {
 
   /** Fails if a setting of Ringo is unknown or wrong. */
   public static void check(Optional<Path> configFile, List<String> settings) {
-    changes(settings);
+    overrides(settings);
     checkFileAndProperties(configFile);
   }
 
@@ -141,7 +141,7 @@ public final class NodeConfig {
     return properties;
   }
 
-  private static Config changes(List<String> settings) {
+  private static Config overrides(List<String> settings) {
     return settings.isEmpty() ? none() : known().parse(settings);
   }
 

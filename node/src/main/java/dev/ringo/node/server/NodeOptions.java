@@ -38,8 +38,8 @@ public record NodeOptions(
    * Whether the node may form a new cluster: it is the first seed, has never been a member, and no
    * other seed is running.
    */
-  boolean mayFormCluster(List<Endpoint> lastMembers, Predicate<Endpoint> runs) {
-    return !joinsOthers() && lastMembers.isEmpty() && join.stream().noneMatch(runs);
+  boolean mayFormCluster(List<Endpoint> lastMembers, Predicate<Endpoint> isRunning) {
+    return !joinsOthers() && lastMembers.isEmpty() && join.stream().noneMatch(isRunning);
   }
 
   Endpoint cluster() {

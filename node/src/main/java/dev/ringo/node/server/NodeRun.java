@@ -51,7 +51,7 @@ final class NodeRun {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
   private static final int MAX_ATTEMPTS = 5;
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration DUPLICATE_ID_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration MIN_JOIN_BACKOFF = Duration.ofMillis(300);
 
@@ -97,7 +97,7 @@ final class NodeRun {
     RemotingShutdownTimeout.install(system);
   }
 
-  /** Runs the node until it ends, and returns the exit code. */
+  /** Runs the node until it stops, and returns the exit code. */
   static int run(
       NodeOptions options,
       Optional<Invitation> invitation,
@@ -194,7 +194,7 @@ final class NodeRun {
 
   private void serve(GracefulShutdown stop, PrintStream out) {
     startStore();
-    // The replay of the commit log may have taken long, and does not count.
+    // Time spent replaying the commit log does not count toward the start timeout.
     waiting.within(setting("start-timeout"));
     Cluster cluster = Cluster.get(system);
     // Before it joins, the node has no cluster to leave.
@@ -294,7 +294,7 @@ final class NodeRun {
         LOG.info("Forming a new cluster, which other nodes join with --join {}", options.cluster());
       }
       cluster.joinSeedNodes(seeds);
-      waiting.until("joining", up);
+      waiting.await("joining", up);
       return;
     }
     Rejoin.announceJoinOnly(system, up);
@@ -309,32 +309,32 @@ final class NodeRun {
       } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
         lastOpen = System.nanoTime();
         cluster.joinSeedNodes(seeds);
-        waiting.upTo(backoff, up);
+        waiting.awaitAtMost(backoff, up);
         backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_JOIN_BACKOFF));
       } else if (System.nanoTime() - lastOpen > limit.toNanos()) {
         throw waiting.joinTimedOut(limit);
       } else {
-        waiting.upTo(POLL, up);
+        waiting.awaitAtMost(POLL_INTERVAL, up);
       }
     }
-    waiting.until("joining", up);
+    waiting.await("joining", up);
   }
 
   /** Waits until the cluster has removed a former process of this node. */
   private void requireUniqueNodeId(Cluster cluster) {
     CompletableFuture<Void> never = new CompletableFuture<>();
     long since = System.nanoTime();
-    while (!cluster.selfUniqueAddress().equals(addressOfThis())) {
+    while (!cluster.selfUniqueAddress().equals(registeredAddress())) {
       if (System.nanoTime() - since > DUPLICATE_ID_TIMEOUT.toNanos()) {
         throw CommandFailure.failed(
             "the member at %s is node %s too: is one of their directories a copy of the other?"
-                .formatted(addressOfThis(), options.id()));
+                .formatted(registeredAddress(), options.id()));
       }
-      waiting.upTo(POLL, never);
+      waiting.awaitAtMost(POLL_INTERVAL, never);
     }
   }
 
-  private UniqueAddress addressOfThis() {
+  private UniqueAddress registeredAddress() {
     return ClusterView.get(system).membership().addresses().get(options.id());
   }
 
@@ -350,7 +350,7 @@ final class NodeRun {
     long since = System.nanoTime();
     while (!up.isDone() && System.nanoTime() - since < limit.toNanos()) {
       rejoin.attempt();
-      waiting.upTo(REJOIN_INTERVAL, up);
+      waiting.awaitAtMost(REJOIN_INTERVAL, up);
     }
     if (!up.isDone()) {
       throw CommandFailure.failed(
@@ -362,14 +362,16 @@ final class NodeRun {
   }
 
   private InetSocketAddress bindGateway() {
-    Endpoint at = new Endpoint(options.address().host(), options.address().httpPort());
-    return waiting.untilBound(
-        "--http-port", at, Gateway.bind(system, RingoClient.get(system), at.host(), at.port()));
+    Endpoint endpoint = new Endpoint(options.address().host(), options.address().httpPort());
+    return waiting.awaitBound(
+        "--http-port",
+        endpoint,
+        Gateway.bind(system, RingoClient.get(system), endpoint.host(), endpoint.port()));
   }
 
   private void awaitShards() {
-    while (!waiting.until("waiting for its shards", RingoStore.isReady(system))) {
-      waiting.upTo(POLL, new CompletableFuture<>());
+    while (!waiting.await("waiting for its shards", RingoStore.isReady(system))) {
+      waiting.awaitAtMost(POLL_INTERVAL, new CompletableFuture<>());
     }
   }
 

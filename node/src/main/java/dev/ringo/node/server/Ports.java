@@ -37,7 +37,7 @@ public final class Ports {
       }
       return address;
     } catch (UnknownHostException e) {
-      // Not wrong usage, which systemd does not retry: the name server may still be starting.
+      // Not a usage error, which systemd would not retry: DNS may still be starting.
       throw CommandFailure.failed("--host " + host + ": there is no such host");
     }
   }
@@ -53,17 +53,17 @@ public final class Ports {
   }
 
   /** Returns a message for a failure to listen at an address. */
-  static String refusal(Endpoint at, String option, Exception cause) {
-    String why = String.valueOf(cause.getMessage());
-    if (why.contains("in use")) {
-      return option + " " + at.port() + ": the port is in use at " + at.host();
+  static String refusal(Endpoint endpoint, String option, Exception cause) {
+    String reason = String.valueOf(cause.getMessage());
+    if (reason.contains("in use")) {
+      return option + " " + endpoint.port() + ": the port is in use at " + endpoint.host();
     }
-    if (why.contains("assign")) {
+    if (reason.contains("assign")) {
       return "--host "
-          + at.host()
+          + endpoint.host()
           + ": this is not an address of this machine (a node with a directory remembers its last"
           + " --host until another one is named)";
     }
-    return option + " " + at.port() + ": cannot listen at " + at + ": " + why;
+    return option + " " + endpoint.port() + ": cannot listen at " + endpoint + ": " + reason;
   }
 }

@@ -32,7 +32,10 @@ final class Rejoin {
   /** Number of attempts after which the node looks for the reason why they fail. */
   private static final int QUIET_ATTEMPTS = 5;
 
-  /** The name of an actor that a node has if it only joins, for instance with a new disk. */
+  /**
+   * The name of a marker actor on a node that may join but not form a cluster, for example after a
+   * disk replacement.
+   */
   private static final String ONLY_JOINS = "ringo-only-joins";
 
   private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(5);
@@ -44,8 +47,8 @@ final class Rejoin {
   private final Cluster cluster;
   private final Endpoint self;
   private final List<Endpoint> members;
-  private final long began = System.nanoTime();
-  private long askedAt;
+  private final long startedAt = System.nanoTime();
+  private long lastAttemptAt;
   private List<Address> tried = List.of();
   private int attempts;
   private int attemptsAlone;
@@ -97,10 +100,10 @@ final class Rejoin {
     }
     long now = System.nanoTime();
     // A node that forms a cluster needs time to ask the others first.
-    boolean asksAgain = !seeds.get(0).equals(self) && isTimeToAsk(began, askedAt, now);
-    if (!addresses.equals(tried) || asksAgain) {
+    boolean shouldRetry = !seeds.get(0).equals(self) && isRetryDue(startedAt, lastAttemptAt, now);
+    if (!addresses.equals(tried) || shouldRetry) {
       tried = addresses;
-      askedAt = now;
+      lastAttemptAt = now;
       cluster.joinSeedNodes(addresses);
     }
   }
@@ -109,8 +112,8 @@ final class Rejoin {
    * Whether to retry. The backoff grows, as each attempt cancels the previous one and busy nodes
    * reply late.
    */
-  static boolean isTimeToAsk(long began, long askedAt, long now) {
-    return now - askedAt > (now - began) / 4;
+  static boolean isRetryDue(long startedAt, long lastAttemptAt, long now) {
+    return now - lastAttemptAt > (now - startedAt) / 4;
   }
 
   /**
@@ -119,7 +122,7 @@ final class Rejoin {
    * none of the others runs, as these may be permanently lost.
    */
   static List<Endpoint> members(
-      List<Endpoint> last, List<Endpoint> given, Endpoint self, Predicate<Endpoint> runs) {
+      List<Endpoint> last, List<Endpoint> given, Endpoint self, Predicate<Endpoint> isRunning) {
     // A name in place of an address would change the order, on which all nodes have to agree.
     List<Endpoint> join =
         given.stream()
@@ -134,7 +137,7 @@ final class Rejoin {
     Stream<Endpoint> others =
         last.stream()
             .filter(member -> join.stream().noneMatch(named -> SeedNodes.isSame(named, member)));
-    if (namesItself && others.noneMatch(runs)) {
+    if (namesItself && others.noneMatch(isRunning)) {
       return join;
     }
     Set<Endpoint> both = new LinkedHashSet<>(last);

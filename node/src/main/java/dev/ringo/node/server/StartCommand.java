@@ -133,8 +133,10 @@ public final class StartCommand implements Callable<Integer> {
             directory,
             addresses.address(
                 () ->
-                    directory.flatMap(found -> LastAddress.in(found.path()).read()).or(this::here)),
-            join.isEmpty() ? inviting() : join,
+                    directory
+                        .flatMap(found -> LastAddress.in(found.path()).read())
+                        .or(this::addressSeenByInviter)),
+            join.isEmpty() ? inviterEndpoints() : join,
             addresses.configFile(),
             Stream.concat(ownCertificates(given, directory), addresses.settings().stream())
                 .toList());
@@ -157,11 +159,11 @@ public final class StartCommand implements Callable<Integer> {
   }
 
   /** Returns the address at which the inviting node reaches this one. */
-  private Optional<NodeAddress> here() {
+  private Optional<NodeAddress> addressSeenByInviter() {
     return invitation.map(from -> NodeAddress.DEFAULT.at(InvitedNode.ownHost(from)));
   }
 
-  private List<Endpoint> inviting() {
+  private List<Endpoint> inviterEndpoints() {
     return invitation.map(from -> new Endpoint(from.host(), from.port())).stream().toList();
   }
 

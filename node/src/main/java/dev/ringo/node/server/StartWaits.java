@@ -14,7 +14,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The waits during a start. If the actor system ends meanwhile, a failure explains why. */
+/**
+ * Bounded waits during startup. If the actor system terminates meanwhile, they fail with the
+ * reason.
+ */
 final class StartWaits {
 
   static final class Stopped extends RuntimeException {
@@ -24,8 +27,8 @@ final class StartWaits {
   private final ActorSystem<?> system;
   private final NodeOptions options;
 
-  /** Completes when the actor system should have ended some time ago. */
-  private final CompletableFuture<Done> late = new CompletableFuture<>();
+  /** Completes when the termination of the actor system is overdue. */
+  private final CompletableFuture<Done> overdue = new CompletableFuture<>();
 
   private Duration limit = Duration.ofMinutes(1);
   private long since = System.nanoTime();
@@ -33,7 +36,7 @@ final class StartWaits {
   /**
    * Creates the waits for a node.
    *
-   * @param terminationTimeout the time in which the actors have to end after all else has stopped
+   * @param terminationTimeout time allowed for the actors to terminate in the last shutdown phase
    */
   StartWaits(ActorSystem<?> system, NodeOptions options, Duration terminationTimeout) {
     this.system = system;
@@ -43,7 +46,7 @@ final class StartWaits {
             CoordinatedShutdown.PhaseActorSystemTerminate(),
             "ringo-end-limit",
             () -> {
-              late.completeOnTimeout(
+              overdue.completeOnTimeout(
                   Done.done(), terminationTimeout.toMillis(), TimeUnit.MILLISECONDS);
               return CompletableFuture.completedFuture(Done.done());
             });
@@ -54,18 +57,18 @@ final class StartWaits {
     since = System.nanoTime();
   }
 
-  <T> T until(String doing, CompletionStage<T> step) {
+  <T> T await(String activity, CompletionStage<T> step) {
     CompletableFuture<T> future = step.toCompletableFuture();
-    if (!upTo(limit.minusNanos(System.nanoTime() - since), future)) {
+    if (!awaitAtMost(limit.minusNanos(System.nanoTime() - since), future)) {
       throw CommandFailure.failed(
           "not ready within %d s: still %s (ringo.node.start-timeout sets the time)"
-              .formatted(limit.toSeconds(), doing));
+              .formatted(limit.toSeconds(), activity));
     }
     return future.join();
   }
 
   /** Waits for a step up to a limit. Returns whether the step is done. */
-  boolean upTo(Duration max, CompletableFuture<?> step) {
+  boolean awaitAtMost(Duration max, CompletableFuture<?> step) {
     try {
       CompletableFuture.anyOf(step, terminated()).get(max.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
@@ -82,7 +85,9 @@ final class StartWaits {
     return true;
   }
 
-  /** Runs a step. If it fails because the actor system ends, reports the reason for the end. */
+  /**
+   * Runs a step. If it fails because the actor system is terminating, reports the shutdown reason.
+   */
   void unlessTerminating(Runnable step) {
     try {
       step.run();
@@ -95,17 +100,17 @@ final class StartWaits {
     }
   }
 
-  <T> T untilBound(String option, Endpoint at, CompletionStage<T> bound) {
+  <T> T awaitBound(String option, Endpoint endpoint, CompletionStage<T> bound) {
     try {
-      return until("binding " + at, bound);
+      return await("binding " + endpoint, bound);
     } catch (CompletionException e) {
-      throw StartFailures.explain(e.getCause(), option, at);
+      throw StartFailures.explain(e.getCause(), option, endpoint);
     }
   }
 
-  /** Waits for the end of the actor system. Fails unless the end was requested. */
+  /** Waits for the actor system to terminate. Fails unless the shutdown was requested. */
   void awaitTermination() {
-    CompletableFuture.anyOf(terminated(), late).join();
+    CompletableFuture.anyOf(terminated(), overdue).join();
     if (!terminated().isDone()) {
       throw CommandFailure.failed("the node was stopped, but its actor system did not terminate");
     }
@@ -123,7 +128,7 @@ final class StartWaits {
       throw CommandFailure.failed(
           ("the cluster of --join %s has incompatible settings or an incompatible release;"
                   + " its log says which")
-              .formatted(joined()));
+              .formatted(seedList()));
     }
     if (!(reason instanceof GracefulShutdown.StopRequested)
         && !reason.equals(CoordinatedShutdown.clusterLeavingReason())) {
@@ -136,14 +141,14 @@ final class StartWaits {
         ("no node of --join %s accepted this one within %d s: check that a node is running"
                 + " there, that this is its cluster port (25520), and that all nodes or none use"
                 + " TLS")
-            .formatted(joined(), joinLimit.toSeconds()));
+            .formatted(seedList(), joinLimit.toSeconds()));
   }
 
   private CompletableFuture<?> terminated() {
     return system.getWhenTerminated().toCompletableFuture();
   }
 
-  private String joined() {
+  private String seedList() {
     return String.join(",", options.join().stream().map(Endpoint::toString).toList());
   }
 }

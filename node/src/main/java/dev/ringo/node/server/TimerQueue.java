@@ -104,7 +104,7 @@ public final class TimerQueue extends AbstractScheduler implements Closeable {
     return delay < SHORT_NANOS + EARLY_NANOS ? delay : delay - EARLY_NANOS;
   }
 
-  /** Extends a delay in nanoseconds to a time shared by timers. Keeps short delays. */
+  /** Rounds a delay in nanoseconds up so that timers coalesce. Short delays are unchanged. */
   static long delayTo(long now, long delay) {
     if (delay < SHORT_NANOS) {
       return delay;

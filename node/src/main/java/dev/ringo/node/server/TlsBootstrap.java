@@ -171,7 +171,7 @@ public final class TlsBootstrap {
     }
   }
 
-  /** Returns a path as one word of a shell's command. */
+  /** Quotes a path for the shell. */
   private static String quoted(Path path) {
     String text = path.toString();
     return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";

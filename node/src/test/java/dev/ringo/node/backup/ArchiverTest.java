@@ -159,7 +159,7 @@ final class ArchiverTest {
     for (int i = 0; i < 12; i++) {
       assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("no answer");
     }
-    assertThat(gateway.asked())
+    assertThat(gateway.requests())
         .filteredOn(request -> request.startsWith(read))
         .hasSize(2 * 12)
         .endsWith(read + "&timeout=5000");
@@ -174,7 +174,7 @@ final class ArchiverTest {
     for (int i = 0; i < 12; i++) {
       assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("damaged");
     }
-    assertThat(gateway.asked()).filteredOn(read::equals).hasSize(12);
+    assertThat(gateway.requests()).filteredOn(read::equals).hasSize(12);
   }
 
   private static byte[] position(String json) {

@@ -53,7 +53,7 @@ final class BackupCommandsTest {
     gateway.on("GET /alive", 200, "\"alive\"");
     erasures("");
     gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"90d\",\"holds\":[\"a\"],\"expired\":3}");
-    gateway.on("PUT /mon/table/ringo.backups/" + ID, this::noteBackups);
+    gateway.on("PUT /mon/table/ringo.backups/" + ID, this::recordBackups);
     Files.createDirectories(directory.resolve("id"));
     Files.createFile(directory.resolve("id").resolve(ID));
     gateway.on(
@@ -72,7 +72,7 @@ final class BackupCommandsTest {
         });
   }
 
-  private void noteBackups(HttpExchange exchange) throws IOException {
+  private void recordBackups(HttpExchange exchange) throws IOException {
     known = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     FakeGateway.answer(exchange, 200, "{\"version\":1}".getBytes(StandardCharsets.UTF_8));
   }
@@ -140,7 +140,7 @@ final class BackupCommandsTest {
     gateway.on(
         note,
         exchange -> {
-          gateway.on(note, this::noteBackups);
+          gateway.on(note, this::recordBackups);
           exchange.getResponseHeaders().add("Ringo-Result", "unknown");
           byte[] reply = "{\"code\":\"timeout\"}".getBytes(StandardCharsets.UTF_8);
           FakeGateway.answer(exchange, 504, reply);
@@ -237,9 +237,9 @@ final class BackupCommandsTest {
     gateway.on("POST /mon/rules/d?keep=90d", 200, "{}");
     gateway.on("POST /mon/rules/d?hold=a", 200, "{}");
     assertThat(run("restore", "d", "--as", "copy", "--url", gateway.url()).code()).isZero();
-    assertThat(gateway.asked()).noneMatch(request -> request.startsWith("POST /mon/rules"));
+    assertThat(gateway.requests()).noneMatch(request -> request.startsWith("POST /mon/rules"));
     assertThat(run("restore", "--url", gateway.url()).code()).isZero();
-    assertThat(gateway.asked())
+    assertThat(gateway.requests())
         .containsSubsequence(
             "POST /mon/data/d?create",
             "POST /mon/rules/d?keep=90d",
@@ -325,7 +325,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aDamagedOrForeignFileEndsNoFurtherBackup() throws IOException {
+  void aDamagedOrForeignFileDoesNotBlockLaterBackups() throws IOException {
     backUpTwo();
     entries("0:4", "0:5", "c");
     backup(1);
@@ -372,7 +372,7 @@ final class BackupCommandsTest {
 
   /** Otherwise, a restore would be done without the domains that are missing. */
   @Test
-  void aListThatLostItsEndIsNotTakenForTheWhole() throws IOException {
+  void aTruncatedManifestIsDetected() throws IOException {
     backUpTwo();
     Path list = files("backups").get(0);
     Files.write(list, Files.readAllLines(list).subList(0, 1));

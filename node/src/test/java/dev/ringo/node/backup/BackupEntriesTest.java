@@ -68,7 +68,7 @@ final class BackupEntriesTest {
   }
 
   @Test
-  void aDamagedObjectLeavesTheEntriesBeforeAndBehindIt() throws IOException {
+  void entriesBeforeAndAfterADamagedObjectAreReadable() throws IOException {
     assertThat(read(0)).isEqualTo("abcde");
     Path first = directory.resolve(Archive.nameOf(pieces.get(0)));
     byte[] bytes = Files.readAllBytes(first);
@@ -89,7 +89,7 @@ final class BackupEntriesTest {
   }
 
   @Test
-  void anotherObjectInThePlaceOfOneIsNamedAsDamaged() throws IOException {
+  void aSubstitutedObjectIsReportedAsDamaged() throws IOException {
     assertThat(read(0)).isEqualTo("abcde");
     assertThat(archive.damaged()).isEmpty();
     String second = Archive.nameOf(pieces.get(1));
@@ -102,7 +102,7 @@ final class BackupEntriesTest {
   }
 
   @Test
-  void aListCannotNameAFileOutsideTheObjects() throws IOException {
+  void aManifestCannotReferToAFileOutsideTheObjects() throws IOException {
     Path victim = Files.createFile(directory.resolve("victim"));
     Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST);
     archive.checkpoint(Instant.EPOCH, new Backup.Part(Map.of("path", "d"), List.of(forged)));

@@ -15,23 +15,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class LeaseTest {
 
-  private static final Duration OFTEN = Duration.ofMillis(200);
+  private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(200);
 
   @TempDir private Path directory;
 
   @Test
   void aSecondHolderIsRefusedUntilTheFirstOneEnds() throws IOException {
     Store store = new DirectoryStore(directory);
-    try (Lease first = new Lease(store, OFTEN)) {
-      assertThatThrownBy(() -> new Lease(store, OFTEN)).hasMessageContaining("is in progress");
+    try (Lease first = new Lease(store, RENEWAL_INTERVAL)) {
+      assertThatThrownBy(() -> new Lease(store, RENEWAL_INTERVAL))
+          .hasMessageContaining("is in progress");
       first.check();
     }
     assertThat(store.list("lease")).isEmpty();
-    new Lease(store, OFTEN).close();
+    new Lease(store, RENEWAL_INTERVAL).close();
   }
 
   @Test
-  void whatAKilledHolderLeftIsRemoved() throws IOException {
+  void aStaleLeaseIsRemoved() throws IOException {
     Store store = new DirectoryStore(directory);
     Lease killed = new Lease(store, Duration.ofHours(1));
     List<String> left = store.list("lease");
@@ -43,7 +44,7 @@ final class LeaseTest {
   }
 
   @Test
-  void aProgramGivesUpIfAnotherOneBeginsWithItEachTime() {
+  void acquisitionFailsUnderConstantContention() {
     Store store = new DirectoryStore(directory);
     Path other = directory.resolve("lease").resolve("other");
     Store contested =

@@ -145,7 +145,7 @@ final class RestoreCommandTest {
 
   /** A lost value or partition would otherwise end all further backups. */
   @Test
-  void whatCannotBeReadIsNamedAndTheRestIsBackedUp() {
+  void unreadableDataIsReportedAndOtherDataIsBackedUp() {
     String broken = "{\"code\":\"internal\",\"message\":\"broken\"}";
     gateway.on("GET /mon/data/d?from=0:2", 500, broken);
     gateway.on("GET /mon/table/t", 500, broken);
@@ -252,7 +252,7 @@ final class RestoreCommandTest {
 
   /** Anybody who can write to the target can make plain files. */
   @Test
-  void aRestoreWithAKeyTakesNoPlainFile() throws IOException {
+  void aRestoreWithAKeyRejectsUnencryptedFiles() throws IOException {
     String key = Files.writeString(directory.resolve("key"), "k".repeat(40)).toString();
     assertThat(run("restore", "--key-file", key).err()).contains("is not encrypted");
     assertThat(table).isEmpty();
@@ -361,7 +361,7 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"365d\",\"holds\":[]}");
     gateway.on("POST /mon/rules/d?hold=a", 200, "{}");
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 3 entries\n");
-    assertThat(gateway.asked())
+    assertThat(gateway.requests())
         .filteredOn(request -> request.startsWith("POST /mon/rules"))
         .containsExactly("POST /mon/rules/d?hold=a");
   }

@@ -80,33 +80,33 @@ final class CatCommandTest {
     return new Entries().entry("a", "1").entry("b", value).entry("c", "3").end("0:4").bytes();
   }
 
-  private static byte[] longValue() {
+  private static byte[] largeValue() {
     byte[] value = new byte[2 * EntryStream.MAX_IN_MEMORY];
     new Random(1).nextBytes(value);
     return value;
   }
 
   @Test
-  void aBlobContinuesAfterABreak() {
-    CommandRun cat = catWithBreakIn(longValue(), around(longValue()));
+  void aBlobResumesAfterADisconnect() {
+    CommandRun cat = catWithBreakIn(largeValue(), around(largeValue()));
     assertThat(cat.code()).isZero();
     assertThat(cat.bytes())
-        .isEqualTo(new Entries().entry("a", "1").entry("b", longValue()).entry("c", "3").bytes());
+        .isEqualTo(new Entries().entry("a", "1").entry("b", largeValue()).entry("c", "3").bytes());
   }
 
   @Test
   void aValueThatIsAlwaysInterruptedEndsTheCommand() {
-    byte[] whole = around(longValue());
-    CommandRun cat = catWithBreakIn(longValue(), Arrays.copyOf(whole, whole.length / 2));
+    byte[] whole = around(largeValue());
+    CommandRun cat = catWithBreakIn(largeValue(), Arrays.copyOf(whole, whole.length / 2));
     assertThat(cat.code()).isNotZero();
     assertThat(cat.err()).contains("invalid or incomplete value");
   }
 
   @Test
-  void wrongBytesBeforeABreakAreNoticed() {
-    byte[] damaged = longValue();
+  void corruptionBeforeADisconnectIsDetected() {
+    byte[] damaged = largeValue();
     damaged[7]++;
-    CommandRun cat = catWithBreakIn(damaged, around(longValue()));
+    CommandRun cat = catWithBreakIn(damaged, around(largeValue()));
     assertThat(cat.code()).isNotZero();
     assertThat(cat.err()).contains("was corrupted in transit");
   }
@@ -114,7 +114,7 @@ final class CatCommandTest {
   @Test
   void aValueThatIsErasedDuringABreakEndsTheCommand() {
     Entries without = new Entries().entry("a", "1").entry("c", "3").end("0:4");
-    CommandRun cat = catWithBreakIn(longValue(), without.bytes());
+    CommandRun cat = catWithBreakIn(largeValue(), without.bytes());
     assertThat(cat.code()).isNotZero();
     assertThat(cat.err()).contains("was erased or expired while it was read");
   }
@@ -132,7 +132,7 @@ final class CatCommandTest {
   }
 
   @Test
-  void aSecondBreakWhileItPassesOverRepeatsNothing() {
+  void aSecondDisconnectWhileSkippingCausesNoDuplicates() {
     int[] asked = {0};
     Entries first = new Entries().entry("a", "1").entry("b", "2");
     Entries second = new Entries().entry("a", "1").position("{\"next\":\"0:2\"}");
@@ -179,7 +179,7 @@ final class CatCommandTest {
   }
 
   @Test
-  void whatIsForAGatewayIsRefusedWithADirectory() {
+  void gatewayOptionsAreRejectedWithADirectory() {
     CommandRun cat = run("cat directory d --from 0:1");
     assertThat(cat.code()).isEqualTo(ExitCode.USAGE);
     assertThat(cat.err()).contains("--since and --until are for a domain read through a gateway");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exports and imports that begin while another one with the same files is in flight. */
+/** Concurrent exports and imports that use the same files. */
 final class CommandLockTest {
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();

@@ -113,7 +113,7 @@ final class CsvFilesTest {
     assertThat(run.err()).contains(explanation);
   }
 
-  /** Only that row is stored again. All others were, too. */
+  /** Only that row is stored again, not the entire file. */
   @Test
   void aRowMayBeIncompleteWhenAFileThatGrowsIsRead() throws IOException {
     assertThat(run("key,value\n1,a\n2,b").code()).isZero();

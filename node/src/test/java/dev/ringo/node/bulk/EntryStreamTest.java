@@ -58,7 +58,7 @@ final class EntryStreamTest {
   }
 
   @Test
-  void whatHasNoEndWasTruncated() {
+  void aStreamWithoutATrailerIsTruncated() {
     byte[] whole = new Entries().entry("a", "value").end("0:2").bytes();
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);

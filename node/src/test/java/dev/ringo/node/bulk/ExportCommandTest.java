@@ -137,7 +137,7 @@ final class ExportCommandTest {
 
   /** The container image has no programs but Ringo's. */
   @Test
-  void anExportToADirectoryTakesNoOtherProgram() throws IOException, InterruptedException {
+  void anExportToADirectoryNeedsNoExternalProgram() throws IOException, InterruptedException {
     stream("0:1", new Entries().entry("a/b", "1").end("0:2"));
     ProcessBuilder export =
         new ProcessBuilder(
@@ -174,7 +174,7 @@ final class ExportCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"d.jsonl", "out"})
-  void whatIsGoneIsExportedAgain(String name) throws IOException {
+  void aDeletedTargetIsExportedAgain(String name) throws IOException {
     Path target = directory.resolve(name);
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
     assertThat(export(target).code()).isZero();
@@ -197,7 +197,7 @@ final class ExportCommandTest {
   }
 
   @Test
-  void aFileThatLostItsEndIsNotContinued() throws IOException {
+  void aTruncatedFileIsNotResumed() throws IOException {
     Path file = directory.resolve("d.jsonl");
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
     stream("0:2", new Entries().end("0:2"));
@@ -208,7 +208,7 @@ final class ExportCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{\"a\":1}", "{\"a\":1}\n", "a\nb", "\u00ff", "[]\n{"})
-  void anotherFileIsNoStateAndStaysAsItIs(String content) throws IOException {
+  void anUnrelatedStateFileIsRejectedAndUnchanged(String content) throws IOException {
     Path file = Files.writeString(directory.resolve("mine"), content);
     CommandRun run = export(directory.resolve("out"), "--state", file.toString());
     assertThat(run.err()).contains("mine is not a state of this command");
@@ -276,7 +276,7 @@ final class ExportCommandTest {
           exchange.sendResponseHeaders(200, 0);
           exchange.getResponseBody().write(new Entries().entry("a", "1").bytes());
           exchange.getResponseBody().flush();
-          Retries.pause(1_500_000_000);
+          Retries.sleep(1_500_000_000);
           exchange.getResponseBody().write(rest.entry("z", "\0").bytes());
         });
     Path file = directory.resolve("d.csv");
@@ -348,7 +348,7 @@ final class ExportCommandTest {
   }
 
   @Test
-  void whatIsThereAlreadyIsNotTouched() throws IOException {
+  void anExistingTargetIsNotOverwritten() throws IOException {
     Path file = Files.writeString(directory.resolve("d.jsonl"), "mine");
     CommandRun run = export(file);
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);

@@ -55,7 +55,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void whatIsNotImportedIsNamed() throws IOException {
+  void skippedFilesAreReported() throws IOException {
     file("in/a", "1");
     file("other/b", "2");
     Path link = directory.resolve("in/link");
@@ -202,7 +202,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aReplyThatIsInterruptedIsAskedForAgainAndNothingIsDoubled() throws IOException {
+  void anInterruptedBatchIsRetriedWithoutDuplicates() throws IOException {
     domain.breakAfter(2);
     assertThat(run(file("a.jsonl", LINES)).out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(domain.stored()).isEqualTo(ALL);
@@ -210,7 +210,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void whatTheClusterCannotTakeNowIsRepeated() throws IOException {
+  void transientFailuresAreRetried() throws IOException {
     Iterator<String> codes = List.of("busy", "no-nodes", "body-too-slow").iterator();
     domain.refuse(key -> key.equals("k1") && codes.hasNext() ? codes.next() : "");
     assertThat(run(file("a.jsonl", LINES)).code()).isZero();
@@ -324,7 +324,7 @@ final class ImportCommandTest {
     assertThat(run(directory.resolve("in")).err()).contains("some were changed, added");
   }
 
-  /** An import that began like another one within ten minutes once got the other's answers. */
+  /** Two similar imports within the deduplication window must not share idempotency keys. */
   @Test
   void anImportWithoutAStateStoresEveryItem() throws IOException {
     Path file = file("a.jsonl", LINES);
@@ -336,7 +336,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void whatWasInFlightIsStoredOnce() throws IOException {
+  void itemsInFlightAreStoredOnce() throws IOException {
     Path file = file("a.jsonl", LINES);
     domain.refuse(key -> key.equals("k4") ? "value-too-large" : "");
     assertThat(run(file).code()).isEqualTo(ExitCode.FAILED);
@@ -350,7 +350,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aMissingDomainEndsIt() throws IOException {
+  void aMissingDomainFailsTheImport() throws IOException {
     domain.refuse(key -> "no-such-domain");
     CommandRun run = run(file("a.jsonl", LINES));
     assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -358,7 +358,7 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aFileOfUnknownKindHasToBeNamed() throws IOException {
+  void anUnknownExtensionRequiresAFormat() throws IOException {
     assertThat(run(file("a.txt", "")).err()).contains("specify --format jsonl or --format csv");
     assertThat(run(directory.resolve("none")).code()).isEqualTo(ExitCode.USAGE);
   }

@@ -22,7 +22,7 @@ final class StandardOutputTest {
   }
 
   @Test
-  void aCommandFailsIfItsFileTakesNoMore(@TempDir Path directory) throws Exception {
+  void aCommandFailsIfItsOutputFileIsFull(@TempDir Path directory) throws Exception {
     File file = directory.resolve("out").toFile();
     Process full = print("\"$@\" > '" + file + "'");
     assertThat(full.getErrorStream()).asString(UTF_8).contains("the output is truncated");
@@ -31,7 +31,7 @@ final class StandardOutputTest {
   }
 
   @Test
-  void theReaderOfAPipeMayHaveSeenEnough() throws Exception {
+  void aClosedPipeIsNotAnError() throws Exception {
     Process head = print("{ \"$@\"; echo $? >&2; } | head -1 > /dev/null");
     assertThat(head.getErrorStream()).asString(UTF_8).isEqualTo("0\n");
     assertThat(head.waitFor()).isZero();

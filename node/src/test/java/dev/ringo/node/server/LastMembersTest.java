@@ -45,7 +45,7 @@ final class LastMembersTest {
   }
 
   @Test
-  void aDamagedFileIsReplacedEvenByNobody() {
+  void aDamagedFileIsReplacedEvenByAnEmptyList() {
     assertThat(remembered.update(List.of())).isFalse();
     remembered.written = Optional.empty();
     assertThat(remembered.update(List.of())).isTrue();

@@ -20,13 +20,13 @@ final class NodeOptionsTest {
 
   /** Its disk may be a new one. It would make certificates that the others refuse. */
   @Test
-  void theFirstNodeBeginsNoSecondClusterBesideOneThatRuns() {
+  void theFirstSeedDoesNotFormASecondCluster() {
     assertThat(joining(SELF, OTHER).mayFormCluster(List.of(), node -> false)).isTrue();
     assertThat(joining(SELF, OTHER).mayFormCluster(List.of(), OTHER::equals)).isFalse();
   }
 
   @Test
-  void aNodeThatWasInAClusterOrJoinsOthersBeginsNone() {
+  void aFormerMemberOrJoiningNodeDoesNotFormACluster() {
     assertThat(joining().mayFormCluster(List.of(), node -> false)).isTrue();
     assertThat(joining().mayFormCluster(List.of(OTHER), node -> false)).isFalse();
     assertThat(joining(OTHER, SELF).mayFormCluster(List.of(), node -> false)).isFalse();

@@ -15,7 +15,7 @@ final class RejoinTest {
   private static final List<Endpoint> ALL = List.of(A, B, C);
 
   @Test
-  void ofMostMembersTheFirstThatRunsFormsTheCluster() {
+  void theFirstRunningMemberOfAMajorityFormsTheCluster() {
     assertThat(Rejoin.seeds(ALL, ALL, Set.of(), A)).containsExactly(A, B, C);
     assertThat(Rejoin.seeds(ALL, List.of(B, C), Set.of(), B)).containsExactly(B, C);
   }
@@ -34,7 +34,7 @@ final class RejoinTest {
   }
 
   @Test
-  void aNodeThatDoesNotReachMostMembersNeverFormsACluster() {
+  void aNodeInAMinorityNeverFormsACluster() {
     assertThat(Rejoin.seeds(ALL, List.of(A), Set.of(), A)).containsExactly(B, C);
     assertThat(Rejoin.seeds(List.of(A, B), List.of(A), Set.of(), A)).containsExactly(B);
     assertThat(Rejoin.seeds(List.of(A, B, C, D), List.of(A, B), Set.of(), A))
@@ -65,14 +65,14 @@ final class RejoinTest {
   }
 
   @Test
-  void anAnswerThatTakesAnyTimeComesBeforeTheNextQuestion() {
+  void theBackoffEventuallyExceedsAnyReplyLatency() {
     long[] answerTimes = {3, 10, 60};
     for (long answerTime : answerTimes) {
       long askedAt = 0;
       long now = 0;
       while (now - askedAt < answerTime) {
         now++;
-        askedAt = Rejoin.isTimeToAsk(0, askedAt, now) ? now : askedAt;
+        askedAt = Rejoin.isRetryDue(0, askedAt, now) ? now : askedAt;
         assertThat(now).as("an answer after %d s", answerTime).isLessThan(10 * answerTime);
       }
     }

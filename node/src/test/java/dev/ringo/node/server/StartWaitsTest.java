@@ -49,7 +49,7 @@ final class StartWaitsTest {
               List.of()),
           Duration.ofSeconds(1));
 
-  private void failWhileItEnds(Reason reason) {
+  private void failDuringShutdown(Reason reason) {
     waiting.unlessTerminating(
         () -> {
           CoordinatedShutdown.get(system).runAll(reason);
@@ -59,7 +59,7 @@ final class StartWaitsTest {
 
   @Test
   void aNodeThatIsRemovedWhileItStartsSaysSo() {
-    assertThatThrownBy(() -> failWhileItEnds(CoordinatedShutdown.clusterDowningReason()))
+    assertThatThrownBy(() -> failDuringShutdown(CoordinatedShutdown.clusterDowningReason()))
         .isInstanceOfSatisfying(
             CommandFailure.class,
             failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.DOWNED))
@@ -68,7 +68,7 @@ final class StartWaitsTest {
 
   @Test
   void aNodeThatIsToldToStopWhileItStartsHasNotFailed() {
-    assertThatThrownBy(() -> failWhileItEnds(new GracefulShutdown.StopRequested()))
+    assertThatThrownBy(() -> failDuringShutdown(new GracefulShutdown.StopRequested()))
         .isInstanceOf(StartWaits.Stopped.class);
   }
 
@@ -80,7 +80,7 @@ final class StartWaitsTest {
             () -> {
               throw new InternalError("thrown by a test");
             });
-    assertThatThrownBy(() -> waiting.until("waiting", new CompletableFuture<>()))
+    assertThatThrownBy(() -> waiting.await("waiting", new CompletableFuture<>()))
         .isInstanceOfSatisfying(
             CommandFailure.class,
             failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.FAILED))
@@ -88,7 +88,7 @@ final class StartWaitsTest {
   }
 
   @Test
-  void aNodeWhoseActorsDoNotEndFails() {
+  void aNodeWhoseActorsDoNotTerminateFails() {
     CountDownLatch end = new CountDownLatch(1);
     Behavior<Void> hanging =
         Behaviors.receive(Void.class)
@@ -101,7 +101,7 @@ final class StartWaitsTest {
             .build();
     system.systemActorOf(hanging, "hanging", DispatcherSelector.blocking());
     try {
-      assertThatThrownBy(() -> failWhileItEnds(CoordinatedShutdown.clusterDowningReason()))
+      assertThatThrownBy(() -> failDuringShutdown(CoordinatedShutdown.clusterDowningReason()))
           .isInstanceOfSatisfying(
               CommandFailure.class,
               failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.FAILED))

@@ -70,7 +70,7 @@ final class TimerQueueTest {
   }
 
   @Test
-  void theEndRunsOnlyTheTasksThatAreMeantForIt() {
+  void closeRunsOnlyRunOnCloseTasks() {
     AtomicInteger last = new AtomicInteger();
     AtomicInteger others = new AtomicInteger();
     timers.scheduleOnce(NEVER, (TaskRunOnClose) last::incrementAndGet, executor);

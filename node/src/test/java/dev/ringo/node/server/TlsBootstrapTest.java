@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes that other machines can reach are protected, unless the settings say otherwise. */
 final class TlsBootstrapTest {
 
-  private static final NodeAddress REACHED = new NodeAddress("10.0.0.1", 25_520, 15_000);
+  private static final NodeAddress REACHABLE = new NodeAddress("10.0.0.1", 25_520, 15_000);
 
   @TempDir private Path directory;
 
   private static Optional<TlsBootstrap> prepare(String... settings) {
-    return TlsBootstrap.prepare(config(settings), REACHED, true, Optional.empty());
+    return TlsBootstrap.prepare(config(settings), REACHABLE, true, Optional.empty());
   }
 
   private static Config config(String... settings) {
@@ -33,7 +33,7 @@ final class TlsBootstrapTest {
         new NodeOptions(
             NodeId.random(),
             Optional.empty(),
-            REACHED,
+            REACHABLE,
             List.of(),
             Optional.empty(),
             List.of(settings));
@@ -41,7 +41,7 @@ final class TlsBootstrapTest {
   }
 
   @Test
-  void withoutEncryptionOrTokensANodeTakesTheOptionInsecure() {
+  void aNodeWithoutTlsOrTokensRequiresTheInsecureOption() {
     String tls = "ringo.tls.directory=" + directory;
     String insecure = "ringo.tls.insecure=on";
     assertThatThrownBy(() -> prepare()).hasMessageContaining("--insecure");
@@ -67,14 +67,14 @@ final class TlsBootstrapTest {
 
   /** An invited node may have crashed between the two files. */
   @Test
-  void theAuthoritysOwnCertificateIsNoObstacle() throws IOException {
+  void anExistingCertificateOfTheSameCaIsAccepted() throws IOException {
     CertificateAuthority authority = OwnCertificates.newAuthority();
     Files.writeString(directory.resolve("ca.crt"), authority.certificates());
     authority.writeFirst(directory, true);
     assertThat(CertificateAuthority.in(directory)).contains(authority);
   }
 
-  private CertificateAuthority writeHalfAnCa() throws IOException {
+  private CertificateAuthority writeIncompleteCa() throws IOException {
     CertificateAuthority authority = OwnCertificates.newAuthority();
     // A directory in the place of the key stops the write before its last step.
     Path obstacle = Files.createDirectory(directory.resolve("ca.key"));
@@ -85,14 +85,14 @@ final class TlsBootstrapTest {
 
   @Test
   void aFirstNodeStartsAfterACrashBetweenTheTwoFiles() throws IOException {
-    CertificateAuthority authority = writeHalfAnCa();
+    CertificateAuthority authority = writeIncompleteCa();
     assertThat(prepare("ringo.tls.directory=" + directory)).isPresent();
     assertThat(CertificateAuthority.in(directory)).contains(authority);
   }
 
   @Test
   void anInvitationReplacesAnUnfinishedCaButNoFinishedOne() throws IOException {
-    CertificateAuthority own = writeHalfAnCa();
+    CertificateAuthority own = writeIncompleteCa();
     CertificateAuthority inviting = OwnCertificates.newAuthority();
     inviting.writeFirst(directory, true);
     assertThat(CertificateAuthority.in(directory)).contains(inviting);
@@ -104,14 +104,14 @@ final class TlsBootstrapTest {
   @Test
   void aNodeOfAClusterBeginsToEncryptOnlyWithAGivenCa() throws IOException {
     Config config = config("ringo.tls.directory=" + directory);
-    assertThatThrownBy(() -> TlsBootstrap.prepare(config, REACHED, false, Optional.empty()))
+    assertThatThrownBy(() -> TlsBootstrap.prepare(config, REACHABLE, false, Optional.empty()))
         .hasMessageContaining("give each the same ca.crt and ca.key");
     assertThat(directory).isEmptyDirectory();
 
     CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     Files.writeString(directory.resolve("tls.key"), "the operator's");
-    assertThat(TlsBootstrap.prepare(config, REACHED, false, Optional.empty())).isPresent();
+    assertThat(TlsBootstrap.prepare(config, REACHABLE, false, Optional.empty())).isPresent();
     assertThat(directory.toFile().listFiles((parent, name) -> name.startsWith("tls.key.old-")))
         .singleElement()
         .satisfies(key -> assertThat(key).hasContent("the operator's"));

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Builds typed domains on the byte-level operations, and declares what they need besides. */
+/**
+ * Builds typed domains on the byte-level operations, and declares the internal operations that they
+ * require.
+ */
 public abstract class AbstractRingoClient implements RingoClient {
 
   @Override

@@ -6,7 +6,10 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 
-/** Reads by any replica: first the one that answered last, then the others, then the owner's. */
+/**
+ * Batches reads that any replica may serve. Tries the replica that last responded, then the others,
+ * then the owner.
+ */
 final class AnyReadBatcher extends ReadBatcher {
 
   private long lastAsked;
@@ -36,7 +39,7 @@ final class AnyReadBatcher extends ReadBatcher {
   }
 
   @Override
-  void onUnanswered() {
+  void onUnavailable() {
     attempt++;
     if (wasOwner) {
       backOff();

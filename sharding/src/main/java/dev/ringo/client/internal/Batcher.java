@@ -45,9 +45,9 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     queue.addLast(pending);
   }
 
-  /** Adds a request that was created for this batcher, so that its type is right. */
+  /** Adds a request without a type check. It must have been created for this batcher. */
   @SuppressWarnings("unchecked")
-  final void take(PendingRequest<?> pending) {
+  final void addUnchecked(PendingRequest<?> pending) {
     add((P) pending);
   }
 
@@ -55,7 +55,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     return batch.isEmpty() && queue.isEmpty();
   }
 
-  /** Whether the batcher was idle for so long that it can be removed. */
+  /** Whether the batcher has exceeded its idle timeout and can be removed. */
   final boolean isExpired(long now) {
     return isIdle() && now - sentNanos > idleTimeout().toNanos();
   }
@@ -69,14 +69,16 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     return !batch.isEmpty();
   }
 
-  /** Returns the number of the batch in flight. */
+  /** Returns the request id of the batch in flight. */
   public final long request() {
     return request;
   }
 
-  /** Sends the next batch with a new number, if requests wait and no batch is in flight. */
+  /**
+   * Sends the next batch under a new request id, if requests are queued and no batch is in flight.
+   */
   public final boolean trySend(long newRequest, long now) {
-    if (sequence().filter(sequence -> sequence.isBroken).isPresent()) {
+    if (sequence().filter(PutSequence::isBroken).isPresent()) {
       failAll(PutSequence.BROKEN);
     }
     if (!batch.isEmpty() || queue.isEmpty() || now - pausedUntilNanos < 0) {
@@ -97,29 +99,29 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
   }
 
   private boolean fitsBatch(P next, long bytes) {
-    return belongs(next) && bytes + next.bytes() <= messenger.settings().batchBytes();
+    return canAddToBatch(next) && bytes + next.bytes() <= messenger.settings().batchBytes();
   }
 
   /** Begins a new batch with this request. */
   protected void begin(P first) {}
 
-  /** Whether a request may join the batch that has begun. */
-  protected boolean belongs(P next) {
+  /** Whether a request may be added to the current batch. */
+  protected boolean canAddToBatch(P next) {
     return true;
   }
 
-  protected abstract void send(long number, List<P> pending);
+  protected abstract void send(long requestId, List<P> pending);
 
   /** Records that these requests were sent without a reply: the owner may have received them. */
   protected void onNoReply(List<P> pending) {}
 
   /** Handles a reply to the batch in flight, or a part of a reply. */
-  protected abstract void received(Reply reply);
+  protected abstract void onReply(Reply reply);
 
   protected final List<P> takeBatch() {
-    List<P> answered = batch;
+    List<P> taken = batch;
     batch = List.of();
-    return answered;
+    return taken;
   }
 
   /** Puts requests back at the head of the queue. */
@@ -151,7 +153,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
 
   protected final void fail(P pending, Failure failure) {
     complete(pending, failed(pending, failure));
-    sequence().ifPresent(sequence -> sequence.isBroken = true);
+    sequence().ifPresent(PutSequence::markBroken);
   }
 
   /** Returns the sequence of the requests, if none may succeed after an earlier one failed. */
@@ -159,7 +161,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     return Optional.empty();
   }
 
-  /** Fails the requests behind a failed one. */
+  /** Fails all in-flight and queued requests. */
   private void failAll(Failure failure) {
     onNoReply(batch);
     Stream.concat(takeBatch().stream(), queue.stream())
@@ -169,7 +171,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
   }
 
   /** Fails overdue requests, and resends a batch that got no reply. */
-  public final void tick(long now, Duration attempt) {
+  public final void tick(long now, Duration attemptTimeout) {
     List<P> overdue = batch.stream().filter(p -> !p.isDone() && p.isOverdue(now)).toList();
     if (!overdue.isEmpty()) {
       onNoReply(overdue);
@@ -184,7 +186,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
         });
     if (!batch.isEmpty() && batch.stream().allMatch(PendingRequest::isDone)) {
       batch = List.of();
-    } else if (!batch.isEmpty() && now - sentNanos > replyTimeout(attempt).toNanos()) {
+    } else if (!batch.isEmpty() && now - sentNanos > replyTimeout(attemptTimeout).toNanos()) {
       onNoReply(batch);
       sentNanos = now;
       send(request, batch);

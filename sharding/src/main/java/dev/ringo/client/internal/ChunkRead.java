@@ -35,13 +35,13 @@ sealed interface ChunkRead {
       implements Result {
 
     /** Adds the values that follow, or returns the failure to read them. */
-    ChunkRead with(ChunkRead rest) {
-      if (rest instanceof Values more) {
+    ChunkRead with(ChunkRead following) {
+      if (following instanceof Values more) {
         List<Value> all = new ArrayList<>(values);
         all.addAll(more.values);
         return new Values(all, more.next, more.upTo, more.chunks, more.mayBeIncomplete);
       }
-      return rest;
+      return following;
     }
   }
 
@@ -52,7 +52,7 @@ sealed interface ChunkRead {
    *
    * @param next the index from which to continue, 0 if there are no more
    * @param upTo the last index that was searched
-   * @param chunks how many chunks the domain has at least
+   * @param chunks lower bound on the domain's chunk count
    */
   record Scanned(List<ScanResult.Entry> entries, long next, long upTo, long chunks)
       implements ChunkRead {}
@@ -62,11 +62,11 @@ sealed interface ChunkRead {
   /**
    * Returns the empty result for an expired chunk.
    *
-   * @param chunks how many chunks the domain has at least
+   * @param chunks lower bound on the domain's chunk count
    */
   static ChunkRead empty(ReadRequest read, long chunks) {
     long upTo = read.from() - 1;
-    return switch (read.wanted().kind()) {
+    return switch (read.selection().kind()) {
       case KEY -> new Values(List.of(), 0, upTo, chunks, false);
       case ALL -> new Scanned(List.of(), 0, upTo, chunks);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
@@ -77,7 +77,7 @@ sealed interface ChunkRead {
   static Optional<ChunkRead> of(ReadRequest read, ReadReply reply) {
     try {
       return Optional.of(
-          switch (read.wanted().kind()) {
+          switch (read.selection().kind()) {
             case KEY -> decodeValues(read, reply);
             case ALL -> decodeEntries(read, reply);
             case KEYS -> new Keys(KeyPage.of(reply), reply.chunks(), reply.mayBeIncomplete());
@@ -95,7 +95,10 @@ sealed interface ChunkRead {
     return new Values(values, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 
-  /** Decodes a reply with one item for each index; the item of an unwanted entry is empty. */
+  /**
+   * Decodes a reply with one item for each index; the item of an entry that was filtered out is
+   * empty.
+   */
   private static ChunkRead decodeEntries(ReadRequest read, ReadReply reply) {
     List<ScanResult.Entry> entries = new ArrayList<>();
     long index = read.from();

@@ -73,7 +73,7 @@ final class ChunkReads {
 
   /** Reads a replica on this node; empty if another replica must be asked. */
   private Optional<ChunkRead> answer(PublishedReplica replica, ReadRequest request) {
-    ReadReply reply = ReplicaReader.answer(replica, request.toMessage(0, null), erased);
+    ReadReply reply = ReplicaReader.execute(replica, request.toMessage(0, null), erased);
     boolean isEnough =
         reply.status() == ReadStatus.OK
             && (!reply.frames().isEmpty() || reply.next() == 0 || !request.allowsOversized());
@@ -97,9 +97,9 @@ final class ChunkReads {
       return CompletableFuture.completedFuture(
           ChunkRead.empty(request, chunks.of(request.domain())));
     }
-    boolean ofAnyReplica = request.options().read() == GetOptions.Read.ANY;
+    boolean fromAnyReplica = request.options().read() == GetOptions.Read.ANY;
     Optional<ChunkRead> found = Optional.ofNullable(localReads.get(request.number()));
-    if (found.isEmpty() && ofAnyReplica) {
+    if (found.isEmpty() && fromAnyReplica) {
       ReadRequest fullRead =
           request.allowsOversized() ? request.withMaxBytes(budget.max()) : request;
       found =
@@ -110,17 +110,17 @@ final class ChunkReads {
     }
     return found.isPresent()
         ? CompletableFuture.completedFuture(found.get())
-        : ask(request, isSealed, ofAnyReplica, budget);
+        : ask(request, isSealed, fromAnyReplica, budget);
   }
 
   private CompletionStage<ChunkRead> ask(
-      ReadRequest request, boolean isSealed, boolean ofAnyReplica, ReplyBudget budget) {
-    if (isSealed && request.wantsFirstValues() && !request.allowsOversized()) {
+      ReadRequest request, boolean isSealed, boolean fromAnyReplica, ReplyBudget budget) {
+    if (isSealed && request.isInitialGet() && !request.allowsOversized()) {
       return readFirstSealed(request, budget);
-    } else if (isSealed || ofAnyReplica) {
+    } else if (isSealed || fromAnyReplica) {
       return ask(PendingChunkRead.ofReplicas(view.membership(), request, isSealed, chunks, budget));
     }
-    return request.wantsFirstValues() ? readFirst(request, budget) : askOwner(request, budget);
+    return request.isInitialGet() ? readFirst(request, budget) : askOwner(request, budget);
   }
 
   /** Reads the first values in a batch with other gets, and further ones from the owner. */
@@ -131,7 +131,7 @@ final class ChunkReads {
         .add(
             batcher,
             messenger -> new GetBatcher(batcher, messenger),
-            new KeyRead<ReadReply>(request.wanted().key(), budget.deadlineNanos()))
+            new KeyRead<ReadReply>(request.selection().key(), budget.deadlineNanos()))
         .thenCompose(
             reply -> {
               Optional<ChunkRead> answer = decode(request, reply);
@@ -146,7 +146,10 @@ final class ChunkReads {
             });
   }
 
-  /** Reads the first values in a batch with other gets, or else alone from any closed replica. */
+  /**
+   * Reads the first values in a batch with other gets, falling back to an individual read from any
+   * closed replica.
+   */
   private CompletionStage<ChunkRead> readFirstSealed(ReadRequest request, ReplyBudget budget) {
     SealedGetBatcher.Key batcher =
         new SealedGetBatcher.Key(
@@ -155,7 +158,7 @@ final class ChunkReads {
         .add(
             batcher,
             messenger -> new SealedGetBatcher(batcher, messenger),
-            new KeyRead<ReadReply>(request.wanted().key(), budget.deadlineNanos()))
+            new KeyRead<ReadReply>(request.selection().key(), budget.deadlineNanos()))
         .thenCompose(
             reply ->
                 decode(request, reply)

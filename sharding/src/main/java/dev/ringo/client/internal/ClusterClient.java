@@ -162,11 +162,11 @@ final class ClusterClient extends StatusClient implements Extension {
     return requests.create(info, deadline).thenApply(reply -> resultOf(info, reply));
   }
 
-  private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> answer) {
-    if (answer.isEmpty()) {
+  private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> response) {
+    if (response.isEmpty()) {
       return new CreateFailed(requests.createTimeout());
     }
-    CreateReply reply = answer.get();
+    CreateReply reply = response.get();
     if (reply.status() == CreateStatus.CREATED) {
       return new Created(reply.owner(), info.id(), reply.replicas(), info.replicationFactor());
     }
@@ -319,19 +319,19 @@ final class ClusterClient extends StatusClient implements Extension {
         options,
         ValuesResult.Failed::new,
         budget -> gets.get(domain, key, max, options, budget),
-        requests.gets(true, ClusterClient::bytesOf));
+        requests.getRecorder(true, ClusterClient::bytesOf));
   }
 
   /** Gets the next values of an earlier get. */
-  CompletionStage<ValuesResult<Value>> next(List<ReadRequest> rest) {
-    ReadRequest next = rest.get(0);
+  CompletionStage<ValuesResult<Value>> next(List<ReadRequest> remaining) {
+    ReadRequest next = remaining.get(0);
     return read(
         Optional.empty(),
         next.maxBytes(),
         next.options(),
         ValuesResult.Failed::new,
-        budget -> gets.next(rest, budget),
-        requests.gets(false, ClusterClient::bytesOf));
+        budget -> gets.next(remaining, budget),
+        requests.getRecorder(false, ClusterClient::bytesOf));
   }
 
   private static long bytesOf(ValuesResult<Value> result) {
@@ -363,13 +363,13 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   private CompletionStage<KeysResult> keys(
-      DomainName domain, Selection wanted, int max, GetOptions options) {
+      DomainName domain, Selection selection, int max, GetOptions options) {
     return read(
         requests.checkNodes().or(() -> chunks.checkIsDomain(domain)),
         gets.firstBytes(domain, Selection.Kind.KEYS),
         options,
         KeysResult.SearchFailed::new,
-        budget -> gets.keys(domain, wanted, max, options, budget),
+        budget -> gets.keys(domain, selection, max, options, budget),
         (outcome, nanos) -> {});
   }
 
@@ -412,7 +412,7 @@ final class ClusterClient extends StatusClient implements Extension {
             : Optional.of(RequestSender.BUSY);
     return requests
         .admit(0, failure, refused, () -> start.apply(budget), load)
-        .whenComplete((outcome, bug) -> budget.release());
+        .whenComplete((outcome, error) -> budget.release());
   }
 
   @Override

@@ -186,10 +186,10 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
                 (long) bytes.first().length + bytes.second().length,
                 options.timeout(),
                 Optional.empty(),
-                left ->
+                remaining ->
                     reader
                         .client()
-                        .put(name(), bytes.first(), bytes.second(), options.withTimeout(left)),
+                        .put(name(), bytes.first(), bytes.second(), options.withTimeout(remaining)),
                 context));
   }
 

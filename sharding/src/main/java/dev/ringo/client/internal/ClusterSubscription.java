@@ -83,7 +83,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
                       : start(version, domain));
     }
 
-    private Scan rest() {
+    private Scan toScan() {
       return new Scan(next, Optional.empty(), Optional.of(domain.domain()));
     }
 
@@ -107,7 +107,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
         .flatMapConcat(
             start ->
                 reader
-                    .entries(start.rest(), true)
+                    .entries(start.toScan(), true)
                     .asSourceWithContext(DomainEntry::next)
                     .via(work)
                     .asSource()
@@ -133,7 +133,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
                     .flatMapConcat(
                         start ->
                             reader
-                                .pages(start.rest())
+                                .pages(start.toScan())
                                 .scanAsync(
                                     Pair.create(start, initial),
                                     (before, page) ->
@@ -163,9 +163,9 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
         .decoded(Source.from(page.entries()))
         .runFold(state, add::apply, materializer)
         .thenCompose(
-            sum ->
-                save(before, page.next(), Optional.of(codec.encode(sum)))
-                    .thenApply(checkpoint -> Pair.create(checkpoint, sum)));
+            newState ->
+                save(before, page.next(), Optional.of(codec.encode(newState)))
+                    .thenApply(checkpoint -> Pair.create(checkpoint, newState)));
   }
 
   private <S> S decode(Codec<S> codec, byte[] state) {
@@ -205,9 +205,9 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
 
   private CompletionStage<Checkpoint> save(
       Checkpoint before, ScanCursor next, Optional<byte[]> state) {
-    Checkpoint now = new Checkpoint(before.version(), before.domain(), next, state);
+    Checkpoint updated = new Checkpoint(before.version(), before.domain(), next, state);
     return offsets
-        .compareAndSet(name, before.version(), now.toBytes())
+        .compareAndSet(name, before.version(), updated.toBytes())
         .thenApply(
             result -> {
               if (FailedResult.orThrow(result) instanceof WriteResult.Written written) {
@@ -217,7 +217,7 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
             });
   }
 
-  private ReadException failure(Reason reason, String what) {
-    return new ReadException(new Failure(reason, "the subscription " + name + " " + what));
+  private ReadException failure(Reason reason, String problem) {
+    return new ReadException(new Failure(reason, "the subscription " + name + " " + problem));
   }
 }

@@ -206,7 +206,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
     return puts(parallelism, () -> writeTimeout);
   }
 
-  /** Gives each put a timeout that starts when the stream takes its pair. */
+  /** Gives each put a timeout that starts when the stream receives its element. */
   private Flow<Pair<K, V>, WriteResult, NotUsed> puts(int parallelism, Supplier<Duration> timeout) {
     return Flow.<Pair<K, V>>create()
         .map(pair -> request(pair, timeout.get(), NotUsed.getInstance()))
@@ -233,7 +233,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
                 (long) bytes.first().bytes().length + bytes.second().length,
                 timeout,
                 Optional.of(bytes.first()),
-                left -> put(bytes.first().bytes(), bytes.second(), left),
+                remaining -> put(bytes.first().bytes(), bytes.second(), remaining),
                 context));
   }
 
@@ -257,7 +257,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
   @Override
   public Flow<K, FetchResult<V>, NotUsed> fetches(int parallelism) {
     return RequestFlow.gets(
-        parallelism, gets.timeout(), (key, left) -> fetch(key, gets.withTimeout(left)));
+        parallelism, gets.timeout(), (key, remaining) -> fetch(key, gets.withTimeout(remaining)));
   }
 
   @Override
@@ -281,13 +281,13 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<TableChange<K, V>, NotUsed> watch() {
-    return watching(TableWatchStream::fromNow)
+    return openWatch(TableWatchStream::fromNow)
         .map(change -> TableWatchStream.decode(change, keys, values));
   }
 
   @Override
   public Source<TableChange<K, V>, NotUsed> watch(TableCursor from) {
-    return watching(watch -> watch.from(from))
+    return openWatch(watch -> watch.from(from))
         .map(change -> TableWatchStream.decode(change, keys, values));
   }
 
@@ -304,7 +304,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   private Source<TableItem<K, Optional<V>>, NotUsed> watch(
       K key, Function<TableWatchStream, WatchPosition> from) {
-    return watching(watch -> watch.ofKey(keys.encode(key), from.apply(watch)))
+    return openWatch(watch -> watch.ofKey(keys.encode(key), from.apply(watch)))
         .map(
             change ->
                 new TableItem<>(
@@ -328,7 +328,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
         .map(key -> TableScanStream.decode(keys, key, "key", 0));
   }
 
-  private <T> Source<T, NotUsed> watching(Function<TableWatchStream, Source<T, NotUsed>> watch) {
+  private <T> Source<T, NotUsed> openWatch(Function<TableWatchStream, Source<T, NotUsed>> watch) {
     return TableWatchStream.of(name, client, gets.timeout(), watch);
   }
 

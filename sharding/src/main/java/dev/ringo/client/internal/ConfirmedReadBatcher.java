@@ -20,9 +20,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Reads that the client confirms itself in one round trip: they find every entry that was
- * acknowledged before. If that fails, the client asks the owner, which knows where the replicas
- * are.
+ * Batches linearizable reads, which the client confirms itself in one round trip. If that fails,
+ * the client asks the owner, which knows where the replicas are.
  *
  * <pre>
  *   ask ──> the owner's node: the values          ──all agree──> confirmed
@@ -45,19 +44,19 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
   /** The replicas on other nodes, with slow and outdated ones at the end. */
   private List<ReplicaId> others = List.of();
 
-  /** The number of the request that is being confirmed; 0 if there is none. */
+  /** The id of the request that is being confirmed; 0 if there is none. */
   private long confirming;
 
   private ConfirmedRead read;
   private List<byte[]> keys = List.of();
 
   /** The reply of the owner's node; null until it arrives. */
-  private OwnedReadReply answer;
+  private OwnedReadReply ownerReply;
 
   private final Set<ReplicaId> asked = new LinkedHashSet<>();
 
   private Duration replyTimeout = FIRST_TIMEOUT;
-  private long byOwnerUntilNanos = System.nanoTime();
+  private long fallbackUntilNanos = System.nanoTime();
 
   protected ConfirmedReadBatcher(ChunkId chunk, boolean isTable, Messenger messenger) {
     super(messenger);
@@ -70,57 +69,59 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
     return chunk;
   }
 
-  /** Returns how many values of each key are wanted; empty for a table, where a key has one. */
+  /** Returns the maximum number of values per key; empty for a table, where a key has only one. */
   protected OptionalInt maxValues() {
     return OptionalInt.empty();
   }
 
   /** Completes the reads with a confirmed reply. */
-  protected abstract void confirmed(OwnedReadReply found);
+  protected abstract void onConfirmed(OwnedReadReply found);
 
   /** Asks the owner for the values of keys. */
-  protected abstract void askOwner(long number, List<byte[]> wanted);
+  protected abstract void askOwner(long requestId, List<byte[]> requestedKeys);
 
   /** Handles a reply of the owner. */
-  protected void answered(Reply reply) {}
+  protected void onOwnerReply(Reply reply) {}
 
   @Override
-  protected final Duration replyTimeout(Duration usual) {
-    return confirming == 0 || usual.compareTo(replyTimeout) < 0 ? usual : replyTimeout;
+  protected final Duration replyTimeout(Duration defaultTimeout) {
+    return confirming == 0 || defaultTimeout.compareTo(replyTimeout) < 0
+        ? defaultTimeout
+        : replyTimeout;
   }
 
   @Override
-  protected final void send(long number, List<KeyRead<T>> reads) {
-    List<byte[]> wanted = new ArrayList<>(reads.size());
-    reads.forEach(one -> wanted.add(one.key()));
-    ask(number, wanted);
+  protected final void send(long requestId, List<KeyRead<T>> reads) {
+    List<byte[]> requestedKeys = new ArrayList<>(reads.size());
+    reads.forEach(one -> requestedKeys.add(one.key()));
+    ask(requestId, requestedKeys);
   }
 
   /** Requests the values of keys; a repeated call means that no reply came in time. */
-  protected void ask(long request, List<byte[]> wanted) {
+  protected void ask(long request, List<byte[]> requestedKeys) {
     if (confirming == request) {
       onTimeout();
-    } else if (System.nanoTime() - byOwnerUntilNanos < 0) {
-      askOwner(request, wanted);
+    } else if (System.nanoTime() - fallbackUntilNanos < 0) {
+      askOwner(request, requestedKeys);
     } else {
       confirming = request;
       read = new ConfirmedRead(isTable);
-      keys = wanted;
+      keys = requestedKeys;
       asked.clear();
       messenger()
           .toOwnersNode(
               new OwnedReadRequest(chunk, keys, request, messenger().replyTo(), maxValues()));
-      confirmBy(others.subList(0, neededOf(others.size())));
+      requestConfirmation(others.subList(0, confirmationsNeeded(others.size())));
     }
   }
 
   /** Returns how many other replicas must confirm, besides the one on the owner's node. */
-  private int neededOf(int replicas) {
+  private int confirmationsNeeded(int replicas) {
     return isTable ? (replicas + 1) / 2 : replicas;
   }
 
-  private void confirmBy(List<ReplicaId> some) {
-    for (ReplicaId replica : some) {
+  private void requestConfirmation(List<ReplicaId> targets) {
+    for (ReplicaId replica : targets) {
       asked.add(replica);
       Confirm confirm = new Confirm(Epoch.NONE, confirming);
       messenger()
@@ -137,97 +138,99 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
     }
     List<ReplicaId> unresponsive =
         asked.stream().filter(replica -> !read.isFollowing(replica)).toList();
-    if (read.basis().isEmpty() || !confirmByOthersThan(unresponsive)) {
+    if (read.basis().isEmpty() || !tryOtherReplicas(unresponsive)) {
       fallBackToOwner();
     }
   }
 
   /**
-   * Asks the replicas not asked yet, and moves useless ones to the end; false if none were left.
+   * Asks the replicas not yet asked, and moves the given ones to the end. Returns false if all were
+   * already asked.
    */
-  private boolean confirmByOthersThan(List<ReplicaId> useless) {
+  private boolean tryOtherReplicas(List<ReplicaId> demoted) {
     List<ReplicaId> order = new ArrayList<>(others);
-    order.removeAll(useless);
-    order.addAll(useless);
+    order.removeAll(demoted);
+    order.addAll(demoted);
     others = order;
-    List<ReplicaId> rest = others.stream().filter(replica -> !asked.contains(replica)).toList();
-    confirmBy(rest);
-    return !rest.isEmpty();
+    List<ReplicaId> remaining =
+        others.stream().filter(replica -> !asked.contains(replica)).toList();
+    requestConfirmation(remaining);
+    return !remaining.isEmpty();
   }
 
   private void fallBackToOwner() {
     long request = confirming;
-    byOwnerUntilNanos = System.nanoTime() + OWNER_FALLBACK_PERIOD.toNanos();
-    List<byte[]> wanted = end();
-    askOwner(request, wanted);
+    fallbackUntilNanos = System.nanoTime() + OWNER_FALLBACK_PERIOD.toNanos();
+    List<byte[]> requestedKeys = finishConfirmation();
+    askOwner(request, requestedKeys);
   }
 
   /** Ends the confirmation, and returns the keys of its request. */
-  private List<byte[]> end() {
-    List<byte[]> wanted = keys;
+  private List<byte[]> finishConfirmation() {
+    List<byte[]> requestedKeys = keys;
     confirming = 0;
     keys = List.of();
-    answer = null;
-    return wanted;
+    ownerReply = null;
+    return requestedKeys;
   }
 
   @Override
-  public final void received(Reply reply) {
+  public final void onReply(Reply reply) {
     if (reply instanceof OwnedReadReply values) {
-      ownersNodeAnswered(values);
+      onOwnerNodeReply(values);
     } else if (reply instanceof EpochConfirmed confirmation) {
-      epochConfirmed(confirmation);
+      onEpochConfirmed(confirmation);
     } else {
-      answered(reply);
+      onOwnerReply(reply);
     }
   }
 
-  private void ownersNodeAnswered(OwnedReadReply reply) {
+  private void onOwnerNodeReply(OwnedReadReply reply) {
     if (reply.request() != confirming || read.basis().isPresent()) {
       return;
     }
     // A deleted domain's name may belong to a table now, and the reverse.
-    boolean isOfKind = reply instanceof OwnedValues == isTable;
-    if (!isOfKind || reply.basis().isEmpty()) {
+    boolean isExpectedKind = reply instanceof OwnedValues == isTable;
+    if (!isExpectedKind || reply.basis().isEmpty()) {
       fallBackToOwner();
       return;
     }
-    ConfirmedRead.ReadBasis standing = reply.basis().get();
-    answer = reply;
-    read.onReply(standing);
-    List<ReplicaId> members = new ArrayList<>(standing.replicas().members());
-    members.remove(standing.replica());
+    ConfirmedRead.ReadBasis basis = reply.basis().get();
+    ownerReply = reply;
+    read.onReply(basis);
+    List<ReplicaId> members = new ArrayList<>(basis.replicas().members());
+    members.remove(basis.replica());
     if (others.size() != members.size() || !others.containsAll(members)) {
       // Spreads the load over all replicas.
       Collections.shuffle(members);
       others = members;
       asked.clear();
-      confirmBy(others.subList(0, neededOf(others.size())));
+      requestConfirmation(others.subList(0, confirmationsNeeded(others.size())));
     }
-    settle();
+    advance();
   }
 
-  private void epochConfirmed(EpochConfirmed reply) {
+  private void onEpochConfirmed(EpochConfirmed reply) {
     if (reply.confirmed().round() == confirming) {
-      read.confirmed(reply.replica(), reply.confirmed().promised());
-      settle();
+      read.onConfirmed(reply.replica(), reply.confirmed().promised());
+      advance();
     }
   }
 
-  private void settle() {
+  private void advance() {
     switch (read.state()) {
       case CONFIRMED -> {
-        OwnedReadReply found = answer;
+        OwnedReadReply found = ownerReply;
         replyTimeout = FIRST_TIMEOUT;
-        end();
-        confirmed(found);
+        finishConfirmation();
+        onConfirmed(found);
       }
       case SUPERSEDED -> fallBackToOwner();
       case WAITING -> {
-        List<ReplicaId> behind = new ArrayList<>(asked);
-        behind.removeIf(replica -> !read.isBehind(replica));
-        if (!behind.isEmpty()) {
-          confirmByOthersThan(behind);
+        List<ReplicaId> lagging = new ArrayList<>(asked);
+        lagging.removeIf(replica -> !read.isBehind(replica));
+        if (!lagging.isEmpty()) {
+          tryOtherReplicas(lagging);
         }
       }
     }

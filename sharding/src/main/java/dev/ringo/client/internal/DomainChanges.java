@@ -28,9 +28,9 @@ record DomainChanges(StatusClient client, Catalog catalog) {
     return withRetries(
         name,
         System.nanoTime() + timeout.toNanos(),
-        left ->
+        remaining ->
             catalog
-                .delete(name, isTable, left)
+                .delete(name, isTable, remaining)
                 .thenApply(
                     outcome ->
                         outcome == Decision.DONE
@@ -49,9 +49,9 @@ record DomainChanges(StatusClient client, Catalog catalog) {
     return withRetries(
         domain,
         deadline,
-        left ->
+        remaining ->
             catalog
-                .changePolicy(domain, changes, left)
+                .changePolicy(domain, changes, remaining)
                 .thenCompose(outcome -> policyAfter(outcome, catalog.current(domain), deadline)),
         PolicyResult.NotFound::new);
   }

@@ -98,14 +98,16 @@ record DomainReader<K, V>(
     Optional<Cursor> more = ((Found<Value>) result).more();
     int first = indexOfBlob(found, 0);
     int end = first == found.size() ? first : indexOfBlob(found, first + 1);
-    List<Value> left = found.subList(end, found.size());
-    Optional<Cursor> rest =
-        left.isEmpty() ? more : Optional.of(() -> completedFuture(new Found<>(left, more)));
+    List<Value> remaining = found.subList(end, found.size());
+    Optional<Cursor> continuation =
+        remaining.isEmpty()
+            ? more
+            : Optional.of(() -> completedFuture(new Found<>(remaining, more)));
     CompletionStage<ValueResult<byte[]>> blobBytes =
         first < found.size()
             ? bytes(found.get(first), options.timeout())
             : completedFuture(new ValueResult.Missing<>());
-    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, rest));
+    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, continuation));
   }
 
   /** Returns the position of the next blob, or the end of the list. */
@@ -154,11 +156,11 @@ record DomainReader<K, V>(
         .bytes(value, options.withTimeout(timeout))
         .thenCompose(
             result -> {
-              Duration left =
+              Duration remaining =
                   timeout.minusNanos(System.nanoTime() - startNanos).minus(UNAVAILABLE_BACKOFF);
               return failedWith(Reason.UNAVAILABLE, result)
-                      && left.compareTo(UNAVAILABLE_BACKOFF) > 0
-                  ? after(UNAVAILABLE_BACKOFF, () -> bytes(value, left))
+                      && remaining.compareTo(UNAVAILABLE_BACKOFF) > 0
+                  ? after(UNAVAILABLE_BACKOFF, () -> bytes(value, remaining))
                       .thenApply(later -> failedWith(Reason.TIMEOUT, later) ? result : later)
                   : completedFuture(result);
             });
@@ -180,7 +182,7 @@ record DomainReader<K, V>(
   }
 
   Source<V, NotUsed> allValues(K key) {
-    return Paged.all(() -> valuePage(left -> get(key, left))).mapConcat(page -> page);
+    return Paged.all(() -> valuePage(remaining -> get(key, remaining))).mapConcat(page -> page);
   }
 
   private CompletionStage<Paged<List<V>>> valuePage(
@@ -189,9 +191,9 @@ record DomainReader<K, V>(
         .thenApply(
             result -> {
               Found<V> found = (Found<V>) FailedResult.orThrow(result);
-              Optional<PageRequest<List<V>>> rest =
-                  found.more().map(more -> () -> valuePage(left -> next(more)));
-              return new Paged<>(found.values(), rest);
+              Optional<PageRequest<List<V>>> continuation =
+                  found.more().map(more -> () -> valuePage(remaining -> next(more)));
+              return new Paged<>(found.values(), continuation);
             });
   }
 
@@ -206,7 +208,9 @@ record DomainReader<K, V>(
             after.map(keys::encode).orElse(EMPTY),
             (int) Math.min(PAGE_SIZE, max),
             (last, some) ->
-                retry(left -> client.keys(name, begin, last, some, options.withTimeout(left)))
+                retry(
+                        remaining ->
+                            client.keys(name, begin, last, some, options.withTimeout(remaining)))
                     .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page()))
         .take(max)
         .map(this::key);
@@ -232,7 +236,7 @@ record DomainReader<K, V>(
         .mapAsync(
             1,
             entry ->
-                retry(left -> bytes(entry.value(), left))
+                retry(remaining -> bytes(entry.value(), remaining))
                     .thenApply(bytes -> Pair.create(entry, bytes)))
         .mapConcat(
             pair -> {
@@ -257,21 +261,22 @@ record DomainReader<K, V>(
 
   /** Reads one page ahead of the consumer. */
   private Source<Page, NotUsed> scan(Scan scan, boolean follow) {
-    return Paged.all(() -> page(scan).thenApply(result -> withRest(result, follow)));
+    return Paged.all(() -> page(scan).thenApply(result -> withPrefetch(result, follow)));
   }
 
-  private Paged<Page> withRest(ScanResult result, boolean follow) {
+  private Paged<Page> withPrefetch(ScanResult result, boolean follow) {
     Page page = (Page) FailedResult.orThrow(result);
     if (page.more().isEmpty() && !follow) {
       return new Paged<>(page, Optional.empty());
     }
     CompletionStage<ScanResult> next =
         page.more().map(this::page).orElseGet(() -> after(POLL_INTERVAL, () -> page(page.later())));
-    return new Paged<>(page, Optional.of(() -> next.thenApply(later -> withRest(later, follow))));
+    return new Paged<>(
+        page, Optional.of(() -> next.thenApply(later -> withPrefetch(later, follow))));
   }
 
   private CompletionStage<ScanResult> page(Scan scan) {
-    return retry(left -> client.entries(name, scan, PAGE_SIZE, options.withTimeout(left)))
+    return retry(remaining -> client.entries(name, scan, PAGE_SIZE, options.withTimeout(remaining)))
         .thenCompose(
             result -> {
               if (skipped.isEmpty()
@@ -342,11 +347,11 @@ record DomainReader<K, V>(
         key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next());
   }
 
-  private static ReadException unreadable(String what, ScanResult.Entry entry, Failure cause) {
+  private static ReadException unreadable(String part, ScanResult.Entry entry, Failure cause) {
     return new ReadException(
         new Failure(
             cause.reason(),
             "the %s of entry %s: %s; resume from %s to skip it"
-                .formatted(what, entry.value().entry(), cause.message(), entry.next())));
+                .formatted(part, entry.value().entry(), cause.message(), entry.next())));
   }
 }

@@ -63,8 +63,8 @@ record Erasures(StatusClient client) {
     return client
         .changePolicy(domain, List.of(), remaining(deadline))
         .thenCompose(
-            rules -> {
-              checkLocks((PolicyResult.Found) FailedResult.orThrow(rules), key);
+            policy -> {
+              checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key);
               Duration half = remaining(deadline).dividedBy(2);
               Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
               return countValues(
@@ -166,7 +166,7 @@ record Erasures(StatusClient client) {
                       .mapToLong(entry -> entry.value().entry().seconds())
                       .reduce(min, Math::max);
               return page.more()
-                  .map(rest -> newestSecond(internalName, key, rest, newest, deadline))
+                  .map(nextScan -> newestSecond(internalName, key, nextScan, newest, deadline))
                   .orElse(CompletableFuture.completedFuture(newest));
             },
             client.system.executionContext());
@@ -246,7 +246,7 @@ record Erasures(StatusClient client) {
             });
   }
 
-  /** Whether a node gave no report, although its heartbeats arrive. */
+  /** Whether a node is reachable but did not report in time. */
   private boolean isSlow(NodeReport<Eraser.Progress> node) {
     return node.report().isEmpty()
         && client.view.membership().reachable().contains(node.node().id());
@@ -273,9 +273,9 @@ record Erasures(StatusClient client) {
   }
 
   private static List<String> nodesWhere(
-      List<NodeReport<Eraser.Progress>> reports, Predicate<Eraser.Progress> isWanted) {
+      List<NodeReport<Eraser.Progress>> reports, Predicate<Eraser.Progress> filter) {
     return reports.stream()
-        .filter(node -> node.report().filter(isWanted).isPresent())
+        .filter(node -> node.report().filter(filter).isPresent())
         .map(node -> node.node().toString())
         .toList();
   }

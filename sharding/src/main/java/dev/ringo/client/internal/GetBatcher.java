@@ -34,8 +34,8 @@ final class GetBatcher extends ConfirmedReadBatcher<ReadReply> {
   }
 
   @Override
-  protected void confirmed(OwnedReadReply answer) {
-    List<ReadReply> found = ((OwnedEntries) answer).found();
+  protected void onConfirmed(OwnedReadReply reply) {
+    List<ReadReply> found = ((OwnedEntries) reply).found();
     List<KeyRead<ReadReply>> reads = takeBatch();
     for (int i = 0; i < found.size(); i++) {
       complete(reads.get(i), found.get(i));

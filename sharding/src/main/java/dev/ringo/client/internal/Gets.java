@@ -34,7 +34,7 @@ record Gets(
     KnownChunks chunks,
     KeyCache keys,
     ChunkReads reads,
-    UnmergedNodes withMore,
+    UnmergedNodes unmergedNodes,
     ClusterClient client) {
 
   /**
@@ -63,16 +63,16 @@ record Gets(
   private record Read(ReadRequest request, Optional<ChunkRead> outcome) {}
 
   /** Returns the total size limit of the initial replies to a get, in bytes. */
-  int firstBytes(DomainName domain, Selection.Kind wanted) {
+  int firstBytes(DomainName domain, Selection.Kind selection) {
     long number = chunks.of(domain) - chunks.first(domain);
-    int each = bytesPerChunk(number, wanted);
+    int each = bytesPerChunk(number, selection);
     // With very many chunks, few contain the key. The newest is read in a batch with its own limit.
-    int newest = wanted == Selection.Kind.KEY ? FIRST_BYTES : each;
+    int newest = selection == Selection.Kind.KEY ? FIRST_BYTES : each;
     return (int) Math.min(MAX_FIRST_BYTES, (number - 1) * each + newest);
   }
 
-  private static int bytesPerChunk(long chunks, Selection.Kind wanted) {
-    int all = wanted == Selection.Kind.KEYS ? KEY_BYTES : FIRST_BYTES;
+  private static int bytesPerChunk(long chunks, Selection.Kind selection) {
+    int all = selection == Selection.Kind.KEYS ? KEY_BYTES : FIRST_BYTES;
     return (int) Math.max(MIN_BYTES, all / chunks);
   }
 
@@ -88,16 +88,16 @@ record Gets(
             });
   }
 
-  private ReadRequest first(DomainName domain, Selection wanted, int max, GetOptions options) {
+  private ReadRequest first(DomainName domain, Selection selection, int max, GetOptions options) {
     long live = chunks.of(domain) - chunks.first(domain);
     return new ReadRequest(
-        domain, 0, wanted, 1, 0, max, bytesPerChunk(live, wanted.kind()), live == 1, options);
+        domain, 0, selection, 1, 0, max, bytesPerChunk(live, selection.kind()), live == 1, options);
   }
 
   /** Returns the first keys of a selection, at most {@code max}. */
   CompletionStage<KeysResult> keys(
-      DomainName domain, Selection wanted, int max, GetOptions options, ReplyBudget budget) {
-    return readAll(first(domain, wanted, max, options), 0, chunks.of(domain), budget)
+      DomainName domain, Selection selection, int max, GetOptions options, ReplyBudget budget) {
+    return readAll(first(domain, selection, max, options), 0, chunks.of(domain), budget)
         .thenCompose(
             reads -> {
               List<KeyPage> pages = new ArrayList<>();
@@ -105,11 +105,11 @@ record Gets(
                 if (read.outcome().orElseThrow() instanceof Failed failed) {
                   return completedFuture(new KeysResult.SearchFailed(failed.failure()));
                 }
-                ChunkRead.Keys answer = (ChunkRead.Keys) read.outcome().get();
-                if (answer.chunks() == 0) {
+                ChunkRead.Keys reply = (ChunkRead.Keys) read.outcome().get();
+                if (reply.chunks() == 0) {
                   return completedFuture(new KeysResult.SearchFailed(KnownChunks.IS_TABLE));
                 }
-                pages.add(answer.page());
+                pages.add(reply.page());
               }
               return reads.stream().anyMatch(Gets::mayBeIncomplete)
                   ? unlessMissing(
@@ -124,11 +124,11 @@ record Gets(
 
   /**
    * Merges the chunks' pages. If keys increase over time, one chunk has all the next keys, and its
-   * share of the bytes is too small: it is asked again for more.
+   * share of the bytes is too small: it is read again with a higher limit.
    */
   private CompletionStage<KeyPage> mergePages(
-      List<Read> answers, List<KeyPage> pages, ReplyBudget budget) {
-    ReadRequest template = answers.get(0).request();
+      List<Read> results, List<KeyPage> pages, ReplyBudget budget) {
+    ReadRequest template = results.get(0).request();
     KeyPage page = KeyPage.merged(pages, template.maxEntries());
     boolean isShort = page.hasMore() && page.keys().size() < template.maxEntries() / 2;
     if (!isShort
@@ -137,7 +137,7 @@ record Gets(
       return completedFuture(page);
     }
     int first = pages.indexOf(KeyPage.firstToEnd(pages).orElseThrow());
-    ReadRequest again = answers.get(first).request().continueFrom(template.from(), template.upTo());
+    ReadRequest again = results.get(first).request().continueFrom(template.from(), template.upTo());
     return reads
         .read(again, first < pages.size() - 1, budget)
         .thenApply(
@@ -162,13 +162,14 @@ record Gets(
       return;
     }
     List<Read> sealed = reads.subList(0, reads.size() - 1);
-    long[] with =
+    long[] containing =
         sealed.stream()
             .filter(read -> !isEmpty((Values) read.outcome().get()) || mayBeIncomplete(read))
             .mapToLong(read -> read.request().number())
             .toArray();
     long newest = reads.get(reads.size() - 1).request().number();
-    keys.put(template.domain(), template.wanted().key(), new KeyCache.Locations(newest, with));
+    keys.put(
+        template.domain(), template.selection().key(), new KeyCache.Locations(newest, containing));
   }
 
   private static boolean isEmpty(Values part) {
@@ -176,8 +177,8 @@ record Gets(
   }
 
   /** Returns the next values of an earlier get. */
-  CompletionStage<ValuesResult<Value>> next(List<ReadRequest> rest, ReplyBudget budget) {
-    ReadRequest next = rest.get(0);
+  CompletionStage<ValuesResult<Value>> next(List<ReadRequest> remaining, ReplyBudget budget) {
+    ReadRequest next = remaining.get(0);
     if (!budget.growTo(next.maxBytes())) {
       return completedFuture(new ValuesResult.Failed<>(ReplyBudget.EXHAUSTED));
     }
@@ -188,7 +189,9 @@ record Gets(
             outcome -> {
               List<Read> reads = new ArrayList<>();
               reads.add(new Read(next, Optional.of(outcome)));
-              rest.stream().skip(1).forEach(later -> reads.add(new Read(later, Optional.empty())));
+              remaining.stream()
+                  .skip(1)
+                  .forEach(later -> reads.add(new Read(later, Optional.empty())));
               return join(reads, budget);
             });
   }
@@ -198,11 +201,11 @@ record Gets(
       ReadRequest template, long from, long end, ReplyBudget budget) {
     // The chunks up to the end may have expired meanwhile.
     long to = Math.max(end, chunks.first(template.domain()) + 1);
-    CompletionStage<List<Read>> answers =
+    CompletionStage<List<Read>> results =
         from == to - 1
             ? readNewest(template.ofChunk(from), budget)
             : readLive(template, from, to, budget);
-    return answers.thenCompose(
+    return results.thenCompose(
         reads -> {
           long number = 0;
           for (Read read : reads) {
@@ -212,7 +215,7 @@ record Gets(
           return number <= to
               ? completedFuture(reads)
               : readAll(
-                      template.asProbe(bytesPerChunk(number, template.wanted().kind())),
+                      template.asProbe(bytesPerChunk(number, template.selection().kind())),
                       to,
                       number,
                       budget)
@@ -232,9 +235,9 @@ record Gets(
         chunks.live(template.domain(), from, to).mapToObj(template::ofChunk).toList();
     List<ReadRequest> sealed = requests.subList(0, requests.size() - 1);
     Optional<KeyCache.Locations> known =
-        sealed.isEmpty() || template.wanted().kind() != Selection.Kind.KEY
+        sealed.isEmpty() || template.selection().kind() != Selection.Kind.KEY
             ? Optional.empty()
-            : keys.find(template.domain(), template.wanted().key());
+            : keys.find(template.domain(), template.selection().key());
     Predicate<ReadRequest> isAbsent =
         read -> known.filter(cached -> cached.isAbsentFrom(read.number())).isPresent();
     return reads
@@ -261,26 +264,26 @@ record Gets(
   /** Returns the values up to the first incomplete reply, and a cursor for the rest. */
   private CompletionStage<ValuesResult<Value>> join(List<Read> reads, ReplyBudget budget) {
     List<Value> values = new ArrayList<>();
-    List<ReadRequest> rest = new ArrayList<>();
+    List<ReadRequest> remaining = new ArrayList<>();
     int max = reads.get(0).request().maxEntries();
     for (Read read : reads) {
       if (read.outcome().isEmpty()) {
-        rest.add(read.request());
+        remaining.add(read.request());
       } else if (read.outcome().get() instanceof Failed failed) {
         return completedFuture(new ValuesResult.Failed<>(failed.failure()));
       } else if (read.outcome().get() instanceof Values part) {
-        take(read.request(), part, values, rest);
+        collect(read.request(), part, values, remaining);
       }
     }
     if (values.size() >= max) {
       return found(values.subList(0, max), List.of());
     }
-    if (values.isEmpty() && !rest.isEmpty()) {
-      return next(rest, budget);
+    if (values.isEmpty() && !remaining.isEmpty()) {
+      return next(remaining, budget);
     }
     return values.isEmpty() && reads.stream().anyMatch(Gets::mayBeIncomplete)
         ? nothingFound(reads.get(0).request().domain(), budget)
-        : found(values, rest);
+        : found(values, remaining);
   }
 
   private static boolean mayBeIncomplete(Read read) {
@@ -300,26 +303,28 @@ record Gets(
   /** Returns the result, or a failure with the names of the nodes that may have more. */
   private <T> CompletionStage<T> unlessMissing(
       DomainName domain, ReplyBudget budget, T result, Function<List<String>, T> failure) {
-    return withMore
+    return unmergedNodes
         .of(domain, Duration.ofNanos(Math.max(1, budget.deadlineNanos() - System.nanoTime())))
         .thenApply(missing -> missing.isEmpty() ? result : failure.apply(missing));
   }
 
-  private static void take(
-      ReadRequest request, Values part, List<Value> values, List<ReadRequest> rest) {
-    if (rest.isEmpty()) {
+  private static void collect(
+      ReadRequest request, Values part, List<Value> values, List<ReadRequest> remaining) {
+    if (remaining.isEmpty()) {
       values.addAll(part.values());
       if (part.next() > 0) {
-        rest.add(request.continueFrom(part.next(), part.upTo()));
+        remaining.add(request.continueFrom(part.next(), part.upTo()));
       }
     } else if (!isEmpty(part)) {
-      rest.add(request.continueFrom(request.from(), part.upTo()));
+      remaining.add(request.continueFrom(request.from(), part.upTo()));
     }
   }
 
-  private CompletionStage<ValuesResult<Value>> found(List<Value> values, List<ReadRequest> rest) {
+  private CompletionStage<ValuesResult<Value>> found(
+      List<Value> values, List<ReadRequest> remaining) {
     return completedFuture(
         new Found<>(
-            values, rest.isEmpty() ? Optional.empty() : Optional.of(() -> client.next(rest))));
+            values,
+            remaining.isEmpty() ? Optional.empty() : Optional.of(() -> client.next(remaining))));
   }
 }

@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs the key updates of one client. Updates of the same key run one after the other, so they do
- * not conflict, and each knows the value that the one before it wrote. Thread-safe.
+ * Runs the key updates of one client. Updates of the same key run sequentially, so they do not
+ * conflict, and each knows the value that its predecessor wrote. Thread-safe.
  *
  * <pre>
  *   read, unless it is known ──> function ──> set if the version is the same ──> next update
@@ -58,7 +58,7 @@ final class KeyUpdates {
   private final Map<Key, CompletableFuture<Optional<Present<byte[]>>>> last =
       new ConcurrentHashMap<>();
 
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger pending = new AtomicInteger();
 
   KeyUpdates(TableClient client) {
     this.client = client;
@@ -72,8 +72,8 @@ final class KeyUpdates {
       V initial,
       UnaryOperator<V> function,
       Duration timeout) {
-    if (open.incrementAndGet() > MAX_PENDING) {
-      open.decrementAndGet();
+    if (pending.incrementAndGet() > MAX_PENDING) {
+      pending.decrementAndGet();
       return CompletableFuture.completedFuture(
           new NotUpdated<>(new Failure(Reason.BUSY, "too many updates are queued")));
     }
@@ -88,7 +88,7 @@ final class KeyUpdates {
         .thenComposeAsync(known -> begin(update, known), client.executor())
         .whenComplete(
             (completed, failure) -> {
-              open.decrementAndGet();
+              pending.decrementAndGet();
               last.remove(key, written);
               written.complete(failure == null ? completed.written() : Optional.empty());
             })

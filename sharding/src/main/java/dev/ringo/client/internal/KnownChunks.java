@@ -24,24 +24,24 @@ final class KnownChunks {
   static final Failure IS_TABLE =
       new Failure(Reason.OTHER_KIND, "this is the name of a table, not of a domain");
 
-  private final Function<DomainName, Optional<CatalogEntry>> list;
+  private final Function<DomainName, Optional<CatalogEntry>> catalog;
   private final Function<DomainName, RetentionPolicy> policies;
   private final Map<DomainName, Long> reported = new ConcurrentHashMap<>();
 
   /**
-   * @param list finds a domain in this node's catalog
+   * @param catalog finds a domain in this node's catalog
    * @param policies finds a domain's retention policy, which says which chunks have expired
    */
   KnownChunks(
-      Function<DomainName, Optional<CatalogEntry>> list,
+      Function<DomainName, Optional<CatalogEntry>> catalog,
       Function<DomainName, RetentionPolicy> policies) {
-    this.list = list;
+    this.catalog = catalog;
     this.policies = policies;
   }
 
   /** Returns the known number of chunks, at least 1. */
   long of(DomainName domain) {
-    long listed = list.apply(domain).map(CatalogEntry::chunks).orElse(1L);
+    long listed = catalog.apply(domain).map(CatalogEntry::chunks).orElse(1L);
     long last = Math.max(listed, reported.getOrDefault(domain, 1L));
     return Math.max(last, first(domain) + 1);
   }
@@ -70,11 +70,11 @@ final class KnownChunks {
 
   /** Returns the failure of a request to a domain if the name belongs to a table. */
   Optional<Failure> checkIsDomain(DomainName name) {
-    return list.apply(name).filter(CatalogEntry::table).map(table -> IS_TABLE);
+    return catalog.apply(name).filter(CatalogEntry::table).map(table -> IS_TABLE);
   }
 
   boolean areKeysCached(DomainName domain) {
-    return list.apply(domain).filter(CatalogEntry::keycache).isPresent();
+    return catalog.apply(domain).filter(CatalogEntry::keycache).isPresent();
   }
 
   /** Records a lower bound on a domain's chunk count, reported by an owner or a replica. */

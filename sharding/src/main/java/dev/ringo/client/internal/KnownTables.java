@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The partitions of the tables that a client used. Thread-safe. */
+/** Caches the partitions of the tables that a client has used. Thread-safe. */
 final class KnownTables {
 
   private static final int MAX_TABLES = 10_000;
@@ -26,7 +26,7 @@ final class KnownTables {
   private final Catalog catalog;
   private final ClusterView view;
 
-  /** The partitions by the internal names of the tables. */
+  /** Keyed by the table's internal name. */
   private final Map<DomainName, Partitions> known = new ConcurrentHashMap<>();
 
   KnownTables(RequestSender requests, Catalog catalog, ClusterView view) {
@@ -50,9 +50,9 @@ final class KnownTables {
   /** Returns the partitions of a table, or fails with a {@link ReadException}. */
   CompletionStage<Partitions> partitionsOf(DomainName visibleName, Duration timeout) {
     DomainName table = catalog.current(visibleName);
-    Partitions before = known.get(table);
-    if (before != null) {
-      return CompletableFuture.completedFuture(before);
+    Partitions cached = known.get(table);
+    if (cached != null) {
+      return CompletableFuture.completedFuture(cached);
     }
     Optional<CatalogEntry> listed = catalog.find(table);
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -69,14 +69,14 @@ final class KnownTables {
                     .resolveName(visibleName, timeout)
                     .thenApply(ReadException::nameOrThrow)
                     .thenCompose(
-                        now ->
-                            now.equals(table)
-                                ? remember(table, first)
+                        current ->
+                            current.equals(table)
+                                ? cache(table, first)
                                 : partitionsOf(visibleName, timeout))
-                : remember(table, first));
+                : cache(table, first));
   }
 
-  private CompletionStage<Partitions> remember(DomainName table, TableCreation.Found first) {
+  private CompletionStage<Partitions> cache(DomainName table, TableCreation.Found first) {
     Partitions found = partitionsIn(first);
     if (known.size() >= MAX_TABLES) {
       known.clear();

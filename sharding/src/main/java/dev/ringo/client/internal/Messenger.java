@@ -21,17 +21,14 @@ public interface Messenger {
   /** Sends a read to the node where the ring places the owner; drops it if there is no node. */
   void toOwnersNode(OwnedReadRequest read);
 
-  /** Returns the actor that takes the replies to all requests. */
+  /** Returns the actor that receives the replies to all requests. */
   <T extends Reply> ActorRef<T> replyTo();
 
   Membership membership();
 
   List<String> missing();
 
-  /**
-   * Whether a domain or table was deleted. If this member does not know, it asks the nodes, and a
-   * later call returns their answer.
-   */
+  /** Whether a domain or table is known to be deleted. If not, starts a background refresh. */
   boolean isDeleted(DomainName internalName);
 
   RequestSettings settings();

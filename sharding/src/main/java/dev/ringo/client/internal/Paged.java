@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** A page of results, and the request for the next page, if there is one. */
-public record Paged<T>(T page, Optional<PageRequest<T>> rest) {
+public record Paged<T>(T page, Optional<PageRequest<T>> nextPage) {
 
   /** A request for a page. */
   public interface PageRequest<T> {
@@ -28,32 +28,34 @@ public record Paged<T>(T page, Optional<PageRequest<T>> rest) {
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : next.get()
                         .page()
-                        .thenApply(found -> Optional.of(Pair.create(found.rest(), found.page()))))
+                        .thenApply(
+                            found -> Optional.of(Pair.create(found.nextPage(), found.page()))))
         .mapError(CompletionException.class, Throwable::getCause);
   }
 
   /**
-   * Streams keys in their order.
+   * Streams keys in ascending order.
    *
-   * @param after the key before the first one
-   * @param ask takes the last known key and the size of a page, {@code max}
+   * @param after exclusive lower bound
+   * @param fetch fetches a page, given the last key seen and the page size
    */
   public static Source<byte[], NotUsed> keys(
-      byte[] after, int max, BiFunction<byte[], Integer, CompletionStage<KeyPage>> ask) {
-    return all(() -> keysAfter(after, max, ask)).mapConcat(keys -> keys);
+      byte[] after, int max, BiFunction<byte[], Integer, CompletionStage<KeyPage>> fetch) {
+    return all(() -> keysAfter(after, max, fetch)).mapConcat(keys -> keys);
   }
 
   private static CompletionStage<Paged<List<byte[]>>> keysAfter(
-      byte[] last, int max, BiFunction<byte[], Integer, CompletionStage<KeyPage>> ask) {
-    return ask.apply(last, max)
+      byte[] last, int max, BiFunction<byte[], Integer, CompletionStage<KeyPage>> fetch) {
+    return fetch
+        .apply(last, max)
         .thenApply(
             page -> {
               List<byte[]> keys = page.keys();
-              Optional<PageRequest<List<byte[]>>> rest =
+              Optional<PageRequest<List<byte[]>>> nextPage =
                   page.hasMore()
-                      ? Optional.of(() -> keysAfter(keys.get(keys.size() - 1), max, ask))
+                      ? Optional.of(() -> keysAfter(keys.get(keys.size() - 1), max, fetch))
                       : Optional.empty();
-              return new Paged<>(keys, rest);
+              return new Paged<>(keys, nextPage);
             });
   }
 }

@@ -37,12 +37,12 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   /**
    * Whether only a closed replica may answer, because others may be missing acknowledged entries.
    */
-  private final boolean wantsClosed;
+  private final boolean requiresClosed;
 
   private ReadRequest read;
   private boolean isResentImmediately;
 
-  /** Whether a replica answered that the first wanted entry is damaged. */
+  /** Whether a replica reported that the first requested entry is corrupt. */
   private boolean isDamaged;
 
   /** Whether the last reply said that the replica is still sorting its keys. */
@@ -64,13 +64,13 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   private PendingChunkRead(
       ReadRequest read,
       List<NodeId> nodes,
-      boolean wantsClosed,
+      boolean requiresClosed,
       KnownChunks chunks,
       ReplyBudget budget) {
     super(budget.deadlineNanos());
     this.read = read;
     this.nodes = nodes;
-    this.wantsClosed = wantsClosed;
+    this.requiresClosed = requiresClosed;
     this.chunks = chunks;
     this.budget = budget;
   }
@@ -86,11 +86,11 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   static PendingChunkRead ofReplicas(
       Membership membership,
       ReadRequest read,
-      boolean wantsClosed,
+      boolean requiresClosed,
       KnownChunks chunks,
       ReplyBudget budget) {
     return new PendingChunkRead(
-        read, inOrder(membership, read, false), wantsClosed, chunks, budget);
+        read, inOrder(membership, read, false), requiresClosed, chunks, budget);
   }
 
   /**
@@ -113,15 +113,15 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   }
 
   @Override
-  protected void send(long number, Messenger sender) {
+  protected void send(long requestId, Messenger sender) {
     messenger = sender;
     if (!isAnswered) {
       withoutReplica = 0;
     }
     isAnswered = false;
     sent++;
-    boolean shouldAskOwner = wantsClosed && sent % (NODES_BEFORE_OWNER + 1) == 0;
-    ReplicaReader.Read message = read.toMessage(number, messenger.replyTo());
+    boolean shouldAskOwner = requiresClosed && sent % (NODES_BEFORE_OWNER + 1) == 0;
+    ReplicaReader.Read message = read.toMessage(requestId, messenger.replyTo());
     if (shouldAskOwner || withoutReplica >= nodes.size()) {
       messenger.toOwner(message);
     } else {
@@ -135,8 +135,8 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   }
 
   @Override
-  protected Optional<ChunkRead> outcomeOf(Reply answer) {
-    ReadReply reply = (ReadReply) answer;
+  protected Optional<ChunkRead> outcomeOf(Reply response) {
+    ReadReply reply = (ReadReply) response;
     isResentImmediately = false;
     isWithoutReplicas = false;
     isUnsorted = reply.status() == ReplicaReader.ReadStatus.UNSORTED;
@@ -160,7 +160,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   }
 
   private Optional<ChunkRead> found(ReadReply reply) {
-    if (wantsClosed && reply.chunks() <= read.number() + 1) {
+    if (requiresClosed && reply.chunks() <= read.number() + 1) {
       return Optional.empty();
     }
     boolean isTooLarge = reply.frames().isEmpty() && reply.next() > 0;
@@ -205,7 +205,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     if (isUnsorted) {
       return new ChunkRead.Failed(UNSORTED);
     }
-    if (isDamaged && read.wanted().kind() == Selection.Kind.ALL) {
+    if (isDamaged && read.selection().kind() == Selection.Kind.ALL) {
       ScanCursor position = new ScanCursor(read.number(), read.from());
       ScanCursor resumeAt = new ScanCursor(read.number(), read.from() + 1);
       return new ChunkRead.Failed(

@@ -12,7 +12,7 @@ class PendingRequest<T> {
   private boolean isDone;
 
   /** The set of unanswered requests that holds this request; null before it is sent. */
-  private Set<PendingRequest<?>> open;
+  private Set<PendingRequest<?>> registry;
 
   /**
    * Creates a request that was not sent yet.
@@ -29,8 +29,8 @@ class PendingRequest<T> {
   }
 
   final void trackIn(Set<PendingRequest<?>> unanswered) {
-    open = unanswered;
-    open.add(this);
+    registry = unanswered;
+    registry.add(this);
   }
 
   final long bytes() {
@@ -59,8 +59,8 @@ class PendingRequest<T> {
     isDone = true;
     return () -> {
       result.complete(outcome);
-      if (open != null) {
-        open.remove(this);
+      if (registry != null) {
+        registry.remove(this);
       }
     };
   }

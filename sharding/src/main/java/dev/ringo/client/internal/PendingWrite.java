@@ -64,26 +64,32 @@ final class PendingWrite<T> extends PendingRequest<T> {
     return unknown.apply(message);
   }
 
-  /** Leaves the outcome unknown: only the chunk's owner could tell it. */
+  /**
+   * Completes with an unknown outcome, because only the chunk's owner knows whether the entry was
+   * stored.
+   */
   @Override
   void abort(String message) {
     result().complete(unknown(message + ". The outcome of this write is unknown"));
   }
 
   /** Gives the entry another id. Only for entries that are certainly not stored. */
-  void renew(EntryId id) {
+  void reassignId(EntryId id) {
     Frame frame = Frame.at(entry, metadata.length);
     encode(id, frame.key(), frame.value());
   }
 
-  /** Gives the entry a later id than this second, unless its old id may be stored. */
-  void renewUnlessAbove(long min) {
+  /**
+   * Assigns a new id with a timestamp after the given epoch second, unless the entry already has
+   * one or may be stored under its old id.
+   */
+  void ensureIdAfter(long min) {
     if (second <= min && !isUncertain() && !isDone()) {
-      renew(EntryId.at(min + 1));
+      reassignId(EntryId.at(min + 1));
     }
   }
 
-  /** Returns the second in the entry's id. */
+  /** Returns the timestamp of the entry's id, in epoch seconds. */
   long second() {
     return second;
   }
@@ -106,12 +112,12 @@ final class PendingWrite<T> extends PendingRequest<T> {
     return uncertainIn;
   }
 
-  void becomeUncertain(long chunk) {
+  void markUncertain(long chunk) {
     uncertainIn = chunk;
   }
 
   /** Records that no message still in flight can store the entry. */
-  public void becomeCertain() {
+  public void markNotStored() {
     uncertainIn = -1;
   }
 }

@@ -67,7 +67,7 @@ final class PutBatcher extends WriteBatcher<PutResult> {
   }
 
   @Override
-  protected boolean belongs(PendingWrite<PutResult> next) {
+  protected boolean canAddToBatch(PendingWrite<PutResult> next) {
     return chunkOf(next) == number;
   }
 
@@ -99,8 +99,8 @@ final class PutBatcher extends WriteBatcher<PutResult> {
   }
 
   @Override
-  protected void received(Reply answer) {
-    PutReply reply = (PutReply) answer;
+  protected void onReply(Reply response) {
+    PutReply reply = (PutReply) response;
     chunks.learn(key.domain(), reply.chunks());
     isWithoutReplicas = reply.statuses()[0] == PutStatus.NO_REPLICA;
     settle(
@@ -113,23 +113,23 @@ final class PutBatcher extends WriteBatcher<PutResult> {
     return switch (status) {
       case STORED ->
           done(put, new PutResult.Stored(reply.owner(), chunkId, new EntryId(reply.ids()[item])));
-      case ID_TAKEN -> idTaken(put);
-      // That may be this very entry, if it was sent more than once.
-      case ID_TAKEN_BY_IDENTICAL -> !put.isUncertain() && idTaken(put);
+      case ID_TAKEN -> onIdTaken(put);
+      // The existing entry may be an earlier attempt of this put.
+      case ID_TAKEN_BY_IDENTICAL -> !put.isUncertain() && onIdTaken(put);
       case SEALED -> {
         // The chunk is sealed, so no message that is still in flight can store the entry.
-        put.becomeCertain();
+        put.markNotStored();
         yield false;
       }
       // Clients learn of later chunks only when these exist.
       case NO_SUCH_DOMAIN -> {
         boolean mayExist = number > 0 || messenger().isDeleted(key.domain());
-        yield mayExist ? noReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
+        yield mayExist ? onNoReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
       }
-      case DAMAGED -> damaged(put);
+      case DAMAGED -> onDamaged(put);
       case IDEMPOTENCY_KEY_REUSED -> {
         // If an earlier attempt had stored it, the owner would have recognised its contents.
-        put.becomeCertain();
+        put.markNotStored();
         yield refuse(
             put,
             new Failure(
@@ -137,17 +137,17 @@ final class PutBatcher extends WriteBatcher<PutResult> {
                 "the idempotency key was used for another key or value: this entry is not stored;"
                     + " put it with a new idempotency key"));
       }
-      case FORGOTTEN -> forgotten(put);
-      case BUSY -> noCapacity(put, Failure.busy("domain"));
+      case FORGOTTEN -> onIdTooOld(put);
+      case BUSY -> onNoCapacity(put, Failure.busy("domain"));
       case TOO_MANY_IDEMPOTENCY_KEYS ->
-          noCapacity(
+          onNoCapacity(
               put,
               new Failure(
                   Reason.BUSY,
                   "more puts with idempotency keys arrive than ringo.domain.idempotency-keys"
                       + " allows"));
-      case FULL -> full(put);
-      case NO_REPLICA -> noReplica(put, key.domain());
+      case FULL -> onFull(put);
+      case NO_REPLICA -> onNoReplica(put, key.domain());
       case UNAVAILABLE -> retryLater();
     };
   }

@@ -62,7 +62,7 @@ final class Puts {
     this.chunks = chunks;
     // Without a disk, each value has to fit into a message.
     this.limits =
-        local.values().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
+        local.blobs().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
     disk = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
   }
 
@@ -72,7 +72,7 @@ final class Puts {
 
   IncomingBlob receive() throws IOException {
     return local
-        .values()
+        .blobs()
         .orElseThrow(() -> new IOException("this node has no disk"))
         .files()
         .receive(requests.newId());
@@ -95,7 +95,7 @@ final class Puts {
               CompletableFuture.supplyAsync(
                       () -> spool(domain, key, value, options, deadline), disk)
                   .thenCompose(put -> put),
-          requests.puts(Stored.class, (long) key.length + value.length));
+          requests.putRecorder(Stored.class, (long) key.length + value.length));
     }
     int bytes = key.length + value.length;
     return requests.admit(
@@ -107,7 +107,7 @@ final class Puts {
                 domain,
                 options,
                 write(idOf(options), 0, metadata(options), key, value, 0, options)),
-        requests.puts(Stored.class, bytes));
+        requests.putRecorder(Stored.class, bytes));
   }
 
   private CompletionStage<PutResult> spool(
@@ -122,8 +122,8 @@ final class Puts {
       try {
         incoming.add(ByteBuffer.wrap(value));
         SpooledBlob spooled = incoming.finish();
-        PutOptions rest = options.withTimeout(Erasures.remaining(deadlineNanos));
-        return deleteAfter(putBlob(domain, key, spooled, rest), spooled);
+        PutOptions remainingOptions = options.withTimeout(Erasures.remaining(deadlineNanos));
+        return deleteAfter(putBlob(domain, key, spooled, remainingOptions), spooled);
       } catch (IOException e) {
         incoming.drop();
         throw e;
@@ -138,7 +138,7 @@ final class Puts {
   /** Deletes a spooled value after its put, unless the outcome is unknown. */
   CompletionStage<PutResult> deleteAfter(CompletionStage<PutResult> put, SpooledBlob spooled) {
     return put.whenComplete(
-        (outcome, bug) -> {
+        (outcome, error) -> {
           // If the entry may still be stored, replicas may still fetch its value.
           if (!(outcome instanceof PutResult.Unknown)) {
             disk.execute(spooled::delete);
@@ -153,7 +153,7 @@ final class Puts {
         check(domain, key, options),
         NotStored::new,
         () -> putBlob(domain, key, value, options),
-        requests.puts(Stored.class, key.length + value.value().length()));
+        requests.putRecorder(Stored.class, key.length + value.value().length()));
   }
 
   /** Transfers a value to the nodes of its replicas, and then puts its entry. */

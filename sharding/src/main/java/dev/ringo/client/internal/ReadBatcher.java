@@ -17,9 +17,7 @@ import dev.ringo.rpc.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Batches a client's reads of one partition, which find every write that was acknowledged before.
- */
+/** Batches a client's linearizable reads of one partition. */
 class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
 
   private final DomainName table;
@@ -36,8 +34,8 @@ class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
     messenger().toOwner(TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
   }
 
-  /** Reacts to a replica or owner that could not answer. */
-  void onUnanswered() {
+  /** Called when a replica or the owner could not serve the read. */
+  void onUnavailable() {
     backOff();
   }
 
@@ -47,13 +45,13 @@ class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
   }
 
   @Override
-  protected final void confirmed(OwnedReadReply found) {
-    answered(new TableValues(found.request(), ReadStatus.OK, ((OwnedValues) found).values()));
+  protected final void onConfirmed(OwnedReadReply found) {
+    onOwnerReply(new TableValues(found.request(), ReadStatus.OK, ((OwnedValues) found).values()));
   }
 
   @Override
-  protected final void answered(Reply answer) {
-    TableValues reply = (TableValues) answer;
+  protected final void onOwnerReply(Reply response) {
+    TableValues reply = (TableValues) response;
     List<KeyRead<FetchResult<byte[]>>> batch = takeBatch();
     boolean isBusy = reply.status() == ReadStatus.BUSY;
     boolean isNotFound =
@@ -77,7 +75,7 @@ class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
     }
     requeue(retries);
     if (!isBusy && reply.status() != ReadStatus.OK) {
-      onUnanswered();
+      onUnavailable();
     }
   }
 

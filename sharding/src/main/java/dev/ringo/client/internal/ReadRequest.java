@@ -24,7 +24,7 @@ import java.util.Optional;
 record ReadRequest(
     DomainName domain,
     long number,
-    Selection wanted,
+    Selection selection,
     long from,
     long upTo,
     int maxEntries,
@@ -38,7 +38,7 @@ record ReadRequest(
 
   ReadRequest ofChunk(long otherNumber) {
     return new ReadRequest(
-        domain, otherNumber, wanted, from, upTo, maxEntries, maxBytes, allowsOversized, options);
+        domain, otherNumber, selection, from, upTo, maxEntries, maxBytes, allowsOversized, options);
   }
 
   /**
@@ -46,7 +46,7 @@ record ReadRequest(
    */
   ReadRequest asProbe(int newMaxBytes) {
     return new ReadRequest(
-        domain, number, wanted, from, upTo, maxEntries, newMaxBytes, false, options);
+        domain, number, selection, from, upTo, maxEntries, newMaxBytes, false, options);
   }
 
   /** Returns a request for further entries of the chunk, as many as fit in a reply. */
@@ -54,7 +54,7 @@ record ReadRequest(
     return new ReadRequest(
         domain,
         number,
-        wanted,
+        selection,
         newFrom,
         newUpTo,
         maxEntries,
@@ -66,18 +66,26 @@ record ReadRequest(
   /** Returns this request with a different index range. */
   ReadRequest from(long newFrom, long newUpTo) {
     return new ReadRequest(
-        domain, number, wanted, newFrom, newUpTo, maxEntries, maxBytes, allowsOversized, options);
+        domain,
+        number,
+        selection,
+        newFrom,
+        newUpTo,
+        maxEntries,
+        maxBytes,
+        allowsOversized,
+        options);
   }
 
   ReadRequest withMaxBytes(int newMaxBytes) {
     return new ReadRequest(
-        domain, number, wanted, from, upTo, maxEntries, newMaxBytes, allowsOversized, options);
+        domain, number, selection, from, upTo, maxEntries, newMaxBytes, allowsOversized, options);
   }
 
-  /** Whether the first values of a key are wanted, from any time. */
-  boolean wantsFirstValues() {
-    return wanted.kind() == Selection.Kind.KEY
-        && wanted.times().equals(TimeSpan.ALWAYS)
+  /** Whether this requests the first values of a key, without a time filter. */
+  boolean isInitialGet() {
+    return selection.kind() == Selection.Kind.KEY
+        && selection.times().equals(TimeSpan.ALWAYS)
         && from <= 1
         && upTo == 0;
   }
@@ -85,6 +93,15 @@ record ReadRequest(
   /** Creates the message to the owner, or to any replica, which answers with the entries it has. */
   ReplicaReader.Read toMessage(long request, ActorRef<ReadReply> replyTo) {
     return new ReplicaReader.Read(
-        Optional.empty(), chunk(), wanted, from, upTo, maxEntries, maxBytes, 0, request, replyTo);
+        Optional.empty(),
+        chunk(),
+        selection,
+        from,
+        upTo,
+        maxEntries,
+        maxBytes,
+        0,
+        request,
+        replyTo);
   }
 }

@@ -12,10 +12,10 @@ final class Refusals {
   private Refusals() {}
 
   /** Returns the failure of a deletion or erasure, with the lock or held key that forbids it. */
-  static Failure of(Decision outcome, RetentionPolicy rules, Optional<byte[]> key) {
-    return rules
+  static Failure of(Decision outcome, RetentionPolicy policy, Optional<byte[]> key) {
+    return policy
         .reasonOf(outcome, key)
-        .map(why -> new Failure(Reason.LOCKED, why))
+        .map(reason -> new Failure(Reason.LOCKED, reason))
         .orElseGet(() -> of(outcome));
   }
 

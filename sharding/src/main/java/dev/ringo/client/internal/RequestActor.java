@@ -46,14 +46,14 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   sealed interface Command {}
 
-  /** A request for a batcher, which {@code opener} creates if it does not exist. */
+  /** A request for a batcher, which {@code factory} creates if it does not exist. */
   record Add(
       Object batcher,
-      Function<Messenger, ? extends Batcher<?, ?>> opener,
+      Function<Messenger, ? extends Batcher<?, ?>> factory,
       PendingRequest<?> pending) {}
 
   /**
-   * The requests for an actor's batchers. One message wakes the actor for all that have gathered.
+   * The requests for an actor's batchers. One message wakes the actor for all accumulated requests.
    * {@link RequestSender#admit} limits their number. Thread-safe.
    */
   static final class Inbox {
@@ -74,10 +74,10 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   record Ask(SingleRequest<?> request) implements Command {}
 
-  private record Answered(Reply reply) implements Command {}
+  private record ReplyReceived(Reply reply) implements Command {}
 
   /** A member was removed from the cluster; requests that were sent to it are lost. */
-  private record Lost(MemberRemoved event) implements Command {}
+  private record MemberLost(MemberRemoved event) implements Command {}
 
   private enum Tick implements Command {
     INSTANCE
@@ -113,7 +113,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private long lastRequest;
 
   /** Until this time, a request may still wait for a member that was removed. */
-  private long lossUntilNanos = System.nanoTime();
+  private long failoverUntilNanos = System.nanoTime();
 
   private RequestActor(
       ActorContext<Command> context,
@@ -130,12 +130,12 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     this.catalog = Catalog.get(context.getSystem());
     this.transport = DataTransport.get(context.getSystem());
     this.callbacks = context.getExecutionContext();
-    this.replies = context.messageAdapter(Reply.class, Answered::new);
+    this.replies = context.messageAdapter(Reply.class, ReplyReceived::new);
     Cluster.get(context.getSystem())
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(MemberRemoved.class, Lost::new), MemberRemoved.class));
+                context.messageAdapter(MemberRemoved.class, MemberLost::new), MemberRemoved.class));
   }
 
   static Behavior<Command> create(Inbox inbox, Owners owners, RequestSettings settings) {
@@ -152,9 +152,9 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessageEquals(Send.INSTANCE, this::onSend)
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(ReplyReceived.class, this::onReply)
         .onMessage(Ask.class, this::onAsk)
-        .onMessage(Lost.class, this::onLost)
+        .onMessage(MemberLost.class, this::onMemberLost)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .build();
   }
@@ -217,7 +217,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   /** Starts the timer, which runs while there are requests. */
-  private void tick() {
+  private void startTimer() {
     if (!timers.isTimerActive(Tick.INSTANCE)) {
       timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
     }
@@ -231,14 +231,14 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   /** Takes the requests from the inbox, and sends the batches that are ready. */
   private void send() {
-    tick();
+    startTimer();
     for (Add add = inbox.requests.poll(); add != null; add = inbox.requests.poll()) {
       Batcher<?, ?> batcher = batchers.get(add.batcher());
       if (batcher == null) {
-        batcher = add.opener().apply(this);
+        batcher = add.factory().apply(this);
         batchers.put(add.batcher(), batcher);
       }
-      batcher.take(add.pending());
+      batcher.addUnchecked(add.pending());
       touched.add(batcher);
     }
     List<Batcher<?, ?>> ready = List.copyOf(touched);
@@ -258,14 +258,14 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     }
   }
 
-  private Behavior<Command> onAnswered(Answered message) {
+  private Behavior<Command> onReply(ReplyReceived message) {
     Reply reply = message.reply();
     Batcher<?, ?> batcher = batchersByRequest.get(reply.request());
     if (batcher == null) {
-      return answer(reply);
+      return onSingleReply(reply);
     }
     if (batcher.request() == reply.request()) {
-      batcher.received(reply);
+      batcher.onReply(reply);
       if (!batcher.isWaiting()) {
         batchersByRequest.remove(reply.request());
         touched.add(batcher);
@@ -279,20 +279,20 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     lastRequest++;
     singles.put(lastRequest, message.request());
     message.request().send(lastRequest, this, System.nanoTime());
-    tick();
+    startTimer();
     return this;
   }
 
-  private Behavior<Command> answer(Reply reply) {
+  private Behavior<Command> onSingleReply(Reply reply) {
     SingleRequest<?> request = singles.get(reply.request());
-    if (request != null && settles(request, reply)) {
+    if (request != null && tryComplete(request, reply)) {
       singles.remove(reply.request());
       runCompletions();
     }
     return this;
   }
 
-  private <T> boolean settles(SingleRequest<T> request, Reply reply) {
+  private <T> boolean tryComplete(SingleRequest<T> request, Reply reply) {
     Optional<T> outcome = request.outcomeOf(reply);
     if (outcome.isPresent()) {
       complete(request.completion(outcome.get()));
@@ -304,8 +304,8 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     return outcome.isPresent();
   }
 
-  private Behavior<Command> onLost(Lost lost) {
-    lossUntilNanos = System.nanoTime() + FAILOVER_WINDOW.toNanos();
+  private Behavior<Command> onMemberLost(MemberLost lost) {
+    failoverUntilNanos = System.nanoTime() + FAILOVER_WINDOW.toNanos();
     return this;
   }
 
@@ -313,10 +313,12 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     // An exception may have left requests in the inbox.
     send();
     long now = System.nanoTime();
-    Duration attempt =
-        lossUntilNanos - now > 0 ? settings.attemptTimeoutAfterLoss() : settings.attemptTimeout();
+    Duration attemptTimeout =
+        failoverUntilNanos - now > 0
+            ? settings.attemptTimeoutAfterLoss()
+            : settings.attemptTimeout();
     for (Batcher<?, ?> batcher : batchers.values()) {
-      batcher.tick(now, attempt);
+      batcher.tick(now, attemptTimeout);
       trySend(batcher);
     }
     batchers.values().removeIf(batcher -> batcher.isExpired(now));
@@ -324,7 +326,9 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
         .entrySet()
         .removeIf(
             entry -> entry.getValue().isIdle() || entry.getValue().request() != entry.getKey());
-    singles.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue(), now, attempt));
+    singles
+        .entrySet()
+        .removeIf(entry -> expireOrResend(entry.getKey(), entry.getValue(), now, attemptTimeout));
     runCompletions();
     if (batchers.isEmpty() && singles.isEmpty()) {
       timers.cancel(Tick.INSTANCE);
@@ -332,13 +336,14 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     return this;
   }
 
-  private <T> boolean isOver(long number, SingleRequest<T> request, long now, Duration attempt) {
+  private <T> boolean expireOrResend(
+      long requestId, SingleRequest<T> request, long now, Duration attemptTimeout) {
     if (request.isOverdue(now)) {
       complete(request.completion(request.timedOut()));
       return true;
     }
-    if (request.isDue(now, attempt)) {
-      request.send(number, this, now);
+    if (request.isDue(now, attemptTimeout)) {
+      request.send(requestId, this, now);
     }
     return false;
   }

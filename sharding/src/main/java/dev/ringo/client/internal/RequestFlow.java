@@ -28,9 +28,9 @@ import java.util.function.Function;
 
 /**
  * A stream stage that makes requests, and emits their outcomes in the same order. The number of
- * requests, including outcomes not yet taken downstream, and the bytes in flight are limited. A
- * request that is refused as "busy" is retried when another one was answered; until then the stage
- * takes no further request, and so applies backpressure.
+ * requests, including outcomes not yet consumed downstream, and the bytes in flight are limited. A
+ * request that is refused as "busy" is retried when another one completes; until then the stage
+ * stops pulling, and so applies backpressure.
  */
 final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R, C>, Pair<R, C>>> {
 
@@ -48,8 +48,8 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
    *
    * @param bytes size that counts towards the stage's limit until the request is answered
    * @param timeout for all attempts together
-   * @param group requests of the same group are made one after the other; empty for no group
-   * @param send makes the request within the time that is left; runs on the stage's thread
+   * @param group requests of the same group run sequentially; empty for no group
+   * @param send sends the request, given the remaining time; runs on the stage's thread
    * @param context emitted together with the outcome
    */
   public record Request<R, C>(
@@ -78,8 +78,9 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
   /**
    * Creates a stage.
    *
-   * @param parallelism maximum number of requests in flight and outcomes not yet taken downstream
-   * @param maxBytes bytes in flight at which the stage takes no further request
+   * @param parallelism maximum number of requests in flight and outcomes not yet consumed
+   *     downstream
+   * @param maxBytes bytes in flight at which the stage stops pulling
    */
   RequestFlow(int parallelism, long maxBytes) {
     if (parallelism < 1) {
@@ -96,7 +97,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
   /**
    * Gets each key of a stream.
    *
-   * @param get takes the key and the time that is left
+   * @param get takes the key and the remaining time
    */
   public static <K, R> Flow<K, R, NotUsed> gets(
       int parallelism, Duration timeout, BiFunction<K, Duration, CompletionStage<R>> get) {
@@ -143,7 +144,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
     }
   }
 
-  private record Answer<R, C>(RequestFlow<R, C>.Slot slot, R outcome, Throwable error) {}
+  private record Completion<R, C>(RequestFlow<R, C>.Slot slot, R outcome, Throwable error) {}
 
   private final class Logic extends TimerGraphStageLogic {
 
@@ -157,7 +158,8 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
     private final PriorityQueue<Slot> parked =
         new PriorityQueue<>(Comparator.comparingLong((Slot slot) -> slot.number));
 
-    private final AsyncCallback<Answer<R, C>> answered = createAsyncCallback(this::onAnswered);
+    private final AsyncCallback<Completion<R, C>> completionCallback =
+        createAsyncCallback(this::onCompletion);
     private long requests;
     private int inFlight;
     private long bytes;
@@ -173,7 +175,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
           new AbstractInOutHandler() {
             @Override
             public void onPush() {
-              take(grab(in));
+              accept(grab(in));
               advance();
             }
 
@@ -194,7 +196,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
       pull(in);
     }
 
-    private void take(Request<R, C> request) {
+    private void accept(Request<R, C> request) {
       Slot slot = new Slot(request, requests);
       requests++;
       slots.add(slot);
@@ -212,21 +214,23 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
       slot.request
           .send()
           .apply(slot.remaining())
-          .whenComplete((outcome, error) -> answered.invoke(new Answer<>(slot, outcome, error)));
+          .whenComplete(
+              (outcome, error) ->
+                  completionCallback.invoke(new Completion<>(slot, outcome, error)));
     }
 
-    private void onAnswered(Answer<R, C> answer) {
-      Slot slot = answer.slot();
+    private void onCompletion(Completion<R, C> completion) {
+      Slot slot = completion.slot();
       inFlight--;
-      if (answer.error() != null) {
-        failStage(answer.error());
+      if (completion.error() != null) {
+        failStage(completion.error());
         return;
       }
-      if (FailedResult.isRetryable(answer.outcome()) && !slot.remaining().isNegative()) {
+      if (FailedResult.isRetryable(completion.outcome()) && !slot.remaining().isNegative()) {
         parked.add(slot);
         credits = 0;
       } else {
-        slot.outcome = answer.outcome();
+        slot.outcome = completion.outcome();
         bytes -= slot.request.bytes();
         if (slot.next != null) {
           parked.add(slot.next);

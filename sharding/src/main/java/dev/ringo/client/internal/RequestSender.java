@@ -46,7 +46,7 @@ public final class RequestSender implements Extension {
 
   private static final ExtensionId<RequestSender> ID = new OnePerSystem<>(RequestSender::new);
 
-  /** Actors that send requests, each with batchers of its own. */
+  /** Number of request actors, each with its own batchers. */
   private static final int ACTORS = 4;
 
   public static final Failure BUSY =
@@ -66,7 +66,7 @@ public final class RequestSender implements Extension {
   private final AtomicLong queuedBytes = new AtomicLong();
 
   /** Requests without an outcome, which must be aborted when the actor system terminates. */
-  private final Set<PendingRequest<?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<PendingRequest<?>> unfinished = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isTerminated;
 
@@ -91,12 +91,12 @@ public final class RequestSender implements Extension {
         .thenRun(
             () -> {
               isTerminated = true;
-              open.forEach(this::abort);
+              unfinished.forEach(this::abort);
             });
   }
 
   private <T> CompletionStage<T> resultOf(PendingRequest<T> request) {
-    request.trackIn(open);
+    request.trackIn(unfinished);
     if (isTerminated) {
       abort(request);
     }
@@ -104,7 +104,7 @@ public final class RequestSender implements Extension {
   }
 
   private void abort(PendingRequest<?> request) {
-    open.remove(request);
+    unfinished.remove(request);
     request.abort(
         "this program's actor system has terminated, possibly because the cluster removed"
             + " it (see its log): restart the program");
@@ -118,13 +118,13 @@ public final class RequestSender implements Extension {
    * Sends a request in a batch with others of the same batcher.
    *
    * @param batcher the key of the batcher
-   * @param opener creates the batcher if it does not exist
+   * @param factory creates the batcher if it does not exist
    */
   public <T, P extends PendingRequest<T>> CompletionStage<T> add(
-      Object batcher, Function<Messenger, Batcher<T, P>> opener, P pending) {
+      Object batcher, Function<Messenger, Batcher<T, P>> factory, P pending) {
     CompletionStage<T> result = resultOf(pending);
     int actor = actorFor(batcher);
-    inboxes.get(actor).add(new RequestActor.Add(batcher, opener, pending), actors.get(actor));
+    inboxes.get(actor).add(new RequestActor.Add(batcher, factory, pending), actors.get(actor));
     return result;
   }
 
@@ -140,8 +140,8 @@ public final class RequestSender implements Extension {
     return ask(
         new SingleRequest<Optional<R>>(deadlineNanos) {
           @Override
-          protected void send(long number, Messenger messenger) {
-            message.send(number, messenger);
+          protected void send(long requestId, Messenger messenger) {
+            message.send(requestId, messenger);
           }
 
           @Override
@@ -158,29 +158,29 @@ public final class RequestSender implements Extension {
         });
   }
 
-  /** Returns the failure of a creation without a reply, with the nodes that it may wait for. */
+  /** Returns the failure of a creation that timed out, naming any missing nodes. */
   public Failure createTimeout() {
-    Failure late =
+    Failure timeout =
         new Failure(Reason.TIMEOUT, "timed out waiting for an owner and a majority of the nodes");
-    return new Failure(Reason.TIMEOUT, late.withMissing(view.missing()).message());
+    return new Failure(Reason.TIMEOUT, timeout.withMissing(view.missing()).message());
   }
 
   /**
    * Creates a chunk of a domain or a table; empty if no owner responds in time. Resending is safe:
-   * the owner recognises the creation by its number.
+   * the owner recognises a retry by its creation id.
    */
   public CompletionStage<Optional<CreateReply>> create(ChunkInfo info, long deadlineNanos) {
-    CompletionStage<Optional<CreateReply>> answer =
+    CompletionStage<Optional<CreateReply>> response =
         ask(
             deadlineNanos,
-            (number, messenger) ->
-                messenger.toOwner(new CreateChunk(number, info, messenger.replyTo())),
+            (requestId, messenger) ->
+                messenger.toOwner(new CreateChunk(requestId, info, messenger.replyTo())),
             reply -> reply.status() != CreateStatus.UNAVAILABLE);
-    return answer.thenApply(
+    return response.thenApply(
         reply -> {
           if (reply.isPresent() && reply.get().status() == CreateStatus.CREATED) {
             // The owner's catalog update may reach this node only after the caller's next request.
-            catalog.publish(info, info.chunksAtLeast());
+            catalog.publish(info, info.minChunkCount());
           }
           return reply;
         });
@@ -280,8 +280,8 @@ public final class RequestSender implements Extension {
     queuedBytes.addAndGet(-bytes);
   }
 
-  /** Counts puts with this many bytes of key and value. */
-  public <T> ObjLongConsumer<T> puts(Class<? extends T> stored, long bytes) {
+  /** Returns a callback that records a put's metrics, given the size of its key and value. */
+  public <T> ObjLongConsumer<T> putRecorder(Class<? extends T> stored, long bytes) {
     return (outcome, nanos) -> {
       if (stored.isInstance(outcome)) {
         meter.put(nanos, bytes);
@@ -292,19 +292,19 @@ public final class RequestSender implements Extension {
   }
 
   /**
-   * Counts gets.
+   * Returns a callback that records a get's metrics.
    *
-   * @param isFirst false for a get of the values after a key's first ones
+   * @param isFirst false for pages after the first
    * @param bytes returns the size of an outcome's values
    */
-  public <T> ObjLongConsumer<T> gets(boolean isFirst, ToLongFunction<T> bytes) {
+  public <T> ObjLongConsumer<T> getRecorder(boolean isFirst, ToLongFunction<T> bytes) {
     return (outcome, nanos) -> {
       if (outcome == null || outcome instanceof FailedResult) {
         countFailure(outcome);
       } else if (isFirst) {
         meter.get(nanos, bytes.applyAsLong(outcome));
       } else {
-        meter.more(bytes.applyAsLong(outcome));
+        meter.addBytesOut(bytes.applyAsLong(outcome));
       }
     };
   }
@@ -322,7 +322,10 @@ public final class RequestSender implements Extension {
         encoding, failure -> CompletableFuture.completedFuture(refused.apply(failure)), ask);
   }
 
-  /** Encodes an application's keys and values, and uses them; refuses them if that fails. */
+  /**
+   * Encodes keys and values and passes them to {@code use}, or rejects the request if encoding
+   * fails.
+   */
   public static <B, R> R encode(
       Supplier<B> encoding, Function<Failure, R> refused, Function<B, R> use) {
     B bytes;

@@ -36,13 +36,14 @@ record RequestsByName(Catalog catalog, KnownChunks chunks) {
               return catalog
                   .resolveName(visibleName, timeout)
                   .thenCompose(
-                      now -> {
-                        if (now.isEmpty()) {
+                      current -> {
+                        if (current.isEmpty()) {
                           return completedFuture(failed.apply(Failure.NAME_LOOKUP_TIMEOUT));
                         }
                         boolean isSame =
-                            now.get().equals(internalName) && chunks.first(internalName) == first;
-                        return isSame ? completedFuture(result) : request.apply(now.get());
+                            current.get().equals(internalName)
+                                && chunks.first(internalName) == first;
+                        return isSame ? completedFuture(result) : request.apply(current.get());
                       });
             });
   }

@@ -30,17 +30,17 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
 
     ReadRequest of(long chunk, long from, long upTo) {
-      Selection wanted = Selection.all(options.times());
+      Selection selection = Selection.all(options.times());
       return new ReadRequest(
-          domain, chunk, wanted, from, upTo, max, LocalLog.MAX_READ_BYTES, true, options);
+          domain, chunk, selection, from, upTo, max, LocalLog.MAX_READ_BYTES, true, options);
     }
 
-    Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> rest) {
+    Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
       Optional<DomainName> internalName = Optional.of(domain);
       return new Page(
           entries,
           new Scan(next, Optional.empty(), internalName),
-          rest.map(end -> new Scan(next, Optional.of(end), internalName)));
+          scanEnd.map(end -> new Scan(next, Optional.of(end), internalName)));
     }
   }
 
@@ -99,7 +99,7 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
 
   private static ScanResult page(ScanContext context, Scanned scanned, ScanCursor end) {
     ScanCursor from = context.scan().from();
-    boolean isChunkLeft = scanned.next() > 0;
+    boolean hasMoreInChunk = scanned.next() > 0;
     boolean isConfirmed = context.options().read() == GetOptions.Read.CONFIRMED;
     // The requested end may be after the domain's end.
     boolean isOpen = scanned.chunks() <= from.chunk() + 1;
@@ -109,13 +109,13 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
       return new ScanFailed(new Failure(Reason.INVALID, message));
     }
     ScanCursor next =
-        isChunkLeft || isLast
+        hasMoreInChunk || isLast
             ? new ScanCursor(
                 from.chunk(),
-                isChunkLeft ? scanned.next() : Math.max(from.index(), scanned.upTo() + 1))
+                hasMoreInChunk ? scanned.next() : Math.max(from.index(), scanned.upTo() + 1))
             : new ScanCursor(from.chunk() + 1, 1);
     // A single replica, read with {@code ANY}, may end earlier.
-    boolean isAtEnd = isLast && !isChunkLeft;
+    boolean isAtEnd = isLast && !hasMoreInChunk;
     return context.page(
         scanned.entries(),
         next,

@@ -53,7 +53,7 @@ final class SealedGetBatcher extends Batcher<ReadReply, KeyRead<ReadReply>> {
   }
 
   @Override
-  protected Duration replyTimeout(Duration usual) {
+  protected Duration replyTimeout(Duration defaultTimeout) {
     return REPLY_TIMEOUT;
   }
 
@@ -80,9 +80,10 @@ final class SealedGetBatcher extends Batcher<ReadReply, KeyRead<ReadReply>> {
   }
 
   @Override
-  protected void received(Reply reply) {
+  protected void onReply(Reply reply) {
     if (reply instanceof OwnedEntries entries) {
-      // A slow disk answers only some keys. Single gets are read in parallel.
+      // With a slow disk, the reply covers only some keys. The others are read individually, in
+      // parallel.
       completeBatch(entries.found(), FALL_BACK);
     } else {
       skipNode(FALL_BACK);

@@ -5,15 +5,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A request that is sent alone, and resent until a reply settles it or its deadline passes. Not
- * thread-safe.
+ * An unbatched request, resent until it gets a final reply or its deadline passes. Not thread-safe.
  */
 abstract class SingleRequest<T> extends PendingRequest<T> {
 
   public interface Message {
 
-    /** Sends the message under the number of its request. */
-    void send(long number, Messenger messenger);
+    /** Sends the message with the given request id. */
+    void send(long requestId, Messenger messenger);
   }
 
   private long sentNanos;
@@ -27,13 +26,13 @@ abstract class SingleRequest<T> extends PendingRequest<T> {
     super(deadlineNanos, 0);
   }
 
-  final void send(long number, Messenger messenger, long now) {
+  final void send(long requestId, Messenger messenger, long now) {
     sentNanos = now;
     isAnswered = false;
-    send(number, messenger);
+    send(requestId, messenger);
   }
 
-  protected abstract void send(long number, Messenger messenger);
+  protected abstract void send(long requestId, Messenger messenger);
 
   /** Returns the outcome from a reply; empty if the request must be resent. */
   protected abstract Optional<T> outcomeOf(Reply reply);
@@ -51,7 +50,7 @@ abstract class SingleRequest<T> extends PendingRequest<T> {
     pausedUntilNanos = now + backoff.toNanos();
   }
 
-  final boolean isDue(long now, Duration attempt) {
-    return isAnswered ? now - pausedUntilNanos >= 0 : now - sentNanos >= attempt.toNanos();
+  final boolean isDue(long now, Duration attemptTimeout) {
+    return isAnswered ? now - pausedUntilNanos >= 0 : now - sentNanos >= attemptTimeout.toNanos();
   }
 }

@@ -219,13 +219,14 @@ abstract class StatusClient extends AbstractRingoClient {
               }
               Optional<ChunkId> last = Optional.of(replicas.get(replicas.size() - 1).chunk());
               return replicasOn(node, of, last, timeout)
-                  .thenApply(rest -> Optional.of(concat(List.of(Optional.of(replicas), rest))));
+                  .thenApply(
+                      remaining -> Optional.of(concat(List.of(Optional.of(replicas), remaining))));
             });
   }
 
   private List<ChunkStatus> replicasIn(Optional<ReplicaList> list, NodeId node) {
     return list.stream()
-        .flatMap(some -> some.replicas().stream())
+        .flatMap(page -> page.replicas().stream())
         .map(replica -> describe(node, replica))
         .toList();
   }
@@ -260,12 +261,12 @@ abstract class StatusClient extends AbstractRingoClient {
             .flatMap(list -> replicasIn(list.report(), list.node().id()).stream())
             .filter(replica -> replica.chunk().equals(chunk))
             .toList();
-    int wanted = replicas.stream().mapToInt(ChunkStatus::replicasWanted).max().orElse(0);
+    int replicationFactor = replicas.stream().mapToInt(ChunkStatus::targetReplicas).max().orElse(0);
     List<NodeName> unresponsive =
         lists.stream().filter(list -> list.report().isEmpty()).map(NodeReport::node).toList();
     return new ChunkReplicas(
         replicas,
-        view.membership().ring().placement(chunk, wanted).stream()
+        view.membership().ring().placement(chunk, replicationFactor).stream()
             .map(view::nameOf)
             .filter(unresponsive::contains)
             .toList());
@@ -298,11 +299,11 @@ abstract class StatusClient extends AbstractRingoClient {
         .thenApply(
             reports ->
                 ClusterHealth.of(
-                    reports.stream().map(report -> answer(membership, report)).toList(),
+                    reports.stream().map(report -> toMemberReport(membership, report)).toList(),
                     view.missingNodes()));
   }
 
-  private static ClusterHealth.MemberReport answer(
+  private static ClusterHealth.MemberReport toMemberReport(
       Membership membership, NodeReport<NodeHealth> report) {
     NodeId node = report.node().id();
     return new ClusterHealth.MemberReport(

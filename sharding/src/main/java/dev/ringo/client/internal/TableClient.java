@@ -65,7 +65,7 @@ final class TableClient implements Extension {
   /** The key of a batcher, which sends requests in batches. */
   private record BatcherKey(ChunkId chunk, Class<? extends Batcher<?, ?>> kind) {}
 
-  private interface Opener<T, P extends PendingRequest<T>> {
+  private interface BatcherFactory<T, P extends PendingRequest<T>> {
     Batcher<T, P> open(DomainName table, ChunkId chunk, Messenger messenger);
   }
 
@@ -90,8 +90,8 @@ final class TableClient implements Extension {
     requests = RequestSender.get(system);
     tables = new KnownTables(requests, catalog, view);
     countGet =
-        requests.gets(
-            true, found -> found instanceof Present<byte[]> some ? some.value().length : 0);
+        requests.getRecorder(
+            true, found -> found instanceof Present<byte[]> present ? present.value().length : 0);
     maxValue = ValueLimits.from(ringo).inline();
     replicas = OwnerSettings.defaultReplicas(ringo);
     partitions = ringo.getInt("table.partitions");
@@ -107,12 +107,12 @@ final class TableClient implements Extension {
   }
 
   CompletionStage<CreateTableResult> create(DomainName name, TableOptions options) {
-    int partitionsWanted = options.partitions().orElseGet(this::defaultPartitions);
-    int replicasWanted = options.replicas().orElse(replicas);
+    int partitionCount = options.partitions().orElseGet(this::defaultPartitions);
+    int replicationFactor = options.replicas().orElse(replicas);
     long deadline = deadline(options.timeout());
     Function<DomainName, TableCreation> creation =
         internalName ->
-            new TableCreation(requests, internalName, partitionsWanted, replicasWanted, deadline);
+            new TableCreation(requests, internalName, partitionCount, replicationFactor, deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,
@@ -138,32 +138,32 @@ final class TableClient implements Extension {
   }
 
   /**
-   * Returns a page of a partition, from its owner or from the replica that returned the page
-   * before. Fails with a {@link ReadException}.
+   * Returns a page of a partition, from its owner or from the replica that returned the previous
+   * page. Fails with a {@link ReadException}.
    *
-   * @param maxBytes 0 if only the number of keys is wanted
+   * @param maxBytes 0 to only count the keys
    */
   CompletionStage<TablePage> page(
       Partitions table,
       int partition,
       boolean keysOnly,
       int maxBytes,
-      Optional<TablePage> before,
+      Optional<TablePage> previous,
       Duration timeout) {
     ChunkId chunk = table.chunks().get(partition);
     SingleRequest.Message message =
-        (number, messenger) -> {
-          Optional<ReplicaId> replica = before.flatMap(TablePage::replica);
+        (requestId, messenger) -> {
+          Optional<ReplicaId> replica = previous.flatMap(TablePage::replica);
           TableScanRequest scan =
               new TableScanRequest(
                   replica,
                   chunk,
-                  before.map(TablePage::scan).orElse(0L),
-                  before.map(TablePage::next).orElse(0),
+                  previous.map(TablePage::scan).orElse(0L),
+                  previous.map(TablePage::next).orElse(0),
                   keysOnly,
                   maxBytes,
                   0,
-                  number,
+                  requestId,
                   messenger.replyTo());
           replica.ifPresentOrElse(
               reading -> messenger.toReplicas(reading.node(), scan), () -> messenger.toOwner(scan));
@@ -179,14 +179,14 @@ final class TableClient implements Extension {
                     deadline(timeout),
                     message,
                     page ->
-                        before.isPresent()
+                        previous.isPresent()
                             || page.status() == ReadStatus.OK
                             || page.status() == ReadStatus.BUSY
                             || tables.isDeleted(page.status(), table.table()))
-                .thenApply(this::checked));
+                .thenApply(this::requireOk));
   }
 
-  private TablePage checked(Optional<TablePage> page) {
+  private TablePage requireOk(Optional<TablePage> page) {
     if (page.isEmpty()) {
       throw tables.failed(Reason.TIMEOUT, "timed out waiting for the partition");
     }
@@ -204,38 +204,38 @@ final class TableClient implements Extension {
   }
 
   /** Returns keys in order, or fails with a {@link ReadException}. */
-  CompletionStage<KeyPage> keys(DomainName table, Selection wanted, int max, Duration timeout) {
+  CompletionStage<KeyPage> keys(DomainName table, Selection selection, int max, Duration timeout) {
     return tables
         .newest(table, timeout)
         .thenCompose(
             known ->
                 RequestSender.all(
                     known.chunks().stream()
-                        .map(chunk -> keys(known, chunk, wanted, max, timeout))
+                        .map(chunk -> keys(known, chunk, selection, max, timeout))
                         .toList()))
         .thenApply(pages -> KeyPage.merged(pages, max));
   }
 
   private CompletionStage<KeyPage> keys(
-      Partitions table, ChunkId chunk, Selection wanted, int max, Duration timeout) {
+      Partitions table, ChunkId chunk, Selection selection, int max, Duration timeout) {
     return requests
         .<ReadReply>ask(
             deadline(timeout),
-            (number, messenger) ->
+            (requestId, messenger) ->
                 messenger.toOwner(
                     ReplicaReader.Read.first(
                         chunk,
-                        wanted,
+                        selection,
                         max,
                         table.bytesPerPartition(),
-                        number,
+                        requestId,
                         messenger.replyTo())),
             reply ->
                 reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()))
         .thenApply(
-            answer -> {
+            response -> {
               ReadReply reply =
-                  answer.orElseThrow(
+                  response.orElseThrow(
                       () -> tables.failed(Reason.TIMEOUT, "timed out waiting for a partition"));
               if (reply.status() != ReadStatus.OK) {
                 throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
@@ -250,11 +250,11 @@ final class TableClient implements Extension {
       int partition,
       WatchPosition from,
       Optional<byte[]> key,
-      boolean waits,
+      boolean longPoll,
       Duration timeout) {
     return requests.ask(
         deadline(timeout),
-        (number, messenger) ->
+        (requestId, messenger) ->
             messenger.toOwner(
                 new TableWatchRequest(
                     Optional.empty(),
@@ -262,18 +262,18 @@ final class TableClient implements Extension {
                     from,
                     key,
                     key.isPresent() ? LocalLog.MAX_READ_BYTES : table.bytesPerPartition(),
-                    waits,
+                    longPoll,
                     0,
-                    number,
+                    requestId,
                     messenger.replyTo())),
         reply ->
             reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()));
   }
 
-  /** Sets or deletes a key on a condition of {@link TableWrite}. */
+  /** Sets or deletes a key if the condition holds; see {@link TableWrite}. */
   CompletionStage<WriteResult> write(
       DomainName table, byte[] key, Optional<byte[]> value, long condition, Duration timeout) {
-    int bytes = key.length + value.map(some -> some.length).orElse(0);
+    int bytes = key.length + value.map(present -> present.length).orElse(0);
     return requests.admit(
         bytes,
         requests.check(key).or(() -> checkValue(value)),
@@ -299,14 +299,14 @@ final class TableClient implements Extension {
               TableWriteBatcher::new,
               NotWritten::new);
         },
-        requests.puts(Written.class, bytes));
+        requests.putRecorder(Written.class, bytes));
   }
 
   CompletionStage<FetchResult<byte[]>> fetch(DomainName table, byte[] key, GetOptions options) {
     Optional<Failure> rejection = requests.check(key);
-    boolean ofAny = options.read() == GetOptions.Read.ANY;
+    boolean fromAnyReplica = options.read() == GetOptions.Read.ANY;
     Optional<FetchResult<byte[]>> localResult =
-        ofAny && rejection.isEmpty() ? readLocal(table, key) : Optional.empty();
+        fromAnyReplica && rejection.isEmpty() ? readLocal(table, key) : Optional.empty();
     if (localResult.isPresent()) {
       // Not timed, as it waits for nothing.
       countGet.accept(localResult.get(), 0);
@@ -323,8 +323,8 @@ final class TableClient implements Extension {
               () -> new KeyRead<>(key, deadline),
               key,
               deadline,
-              ofAny ? AnyReadBatcher.class : ReadBatcher.class,
-              ofAny ? AnyReadBatcher::new : ReadBatcher::new,
+              fromAnyReplica ? AnyReadBatcher.class : ReadBatcher.class,
+              fromAnyReplica ? AnyReadBatcher::new : ReadBatcher::new,
               NotFetched::new);
         },
         countGet);
@@ -340,7 +340,7 @@ final class TableClient implements Extension {
             replica ->
                 new TableReadRequest(
                         Optional.empty(), chunk.get(), List.of(key), Integer.MAX_VALUE, 0, 0, null)
-                    .answer(replica))
+                    .execute(replica))
         .filter(reply -> reply.status() == ReadStatus.OK)
         .map(reply -> ReadBatcher.resultOf(known.get().versions().of(reply.values().get(0))));
   }
@@ -352,7 +352,7 @@ final class TableClient implements Extension {
       byte[] key,
       long deadlineNanos,
       Class<? extends Batcher<T, P>> kind,
-      Opener<T, P> opener,
+      BatcherFactory<T, P> factory,
       Function<Failure, T> refused) {
     return tables
         .partitionsOf(table, Duration.ofNanos(deadlineNanos - System.nanoTime()))
@@ -362,12 +362,12 @@ final class TableClient implements Extension {
               return requests
                   .add(
                       new BatcherKey(chunk, kind),
-                      messenger -> opener.open(found.table(), chunk, messenger),
+                      messenger -> factory.open(found.table(), chunk, messenger),
                       request.get())
                   .thenCompose(
                       result ->
                           FailedResult.isNoSuchDomain(result) && catalog.isDeleted(found.table())
-                              ? send(table, request, key, deadlineNanos, kind, opener, refused)
+                              ? send(table, request, key, deadlineNanos, kind, factory, refused)
                               : CompletableFuture.completedFuture(result));
             })
         .exceptionally(failure -> refused.apply(ReadException.failureOf(failure)));
@@ -387,14 +387,14 @@ final class TableClient implements Extension {
 
   private Optional<Failure> checkValue(Optional<byte[]> value) {
     return value
-        .filter(some -> some.length > maxValue)
+        .filter(present -> present.length > maxValue)
         .map(
-            some ->
+            present ->
                 new Failure(
                     Reason.INVALID,
                     ("a value in a table may have at most %d bytes (ringo.value.inline-max, without a"
                             + " disk ringo.value.max), not %d")
-                        .formatted(maxValue, some.length)));
+                        .formatted(maxValue, present.length)));
   }
 
   private static long deadline(Duration timeout) {

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Creates a table's partitions. The next creation with the same options completes an interrupted
- * one, which blocks no others: only partition 0 has an id that they may need.
+ * Creates a table's partitions. A retry with the same options completes an interrupted creation.
+ * Creations with other options are not blocked, because they share only the id of partition 0.
  *
  * <pre>
  *   partitions 1 and up ──> partition 0: the table exists
@@ -46,7 +46,10 @@ record TableCreation(
     return find(requests, chunk, deadlineNanos, Set.of(PutStatus.NO_SUCH_DOMAIN));
   }
 
-  /** Looks for a chunk until it is found, or one of some refusals says that no node has it. */
+  /**
+   * Looks up a chunk, retrying until it is found or the reply has one of the {@code notFound}
+   * statuses.
+   */
   private static CompletionStage<Found> find(
       RequestSender requests, ChunkId chunk, long deadlineNanos, Set<PutStatus> notFound) {
     return requests
@@ -59,7 +62,8 @@ record TableCreation(
   }
 
   CompletionStage<CreateTableResult> begin() {
-    // Missing nodes may have the table, unless all nodes keep it. Owners never create a listed one.
+    // The table may exist only on missing nodes, unless it is replicated to all nodes. Owners never
+    // create a table that is already in the catalog.
     Set<PutStatus> notFound =
         replicas == ChunkInfo.ALL
             ? Set.of(PutStatus.NO_SUCH_DOMAIN, PutStatus.NO_REPLICA)
@@ -78,9 +82,9 @@ record TableCreation(
     return RequestSender.all(IntStream.range(from, to).mapToObj(this::createPartition).toList())
         .thenCompose(
             results -> {
-              Optional<Found> wrong = results.stream().filter(one -> !isOurs(one)).findAny();
-              if (wrong.isPresent()) {
-                return completedFuture(notCreated(wrong.get()));
+              Optional<Found> mismatch = results.stream().filter(one -> !isOurs(one)).findAny();
+              if (mismatch.isPresent()) {
+                return completedFuture(notCreated(mismatch.get()));
               }
               if (from == 0) {
                 return completedFuture(new TableCreated(partitions, replicas));
@@ -94,14 +98,14 @@ record TableCreation(
     return requests
         .create(info, deadlineNanos)
         .thenApply(
-            answer ->
+            response ->
                 new Found(
-                    answer.flatMap(
+                    response.flatMap(
                         reply ->
                             reply.status() == CreateStatus.CREATED
                                 ? Optional.of(info)
                                 : reply.existing()),
-                    answer.isPresent()));
+                    response.isPresent()));
   }
 
   private ChunkInfo info(int partition) {

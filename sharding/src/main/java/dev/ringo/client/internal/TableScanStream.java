@@ -38,18 +38,19 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
   }
 
   private CompletionStage<Paged<List<TableValue>>> page(
-      Partitions known, int partition, Optional<TablePage> before) {
+      Partitions known, int partition, Optional<TablePage> previous) {
     return client
-        .page(known, partition, keysOnly, LocalLog.MAX_READ_BYTES, before, timeout)
+        .page(known, partition, keysOnly, LocalLog.MAX_READ_BYTES, previous, timeout)
         .thenApply(
             page -> {
-              Optional<PageRequest<List<TableValue>>> rest = Optional.empty();
+              Optional<PageRequest<List<TableValue>>> nextPage = Optional.empty();
               if (page.next() > 0) {
-                rest = Optional.of(() -> page(known, partition, Optional.of(page)));
+                nextPage = Optional.of(() -> page(known, partition, Optional.of(page)));
               } else if (partition + 1 < known.chunks().size()) {
-                rest = Optional.of(() -> page(known, partition + 1, Optional.empty()));
+                nextPage = Optional.of(() -> page(known, partition + 1, Optional.empty()));
               }
-              return new Paged<>(page.values().stream().map(known.versions()::of).toList(), rest);
+              return new Paged<>(
+                  page.values().stream().map(known.versions()::of).toList(), nextPage);
             });
   }
 
@@ -76,14 +77,14 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
   }
 
   /** Decodes a key or value, or fails with a {@link ReadException}. */
-  static <T> T decode(Codec<T> codec, byte[] bytes, String what, long version) {
+  static <T> T decode(Codec<T> codec, byte[] bytes, String part, long version) {
     try {
       return codec.decode(bytes);
     } catch (CodecException e) {
       throw new ReadException(
           new Failure(
               Reason.UNDECODABLE,
-              "the " + what + " that was set as version " + version + ": " + e.getMessage()));
+              "the " + part + " that was set as version " + version + ": " + e.getMessage()));
     }
   }
 }

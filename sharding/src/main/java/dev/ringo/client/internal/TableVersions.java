@@ -4,14 +4,14 @@ import dev.ringo.replica.TableValue;
 import dev.ringo.ring.DomainName;
 
 /**
- * The versions of a table's entries as users see them: the indexes in the log of a partition,
- * raised above all versions of deleted tables with the same name.
+ * Maps a partition's log indexes to user-visible versions, which are higher than all versions of
+ * deleted tables with the same name.
  *
- * @param before a number that no version of the deleted tables exceeds
+ * @param base upper bound on the versions of the deleted tables
  */
-record TableVersions(long before) {
+record TableVersions(long base) {
 
-  /** No partition has 2 to the power of this many entries. */
+  /** Number of version bits reserved for the log index. */
   private static final int BITS = 40;
 
   /** Returns the versions of a table with an internal name. */
@@ -21,7 +21,7 @@ record TableVersions(long before) {
 
   /** Returns the version of the entry at an index; 0 (no value) maps to 0. */
   long of(long index) {
-    return index == 0 ? 0 : before + index;
+    return index == 0 ? 0 : base + index;
   }
 
   TableValue of(TableValue value) {
@@ -36,6 +36,6 @@ record TableVersions(long before) {
     if (version <= 0) {
       return version;
     }
-    return version > before ? version - before : Long.MAX_VALUE;
+    return version > base ? version - base : Long.MAX_VALUE;
   }
 }

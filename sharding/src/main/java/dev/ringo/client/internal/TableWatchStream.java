@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 
 /**
  * A watch of a table. One request is in flight to each partition; the next one follows when its
- * answer was taken downstream.
+ * reply has been consumed downstream.
  *
  * <pre>
  *   ask for changes ──no more──> wait for new ones ──none for a while──> ask for changes
@@ -50,10 +50,11 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
   /** Delay before an up-to-date watch polls again, so that a busy partition batches its changes. */
   private static final Duration LINGER = Duration.ofMillis(20);
 
-  private record Step(WatchPosition from, boolean waits) {}
+  private record Step(WatchPosition from, boolean longPoll) {}
 
   /** A partition's reply for a position; empty if nothing changed before the timeout. */
-  private record Answer(int partition, WatchPosition from, Optional<TableWatchReply> reply) {
+  private record PartitionReply(
+      int partition, WatchPosition from, Optional<TableWatchReply> reply) {
 
     WatchPosition position() {
       return reply.map(TableWatchReply::position).orElse(from);
@@ -67,7 +68,10 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     /** The partitions that have not reported all earlier changes yet. */
     private final BitSet behind = new BitSet();
 
-    /** The partitions whose reset waits for their first entries, so that a cache has no gap. */
+    /**
+     * Partitions whose reset is deferred until their first entries arrive, so that a consumer's
+     * cache has no gap.
+     */
     private final BitSet resetting = new BitSet();
 
     private TableCursor cursor;
@@ -78,15 +82,15 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       cursor = new TableCursor(start, partitions.table().deletions());
     }
 
-    private List<TableChange<byte[], byte[]>> of(Answer answer) {
-      if (answer.reply().isEmpty()) {
+    private List<TableChange<byte[], byte[]>> of(PartitionReply response) {
+      if (response.reply().isEmpty()) {
         return List.of();
       }
       List<TableChange<byte[], byte[]>> changes = new ArrayList<>();
-      TableWatchReply reply = answer.reply().get();
-      int partition = answer.partition();
+      TableWatchReply reply = response.reply().get();
+      int partition = response.partition();
       // At the start of a watch, its reader has no keys to drop.
-      if (reply.isReset() && !answer.from().equals(WatchPosition.START)) {
+      if (reply.isReset() && !response.from().equals(WatchPosition.START)) {
         resetting.set(partition);
       }
       if (reply.isReset() && reply.position().next() == WatchPosition.START.next()) {
@@ -102,7 +106,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
       }
       for (TableValue change : reply.changes()) {
         Frame frame = change.frame();
-        TableCursor next = cursor.with(partition, reply.positionAfter(answer.from(), change));
+        TableCursor next = cursor.with(partition, reply.positionAfter(response.from(), change));
         long version = partitions.versions().of(change.version());
         changes.add(
             frame.has(Frame.TOMBSTONE)
@@ -131,13 +135,16 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
   }
 
   Source<TableChange<byte[], byte[]>, NotUsed> from(TableCursor from) {
-    int number = partitions.chunks().size();
+    int partitionCount = partitions.chunks().size();
     List<WatchPosition> positions = from.positions();
-    if (!positions.isEmpty() && positions.size() != number) {
+    if (!positions.isEmpty() && positions.size() != partitionCount) {
       throw new ReadException(
           new Failure(
               Reason.INVALID,
-              "the table has " + number + " partitions, and the cursor " + positions.size()));
+              "the table has "
+                  + partitionCount
+                  + " partitions, and the cursor "
+                  + positions.size()));
     }
     if (!positions.isEmpty() && from.deletions() != partitions.table().deletions()) {
       throw new ReadException(
@@ -147,7 +154,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
                   + " from the start"));
     }
     return changes(
-        positions.isEmpty() ? Collections.nCopies(number, WatchPosition.START) : positions);
+        positions.isEmpty() ? Collections.nCopies(partitionCount, WatchPosition.START) : positions);
   }
 
   Source<TableChange<byte[], byte[]>, NotUsed> fromNow() {
@@ -164,11 +171,11 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     return Source.range(0, positions.size() - 1)
         .flatMapMerge(
             positions.size(),
-            partition -> answers(partition, positions.get(partition), Optional.empty()))
+            partition -> poll(partition, positions.get(partition), Optional.empty()))
         .statefulMapConcat(() -> new Changes(partitions, positions)::of);
   }
 
-  /** Returns the position of a watcher that has the change of a key with this version. */
+  /** Returns the watch position after the change with the given version. */
   WatchPosition behind(long version) {
     long index = partitions.versions().indexOf(version);
     if (index == Long.MAX_VALUE) {
@@ -185,42 +192,48 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
     RequestSender.get(client.system())
         .check(key)
         .ifPresent(
-            wrong -> {
-              throw new ReadException(wrong);
+            failure -> {
+              throw new ReadException(failure);
             });
-    return answers(partitions.numberOf(key), from, Optional.of(key))
-        .mapConcat(answer -> answer.reply().map(TableWatchReply::changes).orElse(List.of()))
+    return poll(partitions.numberOf(key), from, Optional.of(key))
+        .mapConcat(response -> response.reply().map(TableWatchReply::changes).orElse(List.of()))
         .map(partitions.versions()::of);
   }
 
-  private Source<Answer, NotUsed> answers(int partition, WatchPosition from, Optional<byte[]> key) {
+  private Source<PartitionReply, NotUsed> poll(
+      int partition, WatchPosition from, Optional<byte[]> key) {
     return Source.unfoldAsync(
         new Step(from, false), step -> ask(partition, step, key).thenApply(Optional::of));
   }
 
-  private CompletionStage<Pair<Step, Answer>> ask(int partition, Step step, Optional<byte[]> key) {
-    Duration replyTimeout = step.waits() ? LONG_POLL_TIMEOUT : timeout;
-    long pause = step.waits() ? LINGER.toMillis() : 0;
+  private CompletionStage<Pair<Step, PartitionReply>> ask(
+      int partition, Step step, Optional<byte[]> key) {
+    Duration replyTimeout = step.longPoll() ? LONG_POLL_TIMEOUT : timeout;
+    long delayMillis = step.longPoll() ? LINGER.toMillis() : 0;
     return CompletableFuture.supplyAsync(
-            () -> client.watch(partitions, partition, step.from(), key, step.waits(), replyTimeout),
-            CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, client.executor()))
+            () ->
+                client.watch(
+                    partitions, partition, step.from(), key, step.longPoll(), replyTimeout),
+            CompletableFuture.delayedExecutor(
+                delayMillis, TimeUnit.MILLISECONDS, client.executor()))
         .thenCompose(asked -> asked)
         .thenApply(
             reply ->
                 Pair.create(
-                    after(partition, step, reply), new Answer(partition, step.from(), reply)));
+                    after(partition, step, reply),
+                    new PartitionReply(partition, step.from(), reply)));
   }
 
-  private Step after(int partition, Step step, Optional<TableWatchReply> answer) {
-    if (answer.isEmpty() && !step.waits()) {
+  private Step after(int partition, Step step, Optional<TableWatchReply> response) {
+    if (response.isEmpty() && !step.longPoll()) {
       throw client
           .tables()
           .failed(Reason.TIMEOUT, "no reply from partition " + partition + " in time");
     }
-    if (answer.isEmpty()) {
+    if (response.isEmpty()) {
       return new Step(step.from(), false);
     }
-    TableWatchReply reply = answer.get();
+    TableWatchReply reply = response.get();
     if (reply.status() != ReadStatus.OK) {
       throw client.tables().failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
     }

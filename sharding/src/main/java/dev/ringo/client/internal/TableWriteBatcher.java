@@ -29,10 +29,11 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
   }
 
   @Override
-  protected void send(long number, List<PendingWrite<WriteResult>> writes, byte[] entries) {
+  protected void send(long requestId, List<PendingWrite<WriteResult>> writes, byte[] entries) {
     long[] conditions =
         writes.stream().mapToLong(write -> versions.indexOf(write.condition())).toArray();
-    messenger().toOwner(new TableWrite(number, chunk, entries, conditions, messenger().replyTo()));
+    messenger()
+        .toOwner(new TableWrite(requestId, chunk, entries, conditions, messenger().replyTo()));
   }
 
   @Override
@@ -41,16 +42,16 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
   }
 
   @Override
-  protected void received(Reply answer) {
-    TableWritten reply = (TableWritten) answer;
+  protected void onReply(Reply response) {
+    TableWritten reply = (TableWritten) response;
     settle(
         reply.statuses(),
         reply.horizonSeconds(),
         (write, status, item) -> {
           // Identical entries written in the same second can get the same id.
-          boolean isAnother = reply.wasKnown(item) && !write.isUncertain();
-          return isAnother
-              ? idTaken(write)
+          boolean isIdCollision = reply.wasKnown(item) && !write.isUncertain();
+          return isIdCollision
+              ? onIdTaken(write)
               : settle(write, status, reply.versions().length == 0 ? 0 : reply.versions()[item]);
         });
   }
@@ -61,22 +62,22 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
       case CONFLICT ->
           done(
               write,
-              mayHoldLater(write)
+              mayApplyLater(write)
                   ? new UnknownWrite("an earlier attempt may still take effect")
                   : new Conflict(versions.of(version)));
-      case ID_TAKEN -> idTaken(write);
-      case FORGOTTEN -> forgotten(write);
-      case DAMAGED -> damaged(write);
-      case BUSY -> noCapacity(write, Failure.busy("partition"));
-      case FULL -> full(write);
+      case ID_TAKEN -> onIdTaken(write);
+      case FORGOTTEN -> onIdTooOld(write);
+      case DAMAGED -> onDamaged(write);
+      case BUSY -> onNoCapacity(write, Failure.busy("partition"));
+      case FULL -> onFull(write);
       // The partitions were created before the table existed.
-      case NO_SUCH_TABLE, NO_REPLICA -> noReplica(write, table);
+      case NO_SUCH_TABLE, NO_REPLICA -> onNoReplica(write, table);
       case UNAVAILABLE -> retryLater();
     };
   }
 
   /** Whether an earlier attempt may still be stored, once the key has no value again. */
-  private static boolean mayHoldLater(PendingWrite<WriteResult> write) {
+  private static boolean mayApplyLater(PendingWrite<WriteResult> write) {
     return write.isUncertain() && write.condition() == TableWrite.ABSENT;
   }
 }

@@ -34,7 +34,7 @@ public record UnmergedNodes(ClusterView view) {
     Membership membership = view.membership();
     return RequestSender.all(
             membership.reachable().stream().map(node -> ask(membership, node, timeout)).toList())
-        .thenApply(answers -> namesIn(answers, internalName));
+        .thenApply(reports -> namesIn(reports, internalName));
   }
 
   private CompletionStage<MemberReport> ask(Membership membership, NodeId node, Duration timeout) {
@@ -46,10 +46,10 @@ public record UnmergedNodes(ClusterView view) {
             health -> new MemberReport(view.nameOf(node), isOnRing, isJoining, true, health));
   }
 
-  private List<String> namesIn(List<MemberReport> answers, DomainName internalName) {
-    List<MissingNode> missing = ClusterHealth.of(answers, view.missingNodes()).missingNodes();
+  private List<String> namesIn(List<MemberReport> reports, DomainName internalName) {
+    List<MissingNode> missing = ClusterHealth.of(reports, view.missingNodes()).missingNodes();
     Stream<String> present =
-        answers.stream()
+        reports.stream()
             .filter(
                 node ->
                     node.health()

@@ -11,10 +11,10 @@ import java.util.List;
 /** Batches the writes of one client to one domain or one partition of a table. */
 abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
 
-  protected interface Settling<T, S> {
+  protected interface StatusHandler<T, S> {
 
     /**
-     * Completes a write with the outcome that its status means.
+     * Completes a write according to its status.
      *
      * @param item the write's position in the batch
      * @return false if the write must be resent
@@ -25,10 +25,13 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   /** Seconds by which a horizon must exceed an entry's id to count as far ahead. */
   private static final int FAR_AHEAD_SECONDS = 60;
 
-  /** The owner cannot tell whether entries with ids up to this second are new. */
+  /**
+   * The deduplication horizon: the owner cannot detect duplicates among ids up to this epoch
+   * second.
+   */
   private long horizonSeconds;
 
-  /** Whether that second was far above the id of an entry in the last batch. */
+  /** Whether the horizon was far ahead of an entry's id in the last batch. */
   private boolean isFarAhead;
 
   protected WriteBatcher(Messenger messenger) {
@@ -36,31 +39,31 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   }
 
   @Override
-  protected final void send(long number, List<PendingWrite<T>> writes) {
+  protected final void send(long requestId, List<PendingWrite<T>> writes) {
     ByteArrayOutputStream entries = new ByteArrayOutputStream(1024);
     for (PendingWrite<T> write : writes) {
-      write.renewUnlessAbove(horizonSeconds);
+      write.ensureIdAfter(horizonSeconds);
       entries.writeBytes(write.entry());
     }
-    send(number, writes, entries.toByteArray());
+    send(requestId, writes, entries.toByteArray());
   }
 
-  /** Sends the entries of writes under the number of a message. */
-  protected abstract void send(long number, List<PendingWrite<T>> writes, byte[] entries);
+  /** Sends the encoded entries with the given request id. */
+  protected abstract void send(long requestId, List<PendingWrite<T>> writes, byte[] entries);
 
   /** Returns the number of the chunk that the batch is sent to. */
   protected long chunk() {
     return 0;
   }
 
-  /** Whether a horizon may be that of one erased key, and not count for other writes. */
+  /** Whether a horizon may be specific to one erased key, and not apply to other writes. */
   protected boolean hasErasedKeys() {
     return false;
   }
 
   @Override
   protected final void onNoReply(List<PendingWrite<T>> writes) {
-    writes.forEach(write -> write.becomeUncertain(chunk()));
+    writes.forEach(write -> write.markUncertain(chunk()));
   }
 
   @Override
@@ -72,12 +75,12 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   protected abstract T notStored(Failure failure);
 
   /**
-   * Settles the writes of the batch.
+   * Completes or requeues the writes of the batch.
    *
    * @param statuses one for each write, or a single one for all
-   * @param horizon forgotten entries need an id after this second
+   * @param horizon entries outside the deduplication window need an id after this epoch second
    */
-  protected final <S> void settle(S[] statuses, long horizon, Settling<T, S> settling) {
+  protected final <S> void settle(S[] statuses, long horizon, StatusHandler<T, S> handler) {
     long before = horizonSeconds;
     horizonSeconds = Math.max(before, horizon);
     isFarAhead = false;
@@ -86,12 +89,12 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
     for (int i = 0; i < batch.size(); i++) {
       PendingWrite<T> write = batch.get(i);
       S status = statuses[statuses.length == 1 ? 0 : i];
-      if (!write.isDone() && !settling.settle(write, status, i)) {
+      if (!write.isDone() && !handler.settle(write, status, i)) {
         retries.add(write);
       }
     }
     if (isFarAhead && hasErasedKeys()) {
-      // The second is that of one erased key.
+      // This horizon applies only to one erased key.
       horizonSeconds = before;
     }
     requeue(retries);
@@ -114,15 +117,15 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   }
 
   /** Resends a write with a new id, because another entry has its old one. */
-  protected final boolean idTaken(PendingWrite<T> write) {
+  protected final boolean onIdTaken(PendingWrite<T> write) {
     // No earlier attempt has stored it: the owner would have recognised its contents.
-    write.becomeCertain();
-    write.renew(EntryId.at(write.second()));
+    write.markNotStored();
+    write.reassignId(EntryId.at(write.second()));
     return false;
   }
 
-  /** Settles a write whose id is too old for the owner to tell whether it is new. */
-  protected final boolean forgotten(PendingWrite<T> write) {
+  /** Handles a write whose id is older than the owner's deduplication window. */
+  protected final boolean onIdTooOld(PendingWrite<T> write) {
     if (write.isUncertain()) {
       return refuse(
           write,
@@ -130,36 +133,36 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
               Reason.TIMEOUT, "it took so long that the owner cannot tell whether it is stored"));
     }
     isFarAhead |= horizonSeconds > write.second() + FAR_AHEAD_SECONDS;
-    write.renew(EntryId.at(horizonSeconds + 1));
+    write.reassignId(EntryId.at(horizonSeconds + 1));
     return false;
   }
 
   /**
-   * Settles a write to a chunk that no node has. If its domain or table was deleted, an earlier
+   * Handles a write to a chunk that no node has. If its domain or table was deleted, an earlier
    * attempt does not matter any more.
    */
-  protected final boolean noReplica(PendingWrite<T> write, DomainName internalName) {
+  protected final boolean onNoReplica(PendingWrite<T> write, DomainName internalName) {
     if (!messenger().isDeleted(internalName)) {
       return retryLater();
     }
-    write.becomeCertain();
+    write.markNotStored();
     return refuse(write, Failure.NO_SUCH_DOMAIN);
   }
 
-  protected final boolean damaged(PendingWrite<T> write) {
+  protected final boolean onDamaged(PendingWrite<T> write) {
     return refuse(write, new Failure(Reason.INVALID, "the entry arrived damaged"));
   }
 
-  protected final boolean full(PendingWrite<T> write) {
-    return noCapacity(
+  protected final boolean onFull(PendingWrite<T> write) {
+    return onNoCapacity(
         write, new Failure(Reason.FULL, "the disks or the memory of too many nodes are full"));
   }
 
   /**
-   * Settles a write that was rejected for lack of capacity. A write that may be stored already is
+   * Handles a write that was rejected for lack of capacity. A write that may be stored already is
    * resent until its owner says whether it is, or its deadline passes.
    */
-  protected final boolean noCapacity(PendingWrite<T> write, Failure failure) {
+  protected final boolean onNoCapacity(PendingWrite<T> write, Failure failure) {
     return write.isUncertain() ? retryLater() : refuse(write, failure);
   }
 }

@@ -81,7 +81,7 @@ public final class Eraser {
   private final ActorRef<ReplicaHost.Command> host;
   private boolean isFollowing;
 
-  /** {@link ErasedKeys#learned} at the last pass, and the backoff after it if it failed. */
+  /** {@link ErasedKeys#generation} at the last pass, and the backoff after it if it failed. */
   private long tried;
 
   private Duration backoff = MIN_BACKOFF;
@@ -103,7 +103,7 @@ public final class Eraser {
         system,
         Behaviors.<GetProgress>receiveMessage(
             ask -> {
-              ask.replyTo().tell(new Progress(eraser.erased.done()));
+              ask.replyTo().tell(new Progress(eraser.erased.completedVersion()));
               return Behaviors.same();
             }),
         NAME,
@@ -129,7 +129,7 @@ public final class Eraser {
       isFollowing = true;
       follow();
     }
-    long learned = erased.learned();
+    long learned = erased.generation();
     boolean isNew = learned != tried;
     boolean isDue = isNew || System.nanoTime() - backoffUntil >= 0;
     if (hasCaughtUp && isDue && !erased.unfinished().isEmpty()) {

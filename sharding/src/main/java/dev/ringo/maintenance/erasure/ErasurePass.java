@@ -60,7 +60,7 @@ final class ErasurePass {
   /** Time after which a replica is asked again, as it may have stopped without replying. */
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final long DISK_MINUTES = 5;
+  private static final long DISK_TIMEOUT_MINUTES = 5;
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
@@ -102,7 +102,7 @@ final class ErasurePass {
       FileJournal.clearCommitLog(system)
           .toCompletableFuture()
           .copy()
-          .orTimeout(DISK_MINUTES, TimeUnit.MINUTES)
+          .orTimeout(DISK_TIMEOUT_MINUTES, TimeUnit.MINUTES)
           .join();
       eraseOnDisk();
     }
@@ -129,15 +129,15 @@ final class ErasurePass {
    * replies.
    */
   private void awaitAppends(ChunkId chunk) {
-    boolean hasAnswered = false;
-    while (!hasAnswered && !isStopped() && local.replicaOf(chunk).isPresent()) {
-      hasAnswered =
+    boolean hasReplied = false;
+    while (!hasReplied && !isStopped() && local.replicaOf(chunk).isPresent()) {
+      hasReplied =
           AskPattern.<ReplicaHost.Command, Done>ask(
                   host,
                   replyTo -> new ReplicaHost.ForReplica(chunk, new Replica.AwaitAppends(replyTo)),
                   REPLY_TIMEOUT,
                   system.scheduler())
-              .handle((answer, failure) -> failure == null)
+              .handle((reply, failure) -> failure == null)
               .toCompletableFuture()
               .join();
     }
@@ -220,7 +220,7 @@ final class ErasurePass {
    * erasure: after a crash, the next pass would not find these files by the erased entries.
    */
   private Consumer<List<ErasedRange>> derivedFileDeleter(ChunkId chunk, Path directory) {
-    BlobFiles values = local.values().orElseThrow().files();
+    BlobFiles values = local.blobs().orElseThrow().files();
     return ranges -> {
       try {
         for (String name : SealedIndexStore.FILES) {
@@ -247,7 +247,7 @@ final class ErasurePass {
           deleteDerived.andThen(found -> deleteSnapshots(id)).andThen(ranges::addAll));
       if (!ranges.isEmpty()) {
         notification = new Replica.Erased(sizesOf(ranges), startNanos);
-        // The replica may have written another one meanwhile.
+        // The replica may have written another snapshot meanwhile.
         deleteSnapshots(id);
       }
     } finally {
@@ -272,15 +272,15 @@ final class ErasurePass {
     FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE)
         .toCompletableFuture()
         .copy()
-        .completeOnTimeout(null, DISK_MINUTES, TimeUnit.MINUTES)
+        .completeOnTimeout(null, DISK_TIMEOUT_MINUTES, TimeUnit.MINUTES)
         .join();
   }
 
-  /** Deletes the values of puts that found the chunk full, and went to the next chunk. */
+  /** Deletes the blobs of puts that were redirected to the next chunk because this one was full. */
   private void deleteOrphans(ChunkId chunk) {
     try {
       local
-          .values()
+          .blobs()
           .orElseThrow()
           .files()
           .deleteUnreferenced(chunk, LocalReplicaInventory::blobNamesIn);

@@ -28,7 +28,7 @@ import java.util.Optional;
 
 /**
  * The actor that proves the contents of one node's replicas. The first proof of a chunk reads all
- * of it, later ones only the new entries. Keeps 32 bytes for 1,024 entries.
+ * of it, later ones only the new entries. Keeps 32 bytes per 1,024 entries.
  */
 final class ChunkProver {
 
@@ -92,7 +92,7 @@ final class ChunkProver {
     }
   }
 
-  private record Read(ReplicaId replica, LeafHashes leaves) {}
+  private record CachedHashes(ReplicaId replica, LeafHashes leaves) {}
 
   private final ActorRef<Prove> self;
   private final LocalReplicaInventory replicas;
@@ -101,7 +101,7 @@ final class ChunkProver {
   /** Maximum bytes of proven entries in a reply, which must fit into one message. */
   private final long maxBytes;
 
-  private final Map<ChunkId, Read> read = new HashMap<>();
+  private final Map<ChunkId, CachedHashes> cache = new HashMap<>();
 
   private ChunkProver(ActorContext<Prove> context) {
     self = context.getSelf();
@@ -121,26 +121,28 @@ final class ChunkProver {
         DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
-  private Behavior<Prove> onProve(Prove ask) {
-    read.keySet().removeIf(chunk -> replicas.replicaOf(chunk).isEmpty());
+  private Behavior<Prove> onProve(Prove request) {
+    cache.keySet().removeIf(chunk -> replicas.replicaOf(chunk).isEmpty());
     Optional<PublishedReplica> found =
         replicas
-            .replicaOf(ask.chunk())
+            .replicaOf(request.chunk())
             .filter(replica -> !replica.info().isTable() && replica.canServeWithoutOwner())
-            .filter(replica -> replica.isClosed() || !ask.isClosed())
-            .filter(replica -> replica.committed() >= ask.minCommitted())
+            .filter(replica -> replica.isClosed() || !request.isClosed())
+            .filter(replica -> replica.committed() >= request.minCommitted())
             // Until its damage is repaired, each attempt would read the whole replica in vain.
             .filter(replica -> !replica.stored().isDamaged());
     if (found.isEmpty()) {
-      ask.replyTo().tell(Proven.NONE);
+      request.replyTo().tell(Proven.NONE);
       return Behaviors.same();
     }
     PublishedReplica replica = found.get();
     long entries = replica.permanentEntries();
     try {
-      if (ask.key().length > 0 && replica.stored().entriesOf(ask.key(), entries, 1).isEmpty()) {
+      if (request.key().length > 0
+          && replica.stored().entriesOf(request.key(), entries, 1).isEmpty()) {
         // Most chunks do not contain the key, and need not be hashed.
-        ask.replyTo()
+        request
+            .replyTo()
             .tell(
                 new Proven(
                     replica.info().creation(),
@@ -158,38 +160,41 @@ final class ChunkProver {
         leaves.read(replica.stored(), last, BYTES_PER_STEP, batch -> {});
       }
       if (leaves.next() <= last) {
-        self.tell(ask);
+        self.tell(request);
       } else {
-        ask.replyTo().tell(prove(ask, replica, entries, leaves.hashes(replica.stored(), entries)));
+        request
+            .replyTo()
+            .tell(prove(request, replica, entries, leaves.hashes(replica.stored(), entries)));
       }
     } catch (DamagedEntryException e) {
-      // The repairer repairs the entry, and then the replica is read again.
-      read.remove(ask.chunk());
-      ask.replyTo().tell(Proven.NONE);
+      // The replica is re-read after the entry has been repaired.
+      cache.remove(request.chunk());
+      request.replyTo().tell(Proven.NONE);
     }
     return Behaviors.same();
   }
 
   private LeafHashes leavesOf(PublishedReplica replica) {
-    return read.compute(
+    return cache
+        .compute(
             replica.info().id(),
             (chunk, known) ->
                 known != null && known.replica().equals(replica.replica())
                     ? known
-                    : new Read(replica.replica(), new LeafHashes()))
+                    : new CachedHashes(replica.replica(), new LeafHashes()))
         .leaves();
   }
 
   private Proven prove(
-      Prove ask, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
-    boolean hasGrown = ask.earlier() > 0 && ask.earlier() <= entries;
+      Prove request, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
+    boolean hasGrown = request.earlier() > 0 && request.earlier() <= entries;
     return new Proven(
         replica.info().creation(),
         entries,
         hashes.over(0, entries),
-        hasGrown ? hashes.over(0, ask.earlier()) : Proven.EMPTY,
-        hasGrown ? MerkleTree.consistency(hashes, ask.earlier(), entries) : List.of(),
-        ask.key().length == 0 ? List.of() : valuesOf(ask.key(), replica, entries, hashes),
+        hasGrown ? hashes.over(0, request.earlier()) : Proven.EMPTY,
+        hasGrown ? MerkleTree.consistency(hashes, request.earlier(), entries) : List.of(),
+        request.key().length == 0 ? List.of() : valuesOf(request.key(), replica, entries, hashes),
         replica.mayBeIncomplete());
   }
 
@@ -212,7 +217,7 @@ final class ChunkProver {
     return values;
   }
 
-  /** Returns about how many bytes a value has as JSON. */
+  /** Returns the approximate size of a proven entry as JSON, in bytes. */
   static int bytesOf(ProvenEntry value) {
     int path = value.path().stream().mapToInt(hash -> hash.length() + STRING_OVERHEAD).sum();
     return ENTRY_OVERHEAD + value.entry().length() + path;

@@ -171,7 +171,7 @@ public final class Proofs implements Extension {
                             proof -> new ChunkProof(Optional.of(proof), proven.mayBeIncomplete())));
   }
 
-  /** Returns the present state of a domain, from which a later proof can start. */
+  /** Returns the current state of a domain, from which a later proof can start. */
   public CompletionStage<GrowthProof> now(DomainName domain, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     return newest(domain, deadline)
@@ -212,13 +212,13 @@ public final class Proofs implements Extension {
                     "chunk %d has %d entries, and not %d"
                         .formatted(chunk, grown.entries(), entries));
               }
-              String created = createdOf(grown.created());
-              return before(newest, created, chunk, deadline)
+              String created = formatCreation(grown.created());
+              return previousHash(newest, created, chunk, deadline)
                   .thenCompose(
-                      before ->
+                      previousHash ->
                           since(
                               newest,
-                              ChunkRoot.of(chunk, entries, grown.earlierRoot(), before),
+                              ChunkRoot.of(chunk, entries, grown.earlierRoot(), previousHash),
                               grown,
                               deadline));
             });
@@ -230,7 +230,7 @@ public final class Proofs implements Extension {
       return sign(newest, newest.chunk(), grown, deadline)
           .thenApply(signed -> GrowthProof.of(signed, earlier, grown.consistency(), List.of()));
     }
-    return closed(newest, earlier.chunk(), createdOf(grown.created()), deadline)
+    return closed(newest, earlier.chunk(), formatCreation(grown.created()), deadline)
         .thenCombine(
             prove(newest, newest.chunk(), 0, NO_KEY, deadline)
                 .thenCompose(last -> sign(newest, newest.chunk(), last, deadline)),
@@ -293,11 +293,11 @@ public final class Proofs implements Extension {
                     Read.first(guess.id(), any, 1, 1024, number, messenger.replyTo())),
             reply -> reply.status() == ReadStatus.OK || reply.status() == ReadStatus.NO_SUCH_DOMAIN)
         .thenCompose(
-            answer -> {
-              if (answer.isEmpty()) {
+            response -> {
+              if (response.isEmpty()) {
                 return CompletableFuture.failedFuture(new ReadException(TIMED_OUT));
               }
-              ReadReply reply = answer.get();
+              ReadReply reply = response.get();
               if (reply.status() == ReadStatus.NO_SUCH_DOMAIN) {
                 return CompletableFuture.failedFuture(new ReadException(Failure.NO_SUCH_DOMAIN));
               }
@@ -348,17 +348,19 @@ public final class Proofs implements Extension {
     return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
   }
 
-  static String createdOf(long creation) {
+  static String formatCreation(long creation) {
     return HexFormat.of().toHexDigits(creation);
   }
 
-  private CompletionStage<String> before(LogEnd newest, String created, long chunk, long deadline) {
+  private CompletionStage<String> previousHash(
+      LogEnd newest, String created, long chunk, long deadline) {
     return awaitRecorded(
-        remaining -> before(roots, catalog, newest.domain(), created, chunk, remaining), deadline);
+        remaining -> previousHash(roots, catalog, newest.domain(), created, chunk, remaining),
+        deadline);
   }
 
   /** Finds the hash to which a chunk is chained; empty if it is not recorded yet. */
-  static CompletionStage<Optional<String>> before(
+  static CompletionStage<Optional<String>> previousHash(
       ClosedRoots roots,
       Catalog catalog,
       DomainName domain,
@@ -381,15 +383,16 @@ public final class Proofs implements Extension {
 
   private CompletionStage<SignedState> sign(
       LogEnd newest, long chunk, Proven proven, long deadline) {
-    String created = createdOf(proven.created());
-    return before(newest, created, chunk, deadline)
-        .thenApply(before -> sign(newest.domain(), created, proven.root(chunk, before)));
+    String created = formatCreation(proven.created());
+    return previousHash(newest, created, chunk, deadline)
+        .thenApply(
+            previousHash -> sign(newest.domain(), created, proven.root(chunk, previousHash)));
   }
 
   private SignedState sign(DomainName domain, String created, ChunkRoot log) {
     DomainState state =
         new DomainState(
-            URLEncoder.encode(domain.given().latin1(), StandardCharsets.ISO_8859_1),
+            URLEncoder.encode(domain.baseName().latin1(), StandardCharsets.ISO_8859_1),
             created,
             Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
             log);

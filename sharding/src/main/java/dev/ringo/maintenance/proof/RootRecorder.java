@@ -99,17 +99,19 @@ public final class RootRecorder {
 
   /** Records the root of a chunk; returns false if that is not possible yet. */
   private boolean tryRecord(ChunkInfo chunk) {
-    String created = Proofs.createdOf(chunk.creation());
+    String created = Proofs.formatCreation(chunk.creation());
     try {
       if (await(roots.find(created, chunk.number(), TIMEOUT)).isPresent()) {
         return true;
       }
-      Optional<String> before =
-          await(Proofs.before(roots, catalog, chunk.domain(), created, chunk.number(), TIMEOUT));
+      Optional<String> previousHash =
+          await(
+              Proofs.previousHash(
+                  roots, catalog, chunk.domain(), created, chunk.number(), TIMEOUT));
       Optional<ChunkProver.Proven> proven =
-          before.flatMap(known -> prove(chunk.id())).filter(found -> found.entries() > 0);
+          previousHash.flatMap(known -> prove(chunk.id())).filter(found -> found.entries() > 0);
       if (proven.isPresent()) {
-        await(roots.add(created, proven.get().root(chunk.number(), before.get()), TIMEOUT));
+        await(roots.add(created, proven.get().root(chunk.number(), previousHash.get()), TIMEOUT));
       }
       return proven.isPresent();
     } catch (CompletionException e) {
@@ -119,13 +121,15 @@ public final class RootRecorder {
   }
 
   /** Removes the roots before an expired chunk to which no existing chunk is chained. */
-  private void removeRootsBefore(ChunkInfo gone) {
-    String created = Proofs.createdOf(gone.creation());
+  private void removeRootsBefore(ChunkInfo removed) {
+    String created = Proofs.formatCreation(removed.creation());
     long oldest =
-        catalog.policy(gone.domain()).live(0, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
+        catalog.policy(removed.domain()).live(0, Long.MAX_VALUE).findFirst().orElse(Long.MAX_VALUE);
     long to =
-        catalog.isDeleted(gone.domain()) ? gone.number() + 1 : Math.min(gone.number(), oldest - 1);
-    // The oldest goes first, so that the next removal finds what an interrupted one left.
+        catalog.isDeleted(removed.domain())
+            ? removed.number() + 1
+            : Math.min(removed.number(), oldest - 1);
+    // Removes the oldest first, so that an interrupted removal can be resumed.
     long from = to;
     while (from > 0 && await(roots.find(created, from - 1, TIMEOUT)).isPresent()) {
       from--;

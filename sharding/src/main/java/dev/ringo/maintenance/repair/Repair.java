@@ -44,7 +44,7 @@ final class Repair {
     return new Repair(replica, gap, true);
   }
 
-  /** Accepts fetched entries; returns false if they do not belong here. */
+  /** Accepts fetched entries; returns false if they do not match the damaged range. */
   boolean accept(List<Batch> batches) {
     boolean isFirst = true;
     for (Batch batch : batches) {
@@ -54,18 +54,18 @@ final class Repair {
       if (batch.first() != next || !replica.log().epochAt(next).equals(batch.epoch())) {
         return false;
       }
-      Batch wanted = batch.between(next, Math.min(damage.last(), batch.last()));
-      bytes.writeBytes(wanted.bytes());
-      next = wanted.last() + 1;
+      Batch slice = batch.between(next, Math.min(damage.last(), batch.last()));
+      bytes.writeBytes(slice.bytes());
+      next = slice.last() + 1;
       isFirst = false;
     }
-    boolean isWholeGap = isGap && next > damage.last();
-    boolean fits = isWholeGap ? bytes.size() == damage.bytes() : bytes.size() <= damage.bytes();
+    boolean isGapComplete = isGap && next > damage.last();
+    boolean fits = isGapComplete ? bytes.size() == damage.bytes() : bytes.size() <= damage.bytes();
     return !isFirst && fits;
   }
 
-  /** Discards the fetched entries, as another replica is asked now. */
-  void begin() {
+  /** Discards the fetched entries before another replica is tried. */
+  void reset() {
     bytes.reset();
     next = damage.first();
   }

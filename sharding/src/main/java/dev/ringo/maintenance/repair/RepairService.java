@@ -28,6 +28,6 @@ public final class RepairService {
         .ifPresent(node -> StoreBean.register(system, node, replicas.after(Optional.empty())));
     Repairer repairer = new Repairer(system, replicas.ofDomains(), host);
     BackgroundTask.repeat(system, "ringo-repairer", POLL_INTERVAL, repairer::repair);
-    Scrubber.start(system, replicas.ofDomains(), replicas.values(), scrub, host);
+    Scrubber.start(system, replicas.ofDomains(), replicas.blobs(), scrub, host);
   }
 }

@@ -61,7 +61,7 @@ final class Repairer {
   /**
    * The timeout of a write: the disk may be slow, or the journal may stop with its actor system.
    */
-  private static final int WRITE_SECONDS = 60;
+  private static final int WRITE_TIMEOUT_SECONDS = 60;
 
   private final ActorSystem<?> system;
   private final ClusterView view;
@@ -103,10 +103,10 @@ final class Repairer {
     }
   }
 
-  /** Removes the keys, counts and blobs that are left of erased entries. */
+  /** Removes the leftover keys, counts and blobs of erased entries. */
   private void completeErasure(ChunkId chunk) {
     LocalReplicaInventory.get(system)
-        .values()
+        .blobs()
         .ifPresent(values -> values.files().requestCleanup(chunk));
     FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
         .whenComplete(
@@ -152,11 +152,11 @@ final class Repairer {
   private void repair(Repair repair, RepairRound round) {
     String id = Replica.persistenceIdOf(repair.replica().info().id()).id();
     long file = FileJournal.fileId(system, id);
-    long erasures = erased.learned();
+    long erasures = erased.generation();
     // An erasure skips damaged entries, so none may run between the fetch and the write.
     Optional<String> failure =
         fetch(repair)
-            ? write(repair, id, file, () -> erased.learned() == erasures)
+            ? write(repair, id, file, () -> erased.generation() == erasures)
             : Optional.of("no other replica can provide the entries");
     if (failure.isEmpty()) {
       round.repaired(repair.isGap());
@@ -181,7 +181,7 @@ final class Repairer {
 
   private boolean fetch(Repair repair, ReplicaId source) {
     ChunkInfo chunk = repair.replica().info();
-    repair.begin();
+    repair.reset();
     while (repair.next() <= repair.damage().last()) {
       Optional<List<Batch>> batches =
           ReplicaComparison.fetch(view, source, chunk.id(), repair.next(), repair.damage().last());
@@ -202,12 +202,12 @@ final class Repairer {
         return Optional.of("it would overwrite another frame, or pass the end of the file");
       }
       byte[] before = Arrays.copyOf(existing, after.length);
-      // Equal bytes were just repaired, or could not be read for a moment.
+      // If the bytes are equal, they were just repaired or the read error was transient.
       if (!Arrays.equals(before, after)) {
         Patch patch = new Patch(file, offset, before, after);
         FileJournal.repair(system, id, patch, isValid)
             .toCompletableFuture()
-            .orTimeout(WRITE_SECONDS, TimeUnit.SECONDS)
+            .orTimeout(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
         health.repaired();
         LOG.info("{} was repaired", repair);

@@ -38,16 +38,16 @@ record ReplicaComparison(
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Compares everything if the other replica was read as far, otherwise only full leaves. */
-  void with(ReplicaId other) {
+  void compareWith(ReplicaId other) {
     long all = read.next() - 1;
     Optional<HashTree> tree = treeUpTo(all);
-    Optional<Scrubber.Hashes> root = tree.flatMap(own -> ask(other, all, own.top()));
+    Optional<Scrubber.Hashes> root = tree.flatMap(local -> ask(other, all, local.top()));
     boolean isComplete = root.filter(hashes -> !hashes.hashes().isEmpty()).isPresent();
     long common = Math.min(all, root.map(this::commonWith).orElse(all));
     long upTo = isComplete ? all : common / HashTree.LEAF * HashTree.LEAF;
     Iterator<Integer> leaves =
         (isComplete ? tree : treeUpTo(upTo))
-            .map(own -> own.differingLeaves(node -> hashesBelow(node, own, other, upTo)))
+            .map(local -> local.differingLeaves(node -> hashesBelow(node, local, other, upTo)))
             .orElse(List.of())
             .iterator();
     boolean isResponsive = true;
@@ -57,25 +57,25 @@ record ReplicaComparison(
   }
 
   private Optional<HashTree> treeUpTo(long index) {
-    return ownUpTo(index).flatMap(own -> read.tree(own.stored(), index));
+    return localUpTo(index).flatMap(local -> read.tree(local.stored(), index));
   }
 
   /** Returns this node's replica, if it has an entry at an index. */
-  private Optional<PublishedReplica> ownUpTo(long index) {
+  private Optional<PublishedReplica> localUpTo(long index) {
     return Optional.ofNullable(published.get(chunk))
-        .filter(own -> index > 0 && index <= own.log().last());
+        .filter(local -> index > 0 && index <= local.log().last());
   }
 
   /** Returns the index up to which both replicas were read and have the same log. */
   private long commonWith(Scrubber.Hashes other) {
-    long common = ownUpTo(1).map(own -> own.log().commonWith(other.log())).orElse(0L);
+    long common = localUpTo(1).map(local -> local.log().commonWith(other.log())).orElse(0L);
     return Math.min(other.covered(), common);
   }
 
   private Optional<Scrubber.Hashes> ask(ReplicaId other, long upTo, HashTree.Node node) {
-    return ownUpTo(upTo)
+    return localUpTo(upTo)
         .flatMap(
-            own ->
+            local ->
                 view.<Scrubber.Command, Scrubber.Hashes>await(
                     other.node(),
                     Scrubber.NAME,
@@ -83,7 +83,7 @@ record ReplicaComparison(
                         new Scrubber.GetHashes(
                             other,
                             chunk,
-                            own.log().positionAt(upTo),
+                            local.log().positionAt(upTo),
                             node.level(),
                             node.number(),
                             replyTo),
@@ -91,13 +91,14 @@ record ReplicaComparison(
   }
 
   /**
-   * Returns the other replica's hashes below a node; if it gives none now, nothing differs there.
+   * Returns the other replica's hashes below a tree node. If it returns none, the subtree is
+   * treated as equal.
    */
-  private List<byte[]> hashesBelow(HashTree.Node node, HashTree own, ReplicaId other, long upTo) {
+  private List<byte[]> hashesBelow(HashTree.Node node, HashTree local, ReplicaId other, long upTo) {
     return ask(other, upTo, node)
         .map(Scrubber.Hashes::hashes)
         .filter(hashes -> !hashes.isEmpty())
-        .orElseGet(() -> own.childrenOf(node));
+        .orElseGet(() -> local.childrenOf(node));
   }
 
   /**
@@ -122,9 +123,7 @@ record ReplicaComparison(
     return true;
   }
 
-  /**
-   * Fetches some of the entries between two indexes, from the first on; empty if there is no reply.
-   */
+  /** Fetches a prefix of the entries between two indexes; empty if there is no reply. */
   static Optional<List<Batch>> fetch(
       ClusterView view, ReplicaId replica, ChunkId chunk, long from, long upTo) {
     return view.<ReplicaReader.Command, ReplicaReader.Fetched>await(
@@ -136,24 +135,24 @@ record ReplicaComparison(
   }
 
   private void compare(ReplicaId other, Batch theirs, long index) {
-    ownUpTo(index)
-        .filter(own -> own.log().epochAt(index).equals(theirs.epoch()))
-        .ifPresent(own -> compare(own, other, theirs, index));
+    localUpTo(index)
+        .filter(local -> local.log().epochAt(index).equals(theirs.epoch()))
+        .ifPresent(local -> compare(local, other, theirs, index));
   }
 
-  private void compare(PublishedReplica own, ReplicaId other, Batch theirs, long index) {
+  private void compare(PublishedReplica local, ReplicaId other, Batch theirs, long index) {
     try {
-      byte[] here = own.stored().read(index, index, 1).get(0).bytes();
-      byte[] there = theirs.between(index, index).bytes();
-      if (!Arrays.equals(hash(here), hash(there))) {
+      byte[] localBytes = local.stored().read(index, index, 1).get(0).bytes();
+      byte[] remoteBytes = theirs.between(index, index).bytes();
+      if (!Arrays.equals(hash(localBytes), hash(remoteBytes))) {
         health.recordMismatch();
         LOG.error(
             "Entry {} of {} chunk {} is intact in replicas {} and {} but differs between"
                 + " them: one was overwritten",
             index,
-            own.info().domain(),
-            own.info().number(),
-            own.replica(),
+            local.info().domain(),
+            local.info().number(),
+            local.replica(),
             other);
       }
     } catch (DamagedEntryException e) {
@@ -161,7 +160,7 @@ record ReplicaComparison(
     }
   }
 
-  /** Returns a hash that an entry keeps when it is erased. */
+  /** Returns a hash of an entry that is unaffected by erasure. */
   private static byte[] hash(byte[] entry) {
     return ErasedEntry.hash(entry, 0, entry.length);
   }

@@ -118,14 +118,14 @@ final class ReplicaScrub {
 
   Result run() {
     try {
-      Optional<PublishedReplica> now = current();
-      while (now.isPresent() && readNext(now.get())) {
-        now = current();
+      Optional<PublishedReplica> latest = current();
+      while (latest.isPresent() && readNext(latest.get())) {
+        latest = current();
       }
-      if (now.isEmpty()) {
+      if (latest.isEmpty()) {
         return Result.POSTPONED;
       }
-      compare(now.get());
+      compare(latest.get());
       if (failure != null) {
         throw failure;
       }
@@ -140,18 +140,18 @@ final class ReplicaScrub {
   private Optional<PublishedReplica> current() {
     boolean isTerminated = system.whenTerminated().isCompleted();
     return Optional.ofNullable(resources.published().get(chunk))
-        .filter(now -> now.replica().equals(replica.replica()) && !isTerminated);
+        .filter(latest -> latest.replica().equals(replica.replica()) && !isTerminated);
   }
 
   /** Reads the next part, and pauses; returns false if everything was read. */
-  private boolean readNext(PublishedReplica now) throws IOException {
+  private boolean readNext(PublishedReplica latest) throws IOException {
     int share = (int) Math.min(Integer.MAX_VALUE, resources.bytesPerSecond() / STEPS_PER_SECOND);
-    long last = Math.min(replica.log().last(), now.log().last());
+    long last = Math.min(replica.log().last(), latest.log().last());
     Duration delay = STEP;
     if (!isFileRead) {
-      readFile(now, share);
+      readFile(latest, share);
     } else if (leaves.next() <= last) {
-      resources.bytes().add(leaves.read(now.stored(), last, share, this::collectBlobs));
+      resources.bytes().add(leaves.read(latest.stored(), last, share, this::collectBlobs));
     } else if (!values.isEmpty() && resources.values().isPresent()) {
       delay = check(values.remove(), resources.values().get().host());
     } else {
@@ -161,7 +161,7 @@ final class ReplicaScrub {
     return true;
   }
 
-  private void readFile(PublishedReplica now, int bytes) throws IOException {
+  private void readFile(PublishedReplica latest, int bytes) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
     FileCheck.Part part = FileCheck.part(system, id, offset, bytes);
     part.patches().forEach(patch -> repair(system, toString(), id, patch));
@@ -171,7 +171,7 @@ final class ReplicaScrub {
     offset = part.next();
     isFileRead = part.end();
     if (isFileRead) {
-      checkIndex(now.stored());
+      checkIndex(latest.stored());
     }
   }
 
@@ -185,7 +185,7 @@ final class ReplicaScrub {
             });
   }
 
-  /** Checks the index of the keys: a get cannot notice that it lacks an entry. */
+  /** Checks the key index, because a get cannot detect that an entry is missing from it. */
   private void checkIndex(StoredLog log) {
     try {
       log.checkIndex();
@@ -202,15 +202,15 @@ final class ReplicaScrub {
 
   /** Has the host check a blob and repair it if necessary. Returns the throttling delay. */
   private Duration check(BlobRef value, ActorRef<BlobHost.Command> host) {
-    CompletionStage<BlobHost.Checked> answer =
+    CompletionStage<BlobHost.Checked> reply =
         AskPattern.ask(
             host,
             replyTo -> new BlobHost.Check(chunk, value, replyTo),
             CHECK_TIMEOUT,
             system.scheduler());
-    answer.thenAccept(resources.onChecked());
+    reply.thenAccept(resources.onChecked());
     boolean isBusy =
-        answer
+        reply
             .thenApply(checked -> checked.state() == BlobHost.State.BUSY)
             .toCompletableFuture()
             .completeOnTimeout(false, CHECK_MINUTES, TimeUnit.MINUTES)
@@ -226,14 +226,14 @@ final class ReplicaScrub {
     return Duration.ofMillis(Math.min(millis, MAX_DELAY_MILLIS));
   }
 
-  private void compare(PublishedReplica now) {
+  private void compare(PublishedReplica latest) {
     // The hashes stay in memory until the next scrub.
     leaves.end();
     resources.read().put(chunk, new Scrubber.Read(replica.replica(), leaves, damaged));
     long last = leaves.next() - 1;
     if (last > 0) {
       leaves
-          .tree(now.stored(), last)
+          .tree(latest.stored(), last)
           .flatMap(tree -> tree.root().stream().findFirst())
           .map(HexFormat.of()::formatHex)
           .ifPresent(
@@ -246,7 +246,7 @@ final class ReplicaScrub {
             chunk, leaves, resources.published(), ClusterView.get(system), health);
     replica.replicas().members().stream()
         .filter(other -> !other.equals(replica.replica()))
-        .forEach(comparison::with);
+        .forEach(comparison::compareWith);
   }
 
   @Override

@@ -58,7 +58,7 @@ public final class Scrubber {
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
   private static final int RECHECK_BATCH_SIZE = 20;
   private static final int MAX_DAMAGED = 10_000;
-  private static final Duration CHECK_MEMORY = Duration.ofDays(1);
+  private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofDays(1);
 
   public sealed interface Command permits ScrubNow, GetProgress, GetHashes {}
 
@@ -111,7 +111,7 @@ public final class Scrubber {
 
   private volatile boolean isReading;
 
-  /** The time of the last check in seconds since 1970; 0 to check as soon as possible. */
+  /** The time of the last check in epoch seconds; 0 to check as soon as possible. */
   private volatile long memoryChecked;
 
   private long saved = now();
@@ -155,12 +155,12 @@ public final class Scrubber {
   }
 
   private Behavior<Command> handle(Command command) {
-    if (command instanceof GetProgress ask) {
+    if (command instanceof GetProgress request) {
       int left = requested.size() + (isReading ? 1 : 0);
       StoreHealth.Report disk = health.report(published.values());
-      ask.replyTo().tell(new Progress(published.size(), left, resources.bytes().sum(), disk));
-    } else if (command instanceof GetHashes ask) {
-      handle(ask);
+      request.replyTo().tell(new Progress(published.size(), left, resources.bytes().sum(), disk));
+    } else if (command instanceof GetHashes request) {
+      handle(request);
     } else {
       requested.addAll(published.keySet());
       // Replicas that are still loading are scrubbed once they are loaded.
@@ -170,23 +170,23 @@ public final class Scrubber {
     return Behaviors.same();
   }
 
-  private void handle(GetHashes ask) {
-    PublishedReplica replica = published.get(ask.chunk());
-    if (replica == null || !replica.replica().equals(ask.replica())) {
+  private void handle(GetHashes request) {
+    PublishedReplica replica = published.get(request.chunk());
+    if (replica == null || !replica.replica().equals(request.replica())) {
       return;
     }
     Optional<LeafHashes> leaves =
-        Optional.ofNullable(read.get(ask.chunk()))
-            .filter(known -> known.replica().equals(ask.replica()))
+        Optional.ofNullable(read.get(request.chunk()))
+            .filter(known -> known.replica().equals(request.replica()))
             .map(Read::leaves);
     List<byte[]> hashes =
         leaves
-            .filter(known -> replica.log().holds(ask.upTo()))
-            .flatMap(known -> known.tree(replica.stored(), ask.upTo().index()))
-            .map(tree -> tree.childrenOf(new HashTree.Node(ask.level(), ask.number())))
+            .filter(known -> replica.log().holds(request.upTo()))
+            .flatMap(known -> known.tree(replica.stored(), request.upTo().index()))
+            .map(tree -> tree.childrenOf(new HashTree.Node(request.level(), request.number())))
             .orElse(List.of());
     long covered = leaves.map(LeafHashes::covered).orElse(0L);
-    ask.replyTo().tell(new Hashes(hashes, covered, replica.log()));
+    request.replyTo().tell(new Hashes(hashes, covered, replica.log()));
   }
 
   /** Whether the node has a replica, which may still be loading. */
@@ -260,7 +260,7 @@ public final class Scrubber {
 
   /** Checks the files whose contents are also held in memory, and rewrites damaged ones. */
   private void checkMemoryBackedFiles() {
-    if (now() - memoryChecked < CHECK_MEMORY.toSeconds()) {
+    if (now() - memoryChecked < MEMORY_CHECK_INTERVAL.toSeconds()) {
       return;
     }
     memoryChecked = now();
@@ -316,7 +316,7 @@ public final class Scrubber {
       broken +=
           damaged.stream().filter(span -> now != null && !now.stored().explains(span)).count();
     }
-    health.broken(broken);
+    health.unattributedDamage(broken);
   }
 
   private boolean isErased(DamagedBlob value) {

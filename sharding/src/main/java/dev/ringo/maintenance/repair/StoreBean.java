@@ -44,8 +44,8 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
   }
 
   @Override
-  public String getTrouble() {
-    return report.get().trouble().orElse("");
+  public String getDiskError() {
+    return report.get().diskError().orElse("");
   }
 
   @Override
@@ -59,7 +59,7 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
   }
 
   @Override
-  public long getMended() {
+  public long getRepaired() {
     return report.get().repaired();
   }
 

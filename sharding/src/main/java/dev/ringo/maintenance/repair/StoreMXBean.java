@@ -6,14 +6,14 @@ import java.util.List;
 public interface StoreMXBean {
 
   /** Returns the problem that prevents writes to the disk now; empty if there is none. */
-  String getTrouble();
+  String getDiskError();
 
   long getFreeBytes();
 
   long getTotalBytes();
 
   /** Returns the number of damaged locations that were repaired since the start. */
-  long getMended();
+  long getRepaired();
 
   /** Returns the number of known damaged locations that are not repaired yet. */
   long getDamaged();

@@ -74,10 +74,10 @@ public final class Expiry {
   private final ClusterClock clock;
   private final LocalReplicaInventory local;
 
-  /** The second of the first entry of each open chunk. */
+  /** The timestamp of each open chunk's first entry, in epoch seconds. */
   private final Map<ChunkId, Long> firstEntrySeconds = new HashMap<>();
 
-  /** The second when each closed chunk with an entry from the future was first seen. */
+  /** When each closed chunk with a future timestamp was first seen, in epoch seconds. */
   private final Map<ChunkId, Long> ahead = new HashMap<>();
 
   /** The time when the chunk of each replica here was first seen expired, in nanoseconds. */
@@ -86,10 +86,13 @@ public final class Expiry {
   /** The policy under which each chunk with held keys was last searched. */
   private final Map<ChunkId, RetentionPolicy> searched = new HashMap<>();
 
-  /** The time when the size from each chunk on was last found not too large, in nanoseconds. */
+  /**
+   * When each domain was last measured to be within its size limit, in nanoseconds, keyed by the
+   * first chunk counted.
+   */
   private final Map<ChunkId, Long> measured = new HashMap<>();
 
-  /** The time when each chunk was last sought and not found to be lost, in nanoseconds. */
+  /** When each chunk was last probed without being found lost, in nanoseconds. */
   private final Map<ChunkId, Long> probedAt = new HashMap<>();
 
   /** Retained chunks of deleted domains for which a warning has been logged. */
@@ -117,7 +120,8 @@ public final class Expiry {
     if (isDeleted) {
       return mayDropDeleted(replica.info(), reached, isGraceOver);
     }
-    // Looks ahead at first: the node that let the chunk expire may have read a later time.
+    // Uses the time at the end of the grace period, because the node that expired the chunk may
+    // have read a later time.
     Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
     RetentionPolicy policy = catalog.policy(replica.info().domain());
     if (policy.protects(replica.info().number(), newest(replica), dropped)
@@ -133,7 +137,7 @@ public final class Expiry {
    * have decided with a stale policy. Warns only after a while: the release of a hold may arrive
    * later than the deletion.
    */
-  private boolean mayDropDeleted(ChunkInfo chunk, Optional<Instant> now, boolean warns) {
+  private boolean mayDropDeleted(ChunkInfo chunk, Optional<Instant> now, boolean shouldWarn) {
     Decision allowed =
         catalog
             .storedPolicy(chunk.domain())
@@ -141,7 +145,7 @@ public final class Expiry {
             .join()
             .map(policy -> policy.checkRemoval(Optional.empty(), now))
             .orElse(Decision.UNAVAILABLE);
-    if (warns
+    if (shouldWarn
         && (allowed == Decision.LOCKED || allowed == Decision.HELD)
         && warned.add(chunk.id())) {
       LOG.warn(
@@ -172,7 +176,7 @@ public final class Expiry {
       return false;
     } else if (!replica.isClosed()) {
       return !replica.isSealed()
-          && (replica.info().number() < policy.first() || isOpenForLong(replica, policy));
+          && (replica.info().number() < policy.first() || isOpenTooLong(replica, policy));
     }
     firstEntrySeconds.remove(replica.info().id());
     if (!clock.reached().orElse(Instant.EPOCH).isBefore(policy.lockEnd())) {
@@ -181,7 +185,7 @@ public final class Expiry {
     return false;
   }
 
-  private boolean isOpenForLong(PublishedReplica replica, RetentionPolicy policy) {
+  private boolean isOpenTooLong(PublishedReplica replica, RetentionPolicy policy) {
     if (policy.retentionTime().isEmpty() || replica.entries().entries() == 0) {
       return false;
     }
@@ -190,11 +194,11 @@ public final class Expiry {
     if (now > 0 && !firstEntrySeconds.containsKey(chunk)) {
       firstEntrySeconds.put(chunk, Math.min(firstSecond(replica).orElse(now), now));
     }
-    Duration longest = policy.retentionTime().get().dividedBy(RetentionPolicy.CHUNKS_PER_RETENTION);
-    return firstEntrySeconds.containsKey(chunk) && isOlder(firstEntrySeconds.get(chunk), longest);
+    Duration maxAge = policy.retentionTime().get().dividedBy(RetentionPolicy.CHUNKS_PER_RETENTION);
+    return firstEntrySeconds.containsKey(chunk) && isOlder(firstEntrySeconds.get(chunk), maxAge);
   }
 
-  /** Returns the second of the first user entry that is neither erased nor damaged. */
+  /** Returns the epoch second of the first user entry that is neither erased nor damaged. */
   private static Optional<Long> firstSecond(PublishedReplica replica) {
     long last = replica.log().last();
     for (long from = 1; from <= last; from += PAGE_SIZE) {
@@ -215,7 +219,8 @@ public final class Expiry {
   }
 
   /**
-   * Returns the second of a closed chunk's newest entry. It may be too high because of clock skew.
+   * Returns the epoch second of a closed chunk's newest entry. It may be too high because of clock
+   * skew.
    */
   private long newestSecond(PublishedReplica replica) {
     long newest = newest(replica).getEpochSecond();
@@ -250,7 +255,7 @@ public final class Expiry {
             .allMatch(earlier -> local.replicaOf(ChunkId.of(earlier, domain)).isEmpty())
         && isDue(replica, policy)
         && isLost(ChunkId.of(policy.first(), domain))) {
-      // No node has a replica by which the oldest chunk could expire.
+      // The oldest chunk has no replica left that could trigger its expiry.
       decide(replica, policy.first(), false, policy);
     }
   }
@@ -281,14 +286,14 @@ public final class Expiry {
             ReplicaHost.NAME,
             replyTo -> new ReplicaHost.FindReplica(chunk, 0, Optional.empty(), replyTo),
             REPLY_TIMEOUT)
-        .filter(answered -> answered.answer().found().isEmpty())
+        .filter(reply -> reply.answer().found().isEmpty())
         .isPresent();
   }
 
   private boolean isDue(PublishedReplica replica, RetentionPolicy policy) {
     return policy.retentionTime().filter(age -> isOlder(newestSecond(replica), age)).isPresent()
         || (policy.retentionBytes().isPresent()
-            && isLarger(
+            && exceedsSize(
                 replica.info(), sizeThreshold(replica, policy.retentionBytes().getAsLong())));
   }
 
@@ -313,23 +318,24 @@ public final class Expiry {
     }
   }
 
-  /** Whether a domain is too large. Measures it, unless it was not too large a short time ago. */
-  private boolean isLarger(ChunkInfo from, long max) {
+  /** Whether a domain exceeds a size limit. A negative result is cached briefly. */
+  private boolean exceedsSize(ChunkInfo from, long max) {
     long now = System.nanoTime();
     if (now - measured.getOrDefault(from.id(), now - RECHECK_INTERVAL.toNanos())
         < RECHECK_INTERVAL.toNanos()) {
       return false;
     }
-    boolean isLarger = sizeFrom(from.domain(), from.number()) > max;
-    if (!isLarger) {
+    boolean exceedsSize = sizeFrom(from.domain(), from.number()) > max;
+    if (!exceedsSize) {
       measured.put(from.id(), now);
     }
-    return isLarger;
+    return exceedsSize;
   }
 
   /**
-   * Returns the size of a domain's chunks from a number on, on all nodes that answer; 0 if some
-   * chunks count twice: replicas that came back may report chunks that have other replicas by now.
+   * Returns the size of a domain's chunks starting at the given one, over all nodes that respond.
+   * Returns 0 if chunks are counted twice, which happens when rejoined nodes report replicas that
+   * have been replaced.
    */
   private long sizeFrom(DomainName domain, long first) {
     CompletionStage<DomainSize> sum =
@@ -349,7 +355,7 @@ public final class Expiry {
     return size.chunks() > chunks ? 0 : size.bytes();
   }
 
-  private static DomainSize plus(DomainSize sum, Optional<HealthHost.DomainSizes> answer) {
-    return answer.stream().flatMap(sizes -> sizes.domains().stream()).reduce(sum, DomainSize::plus);
+  private static DomainSize plus(DomainSize sum, Optional<HealthHost.DomainSizes> reply) {
+    return reply.stream().flatMap(sizes -> sizes.domains().stream()).reduce(sum, DomainSize::plus);
   }
 }

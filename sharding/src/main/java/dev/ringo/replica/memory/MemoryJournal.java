@@ -12,7 +12,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * The journal that keeps the events of a node's replicas in its {@link NodeMemory}. Akka's own
- * journal in memory needs quadratic time to delete a replica's events, and blocks all other
+ * in-memory journal needs quadratic time to delete a replica's events, and blocks all other
  * replicas meanwhile.
  */
 public final class MemoryJournal extends AsyncWriteJournal {

@@ -45,14 +45,14 @@ public final class MemorySnapshots extends SnapshotStore {
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
     newest.computeIfPresent(
         metadata.persistenceId(),
-        (id, kept) -> kept.metadata().sequenceNr() == metadata.sequenceNr() ? null : kept);
+        (id, stored) -> stored.metadata().sequenceNr() == metadata.sequenceNr() ? null : stored);
     return Futures.successful(null);
   }
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
     newest.computeIfPresent(
-        persistenceId, (id, kept) -> matches(kept.metadata(), criteria) ? null : kept);
+        persistenceId, (id, stored) -> matches(stored.metadata(), criteria) ? null : stored);
     return Futures.successful(null);
   }
 }

@@ -38,22 +38,22 @@ public final class NodeMemory extends Setup implements Extension {
 
   /** The events of one replica. Thread-safe, as other threads read them for replays. */
   public static final class Events {
-    private Deque<PersistentRepr> kept = new ArrayDeque<>();
+    private Deque<PersistentRepr> retained = new ArrayDeque<>();
 
     /** The highest sequence number, including deleted events, since numbers are never reused. */
     private long highest;
 
     synchronized void add(PersistentRepr event) {
-      kept.addLast(event);
+      retained.addLast(event);
       highest = event.sequenceNr();
     }
 
     public synchronized void deleteUpTo(long sequenceNumber) {
       if (sequenceNumber >= highest) {
-        kept = new ArrayDeque<>();
+        retained = new ArrayDeque<>();
       }
-      while (!kept.isEmpty() && kept.getFirst().sequenceNr() <= sequenceNumber) {
-        kept.removeFirst();
+      while (!retained.isEmpty() && retained.getFirst().sequenceNr() <= sequenceNumber) {
+        retained.removeFirst();
       }
     }
 
@@ -61,7 +61,7 @@ public final class NodeMemory extends Setup implements Extension {
     synchronized boolean replaceBatches(UnaryOperator<List<Batch>> change) {
       Deque<PersistentRepr> after = new ArrayDeque<>();
       boolean anyChanged = false;
-      for (PersistentRepr event : kept) {
+      for (PersistentRepr event : retained) {
         PersistentRepr changed = event;
         if (((PersistedEvent) event.payload()).event() instanceof Appended appended) {
           List<Batch> batches = change.apply(appended.batches());
@@ -72,24 +72,24 @@ public final class NodeMemory extends Setup implements Extension {
         }
         after.addLast(changed);
       }
-      kept = after;
+      retained = after;
       return anyChanged;
     }
 
     synchronized List<PersistentRepr> between(long from, long to, long max) {
-      return kept.stream()
+      return retained.stream()
           .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to)
           .limit(max)
           .toList();
     }
 
     private synchronized boolean isEmpty() {
-      return kept.isEmpty();
+      return retained.isEmpty();
     }
 
     /** Returns the chunk by the first event; empty if that was deleted, as in a table. */
     private synchronized Optional<ChunkInfo> chunk() {
-      return Optional.ofNullable(kept.peekFirst())
+      return Optional.ofNullable(retained.peekFirst())
           .map(first -> ((PersistedEvent) first.payload()).event())
           .map(event -> event instanceof Claimed claimed ? claimed.info() : null);
     }

@@ -39,19 +39,19 @@ public final class Promises {
    */
   public record Gone(ChunkId chunk, ReplicaId replica, Epoch promised) implements Fact {
 
-    private static final ReplicaId NOBODY =
+    private static final ReplicaId NO_REPLICA =
         new ReplicaId(new NodeId(new RingPosition(0, 0)), 0, -1);
 
     /**
-     * Returns the fact that a chunk has ended for good, so that nothing about its copies need be
-     * remembered.
+     * Returns the fact that a chunk is retired, so that the records of its replicas can be
+     * discarded.
      */
-    public static Gone forEnded(ChunkId chunk) {
-      return new Gone(chunk, NOBODY, Epoch.NONE);
+    public static Gone forRetired(ChunkId chunk) {
+      return new Gone(chunk, NO_REPLICA, Epoch.NONE);
     }
 
-    private boolean isForEnded() {
-      return replica.equals(NOBODY);
+    private boolean isForRetired() {
+      return replica.equals(NO_REPLICA);
     }
   }
 
@@ -60,7 +60,7 @@ public final class Promises {
 
   private final Map<ChunkId, Set<ReplicaId>> gone = new HashMap<>();
 
-  private final Map<ChunkId, ReplicaId> made = new HashMap<>();
+  private final Map<ChunkId, ReplicaId> created = new HashMap<>();
 
   /** The highest epochs that the dropped replicas had granted. */
   private final Map<ChunkId, Epoch> floors = new HashMap<>();
@@ -81,12 +81,12 @@ public final class Promises {
       reservations.put(
           reserved.chunk(), before == null ? reserved.epoch() : higher(before, reserved.epoch()));
     } else if (fact instanceof Made fresh) {
-      made.put(fresh.chunk(), fresh.replica());
-    } else if (fact instanceof Gone dropped && dropped.isForEnded()) {
+      created.put(fresh.chunk(), fresh.replica());
+    } else if (fact instanceof Gone dropped && dropped.isForRetired()) {
       gone.remove(dropped.chunk());
       floors.remove(dropped.chunk());
     } else if (fact instanceof Gone dropped) {
-      made.remove(dropped.chunk(), dropped.replica());
+      created.remove(dropped.chunk(), dropped.replica());
       gone.computeIfAbsent(dropped.chunk(), none -> new HashSet<>()).add(dropped.replica());
       floors.merge(dropped.chunk(), dropped.promised(), Promises::higher);
     }
@@ -140,7 +140,7 @@ public final class Promises {
 
   /** Returns the replica of a chunk that was created here and not dropped since. */
   public Optional<ReplicaId> createdFor(ChunkId chunk) {
-    return Optional.ofNullable(made.get(chunk));
+    return Optional.ofNullable(created.get(chunk));
   }
 
   /**
@@ -154,7 +154,7 @@ public final class Promises {
   public List<Fact> facts() {
     List<Fact> facts = new ArrayList<>();
     reservations.forEach((chunk, epoch) -> facts.add(new Reserved(chunk, epoch)));
-    made.forEach((chunk, replica) -> facts.add(new Made(chunk, replica)));
+    created.forEach((chunk, replica) -> facts.add(new Made(chunk, replica)));
     gone.forEach(
         (chunk, replicas) ->
             replicas.forEach(replica -> facts.add(new Gone(chunk, replica, floors.get(chunk)))));

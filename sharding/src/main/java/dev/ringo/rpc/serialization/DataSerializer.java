@@ -90,12 +90,12 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public String manifest(Object message) {
-    return known(MANIFESTS.get(message.getClass()), message.getClass().getName());
+    return requireKnown(MANIFESTS.get(message.getClass()), message.getClass().getName());
   }
 
-  private static <T> T known(T found, String what) {
+  private static <T> T requireKnown(T found, String name) {
     if (found == null) {
-      throw new IllegalArgumentException("not a data message: " + what);
+      throw new IllegalArgumentException("not a data message: " + name);
     }
     return found;
   }
@@ -123,7 +123,7 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public Object fromBinary(ByteBuffer buffer, String manifest) {
-    return BinaryCodec.of(known(TYPES.get(manifest), manifest))
+    return BinaryCodec.of(requireKnown(TYPES.get(manifest), manifest))
         .read(new WireReader(buffer, references));
   }
 }

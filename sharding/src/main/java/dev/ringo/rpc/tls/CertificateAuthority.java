@@ -95,7 +95,7 @@ public record CertificateAuthority(String certificates, String key) {
     Path trusted = directory.resolve(KeyFiles.AUTHORITIES);
     boolean hasKey = Files.exists(directory.resolve(KeyFiles.KEY));
     if (isUnfinished && !hasKey) {
-      // After another crash, it would pass for an operator's file beside the new key.
+      // After another crash, it would be mistaken for an operator's file.
       Files.delete(trusted);
       Disk.forceDirectory(directory);
     }
@@ -130,7 +130,7 @@ public record CertificateAuthority(String certificates, String key) {
   private Optional<PrivateKey> keyOf(X509Certificate candidate) {
     try {
       return Optional.of(Pem.privateKey(key, candidate.getPublicKey()))
-          .filter(found -> Pem.fits(found, candidate));
+          .filter(found -> Pem.matches(found, candidate));
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -41,7 +41,7 @@ public record Invitation(
     }
   }
 
-  /** Parses the written form, or throws an {@link IllegalArgumentException}. */
+  /** Parses the output of {@link #toString}, or throws an {@link IllegalArgumentException}. */
   public static Invitation parse(String text) {
     String[] fields =
         new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split(" ", -1);

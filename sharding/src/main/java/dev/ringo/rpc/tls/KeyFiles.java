@@ -52,7 +52,7 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
    */
   record Loaded(KeyFiles files, X509Certificate certificate, PrivateKey key, SSLContext context) {}
 
-  /** Parses the contents, or fails and names the wrong file. */
+  /** Parses the contents. The exception names the invalid file. */
   Loaded load() throws IOException {
     List<X509Certificate> chain = certificates(CERTIFICATE, certificate);
     check(chain.get(0));
@@ -111,7 +111,7 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
     } catch (IOException e) {
       throw new IOException(file + ": " + e.getMessage(), e);
     }
-    if (!Pem.fits(found, leaf)) {
+    if (!Pem.matches(found, leaf)) {
       throw new IOException(file + " is not the key of " + CERTIFICATE);
     }
     return found;

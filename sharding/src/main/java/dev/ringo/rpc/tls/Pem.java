@@ -45,7 +45,7 @@ public final class Pem {
   }
 
   /** Whether a key belongs to a certificate. */
-  static boolean fits(PrivateKey key, X509Certificate certificate) {
+  static boolean matches(PrivateKey key, X509Certificate certificate) {
     byte[] text = {1};
     try {
       return Signatures.verify(certificate, text, Signatures.sign(key, text));

@@ -35,7 +35,7 @@ public final class Signatures {
     return signature.sign();
   }
 
-  /** Whether the owner of a certificate has signed a text. */
+  /** Whether a signature of the data is valid for the certificate's public key. */
   public static boolean verify(X509Certificate signer, byte[] text, byte[] signature)
       throws GeneralSecurityException {
     Signature check = of(signer.getPublicKey().getAlgorithm());

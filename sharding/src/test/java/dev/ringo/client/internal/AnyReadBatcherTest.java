@@ -34,12 +34,12 @@ final class AnyReadBatcherTest {
 
   /** Otherwise a client on a node without a replica would wait for each read. */
   @Test
-  void whoeverAnsweredIsAskedAgain() {
+  void theLastResponderIsPreferred() {
     CompletableFuture<FetchResult<byte[]>> first = read();
     assertThat(batcher.trySend(1, now)).isTrue();
-    batcher.received(TableValues.failed(1, ReadStatus.NO_REPLICA));
+    batcher.onReply(TableValues.failed(1, ReadStatus.NO_REPLICA));
     assertThat(batcher.trySend(2, now)).isTrue();
-    batcher.received(new TableValues(2, ReadStatus.OK, List.of(new TableValue(0, new byte[0]))));
+    batcher.onReply(new TableValues(2, ReadStatus.OK, List.of(new TableValue(0, new byte[0]))));
     assertThat(first).isCompleted();
 
     assertThat(read()).isNotDone();
@@ -51,11 +51,11 @@ final class AnyReadBatcherTest {
   }
 
   @Test
-  void whenAllHaveFailedThereIsAPause() {
+  void itBacksOffAfterAllHaveFailed() {
     assertThat(read()).isNotDone();
     for (int i = 1; i <= 3; i++) {
       assertThat(batcher.trySend(i, now)).isTrue();
-      batcher.received(TableValues.failed(i, ReadStatus.NO_REPLICA));
+      batcher.onReply(TableValues.failed(i, ReadStatus.NO_REPLICA));
     }
     assertThat(batcher.trySend(4, now)).isFalse();
   }

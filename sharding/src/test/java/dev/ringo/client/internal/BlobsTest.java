@@ -114,7 +114,7 @@ final class BlobsTest {
   }
 
   @Test
-  void aValueThatNoNodeHasIsAskedForUntilTheTimeout() throws Exception {
+  void anUnavailableBlobIsRetriedUntilTheTimeout() throws Exception {
     DomainName name = cluster.create("away", CreateOptions.within(AWAIT_TIMEOUT));
     byte[] value = value(400_001);
     await(domain(1, name).put(bytes("k"), value));
@@ -139,7 +139,7 @@ final class BlobsTest {
   }
 
   @Test
-  void aReadThatItsCallerCancelsGivesItsBytesBack() throws Exception {
+  void aCancelledReadReleasesItsBudget() throws Exception {
     DomainName name = cluster.create("cancelled", CreateOptions.within(AWAIT_TIMEOUT));
     await(domain(1, name).put(bytes("k"), value(MAX_IN_MEMORY)));
     RingoClient client = cluster.client(0);
@@ -166,7 +166,7 @@ final class BlobsTest {
   }
 
   @Test
-  void blobsWaitForASlowDiskWithinTheLimitsOfTheClientAndOfTheirTime() throws Exception {
+  void blobPutsOnASlowDiskRespectClientLimitsAndTimeouts() throws Exception {
     DomainName name = cluster.create("queued", CreateOptions.within(AWAIT_TIMEOUT));
     Executor disk =
         cluster
@@ -188,7 +188,7 @@ final class BlobsTest {
         .endsWith(Reason.BUSY);
   }
 
-  /** It does not know yet under which name the new domain is kept. */
+  /** It does not know the new domain's internal name yet. */
   @Test
   void aNodeThatHasJustJoinedPutsABlobIntoADomainThatWasRecreated() throws Exception {
     try (LocalCluster young = LocalCluster.start(0, 1, Map.of())) {

@@ -108,7 +108,7 @@ final class CatalogTest {
     }
   }
 
-  /** Returns empty if the put was in flight when its time was up. */
+  /** Returns empty if the put was in flight when it timed out. */
   private static Optional<Reason> reasonOfPut(RingoClient client) throws Exception {
     PutResult result = await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(BRIEF)));
     return result instanceof NotStored not ? Optional.of(not.failure().reason()) : Optional.empty();

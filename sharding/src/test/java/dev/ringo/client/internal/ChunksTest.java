@@ -245,7 +245,7 @@ final class ChunksTest {
   }
 
   @Test
-  void aRepeatedPutIsKnownInASealedChunkToo() throws Exception {
+  void aRetriedPutIsDeduplicatedInASealedChunk() throws Exception {
     DomainName domain = cluster.create("repeated", CREATE);
     PutOptions keyed = PUT.withIdempotencyKey("once");
     Stored first =
@@ -262,7 +262,7 @@ final class ChunksTest {
   }
 
   @Test
-  void aRepeatedPutIsKnownAfterManyChunks() throws Exception {
+  void aRetriedPutIsDeduplicatedAcrossManyChunks() throws Exception {
     DomainName domain = cluster.create("many", CREATE);
     PutOptions keyed = PUT.withIdempotencyKey("many");
     Stored first = (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 10), keyed));

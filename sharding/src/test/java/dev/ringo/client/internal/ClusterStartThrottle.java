@@ -18,7 +18,7 @@ final class ClusterStartThrottle {
   /** CPU utilization above which the machine counts as busy. */
   private static final double BUSY = 0.85;
 
-  /** Time for which the processors are watched while other clusters run. */
+  /** CPU sampling interval while other clusters are running. */
   private static final Duration SAMPLE = Duration.ofMillis(600);
 
   /** Time after which a cluster starts in any case: its test may have another one already. */

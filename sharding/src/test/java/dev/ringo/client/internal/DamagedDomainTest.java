@@ -115,7 +115,7 @@ final class DamagedDomainTest {
   }
 
   @Test
-  void aReplicaThatLostItsListOfReplicasIsReplaced() throws IOException {
+  void aReplicaThatLostItsReplicaSetIsReplaced() throws IOException {
     ReplicaOnDisk.zero(data, 0, BLOCK);
     awaitReplacement();
   }

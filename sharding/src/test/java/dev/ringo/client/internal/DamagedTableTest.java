@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of a table whose only replica is whole in memory. */
+/** The files of a table whose only replica is intact in memory. */
 final class DamagedTableTest {
 
   private static final String VALUE = "a value of a table";

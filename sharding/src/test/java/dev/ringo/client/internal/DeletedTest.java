@@ -95,7 +95,7 @@ final class DeletedTest {
           assertOnlyValue(get(cluster.client(i)), "new");
           assertThat(await(cluster.client(i).domains(Optional.empty(), 10, AWAIT_TIMEOUT)))
               .singleElement()
-              .satisfies(domain -> assertThat(domain.domain().given()).isEqualTo(NAME));
+              .satisfies(domain -> assertThat(domain.domain().baseName()).isEqualTo(NAME));
         }
         assertThat(await(cluster.client(3).delete(NAME, AWAIT_TIMEOUT)))
             .isInstanceOf(Deleted.class);

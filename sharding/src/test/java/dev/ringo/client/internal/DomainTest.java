@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 
 final class DomainTest {
 
-  /** Limits for few requests at a time, so that streams reach them. */
+  /** Low in-flight limits, so that streams reach them. */
   private static final Map<String, Object> SMALL =
       Map.of(
           "ringo.domain.chunk-size", 40_000,
@@ -67,7 +67,7 @@ final class DomainTest {
     return cluster.system(3);
   }
 
-  /** Creates a domain of texts. */
+  /** Creates a domain of strings. */
   private static Domain<String, String> texts(String name) throws Exception {
     Domain<String, String> domain =
         client()
@@ -90,7 +90,7 @@ final class DomainTest {
   }
 
   @Test
-  void valuesOfAnApplicationsTypesComeBack() throws Exception {
+  void applicationTypesRoundTrip() throws Exception {
     Domain<String, Reading> domain =
         client().domain("readings", Codec.utf8(), Codec.json(Reading.class));
     assertThat(await(domain.create(CreateOptions.within(Duration.ofSeconds(20)).withReplicas(2))))

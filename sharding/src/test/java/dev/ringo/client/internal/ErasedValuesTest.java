@@ -186,7 +186,7 @@ final class ErasedValuesTest {
 
   /** A changed digit of a time would erase later values, too, and that of a version no key. */
   @Test
-  void aNodeWithADamagedListOfErasuresCarriesThemOutAgain(@TempDir Path root) throws Exception {
+  void aNodeWithADamagedErasureListRepeatsTheErasures(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       cluster.join(node);
@@ -211,7 +211,7 @@ final class ErasedValuesTest {
     }
   }
 
-  /** The versions in the next table begin again, and the nodes have carried out higher ones. */
+  /** Versions restart in the new table, while the nodes have already completed higher ones. */
   @Test
   void aKeyIsErasedEvenAfterTheTableOfErasuresWasLost(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
@@ -245,7 +245,7 @@ final class ErasedValuesTest {
   /** The node was on one side of a network partition, whose erasure table is no longer served. */
   @Test
   @Tag("system")
-  void theErasuresOfTwoPartsHoldOnAllNodes(@TempDir Path root) throws Exception {
+  void erasuresFromBothSidesOfAPartitionApplyOnAllNodes(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
@@ -310,7 +310,7 @@ final class ErasedValuesTest {
           .isInstanceOf(Stored.class);
       Path data = node.path().resolve(ChunkId.of(0, NAME).directoryName()).resolve("data");
       assertThat(Files.readString(data, StandardCharsets.ISO_8859_1)).contains("secret");
-      // The first directory of the pass. The system does not read a directory's bytes.
+      // The first directory of the pass. Reading a directory as a file fails.
       String first = ChunkId.DIRECTORY_PREFIX + "0".repeat(32);
       Files.createDirectories(node.path().resolve(first).resolve("data"));
 
@@ -319,7 +319,7 @@ final class ErasedValuesTest {
           .atMost(AWAIT_TIMEOUT)
           .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("secret"));
       ErasedKeys erased = ErasedKeys.get(cluster.system(1));
-      assertThat(erased.done()).isLessThan(erased.newest());
+      assertThat(erased.completedVersion()).isLessThan(erased.newest());
     }
   }
 }

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Domains with a retention policy. The first member has no replicas, and three others have theirs
- * on disk. The tests mostly wait, so that they can run together, except for the one that ends a
+ * on disk. The tests mostly wait, so that they can run together, except for the one that stops a
  * member.
  */
 @Tag("system")
@@ -209,7 +209,7 @@ final class ExpiryTest {
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void aValueFromTheFutureHoldsNothingBack() throws Exception {
+  void aFutureTimestampDoesNotBlockExpiry() throws Exception {
     DomainName domain = create("ahead", PolicyChange.retentionTime(SHORT));
     EntryId nextYear = EntryId.at(Instant.now().plus(Duration.ofDays(365)).getEpochSecond());
     PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withId(nextYear);
@@ -325,7 +325,7 @@ final class ExpiryTest {
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void aChunkWithoutAnyReplicaHoldsNothingBack() throws Exception {
+  void aLostChunkDoesNotBlockExpiry() throws Exception {
     DomainName domain = cluster.create("gap", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
     for (int i = 0; i < 5; i++) {
       put(1, domain, "key" + i, "x".repeat(60_000));
@@ -356,7 +356,7 @@ final class ExpiryTest {
 
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void nothingLeavesALockedDomain() throws Exception {
+  void nothingIsRemovedFromALockedDomain() throws Exception {
     Instant soon = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 25);
     DomainName domain =
         create(

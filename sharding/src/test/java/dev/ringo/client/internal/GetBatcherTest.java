@@ -45,12 +45,12 @@ final class GetBatcherTest {
 
   private void answer(long request, ReadReply... found) {
     ReadBasis standing = new ReadBasis(EPOCH, REPLICAS.members().get(0), REPLICAS);
-    batcher.received(new OwnedEntries(request, Optional.of(standing), List.of(found)));
+    batcher.onReply(new OwnedEntries(request, Optional.of(standing), List.of(found)));
   }
 
   private void confirm(long request, int replica) {
     Confirmed confirmed = new Confirmed(EPOCH, request);
-    batcher.received(new EpochConfirmed(REPLICAS.members().get(replica), confirmed));
+    batcher.onReply(new EpochConfirmed(REPLICAS.members().get(replica), confirmed));
   }
 
   private static ReadReply found(long chunks) {
@@ -91,7 +91,7 @@ final class GetBatcherTest {
   void theOwnerHasToBeAskedForEachKeyWhenItsNodeDoesNotAnswerForIt() {
     CompletableFuture<ReadReply> get = get(1);
     batcher.trySend(1, now);
-    batcher.received(new OwnedValues(1, Optional.empty(), List.of()));
+    batcher.onReply(new OwnedValues(1, Optional.empty(), List.of()));
     assertThat(get.join().status()).isEqualTo(ReadStatus.UNAVAILABLE);
 
     // For a while, the batcher sends no further request.
@@ -106,7 +106,7 @@ final class GetBatcherTest {
     CompletableFuture<ReadReply> get = get(1);
     batcher.trySend(1, now);
     ReadBasis standing = new ReadBasis(EPOCH, REPLICAS.members().get(0), REPLICAS);
-    batcher.received(
+    batcher.onReply(
         new OwnedValues(1, Optional.of(standing), List.of(new TableValue(0, new byte[0]))));
     confirm(1, 1);
     confirm(1, 2);

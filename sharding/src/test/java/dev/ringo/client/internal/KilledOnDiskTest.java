@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that end, and come back with their replicas on disk. */
+/** Nodes that crash and restart with their replicas on disk. */
 @Tag("system")
 final class KilledOnDiskTest {
 
@@ -42,7 +42,7 @@ final class KilledOnDiskTest {
   @TempDir private Path root;
 
   @Test
-  void aReplicaOnDiskIsWaitedForThoughItsProcessHasEnded() throws Exception {
+  void aReplicaOnDiskIsAwaitedAfterItsProcessExits() throws Exception {
     Map<String, Object> settings = Map.of("ringo.replication.forced-recovery-after", "10 minutes");
     try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
       List<NodeDirectory> directories =

@@ -69,7 +69,7 @@ public final class LocalCluster implements AutoCloseable {
       cluster.systems.subList(0, stores).forEach(RingoStore::start);
       return cluster;
     } catch (RuntimeException e) {
-      // Does not wait for the end, which could fail too and hide this failure.
+      // Does not wait for termination, which could fail too and hide this failure.
       cluster.systems.forEach(ActorSystem::terminate);
       ClusterStartThrottle.release();
       throw e;
@@ -157,7 +157,7 @@ public final class LocalCluster implements AutoCloseable {
         .withGets(GetOptions.within(AWAIT_TIMEOUT));
   }
 
-  /** Terminates a member abruptly, and reports its end to the others. */
+  /** Terminates a member abruptly, and reports its exit to the others. */
   public void crash(int i) {
     crash(i, 0);
   }
@@ -195,7 +195,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Waits until a member that is leaving has terminated. */
-  void awaitEndOf(int i) {
+  void awaitTermination(int i) {
     ActorSystem<Void> left = systems.remove(i);
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
@@ -225,7 +225,7 @@ public final class LocalCluster implements AutoCloseable {
     throw new AssertionError("no owner of " + chunk);
   }
 
-  /** Waits until a chunk's owner is where the ring wants it, so that it does not move any more. */
+  /** Waits until a chunk's owner is where the ring places it, so that it does not move any more. */
   void awaitSettledOwner(ChunkId chunk, Runnable request) {
     Awaitility.await("the owner to be where the ring wants it")
         .atMost(AWAIT_TIMEOUT)

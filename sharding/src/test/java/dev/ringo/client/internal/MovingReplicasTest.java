@@ -84,9 +84,9 @@ final class MovingReplicasTest {
                   .allMatch(
                       replica ->
                           replica.state().counts()
-                              && replica.wanted()
+                              && replica.assigned()
                               && replica.state().list().replicas().members().size() == replicas
-                              && replica.replicasWanted() == replicas
+                              && replica.targetReplicas() == replicas
                               && replica.entries() == 20);
       if (!inOrder) {
         return false;
@@ -100,8 +100,8 @@ final class MovingReplicasTest {
       // A get wakes an owner that stopped because its shard moved.
       await(client.get(domain(i), bytes("k0"), GET));
       List<ChunkStatus> found = await(client.replicasOf(domain(i), Duration.ofSeconds(10)));
-      if (found.stream().noneMatch(replica -> replica.owner() && replica.ownerWanted())
-          || found.stream().anyMatch(replica -> replica.owner() && !replica.ownerWanted())) {
+      if (found.stream().noneMatch(replica -> replica.owner() && replica.preferredOwner())
+          || found.stream().anyMatch(replica -> replica.owner() && !replica.preferredOwner())) {
         return false;
       }
     }
@@ -115,14 +115,14 @@ final class MovingReplicasTest {
   }
 
   @Test
-  void lostReplicasAreReplacedAlsoOfDomainsThatNobodyAsksFor() throws Exception {
+  void lostReplicasOfIdleDomainsAreReplaced() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 0, SOON)) {
       fill(cluster.client(0));
       awaitBalanced(cluster.client(0), 3);
       cluster.crash(3);
       awaitBalanced(cluster.client(0), 3);
       checkAll(cluster.client(1));
-      // With this crash, two nodes are lost. The first three replicas could bear only one loss.
+      // With this crash, two nodes are lost. The first three replicas could tolerate only one loss.
       cluster.crash(2);
       awaitBalanced(cluster.client(0), 2);
       checkAll(cluster.client(1));
@@ -177,7 +177,7 @@ final class MovingReplicasTest {
       Awaitility.await("its copies to be handed over")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> leaving.leaveStatus().replicas() == 0);
-      cluster.awaitEndOf(3);
+      cluster.awaitTermination(3);
       awaitBalanced(cluster.client(0), 3);
       checkAll(cluster.client(1));
     }
@@ -185,7 +185,7 @@ final class MovingReplicasTest {
 
   /** The new node's memory holds five indexes, but not the beginnings of all twenty. */
   @Test
-  void anEmptyDiskIsFilledAlthoughFewIndexesFitIntoMemory(@TempDir Path root) throws Exception {
+  void anEmptyNodeCatchesUpAlthoughFewIndexesFitIntoMemory(@TempDir Path root) throws Exception {
     Map<String, Object> settings =
         Map.of(
             "ringo.domain.chunk-size", "384 KiB",

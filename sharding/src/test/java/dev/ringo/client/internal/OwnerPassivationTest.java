@@ -17,14 +17,14 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The owner of a domain that is used now and then. */
+/** The owner of a domain that is used occasionally. */
 final class OwnerPassivationTest {
 
   private static final Duration IDLE = Duration.ofMillis(100);
 
   /** Each new owner leaves a record in the chunk's log: there must be few of them. */
   @Test
-  void aDomainThatIsUsedNowAndThenGetsAnOwnerThatStays() throws Exception {
+  void theOwnerOfAnOccasionallyUsedDomainStopsPassivating() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(1, 0, Map.of("ringo.domain.passivate-after", IDLE.toMillis() + " ms"))) {
       DomainName domain = cluster.create("now-and-then", CreateOptions.within(AWAIT_TIMEOUT));

@@ -35,7 +35,7 @@ final class PendingChunkReadTest {
     return ((ChunkRead.Failed) pending.timedOut()).failure();
   }
 
-  /** While a node is unseen, an owner does not say that a chunk is nowhere. */
+  /** While a node is unseen, an owner does not report a chunk as nonexistent. */
   @Test
   void aChunkWithoutReplicasMayBeDeletedOrExpired() {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));

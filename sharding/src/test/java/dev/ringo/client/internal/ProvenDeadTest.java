@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members that end abruptly, with heartbeats that are too slow to prove anything. */
+/** Members that crash, with heartbeats that are too slow to prove anything. */
 @Tag("system")
 @Order(3)
 final class ProvenDeadTest {

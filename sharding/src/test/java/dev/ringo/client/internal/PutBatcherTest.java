@@ -58,12 +58,12 @@ final class PutBatcherTest {
     assertThat(batcher.trySend(++requests, now)).isTrue();
   }
 
-  private void answer(PutStatus status, long known) {
-    answer(status, known, 0);
+  private void reply(PutStatus status, long known) {
+    reply(status, known, 0);
   }
 
-  private void answer(PutStatus status, long known, long horizon) {
-    batcher.received(
+  private void reply(PutStatus status, long known, long horizon) {
+    batcher.onReply(
         new PutReply(requests, OWNER, new PutStatus[] {status}, new long[] {1}, horizon, known));
   }
 
@@ -76,14 +76,14 @@ final class PutBatcherTest {
   }
 
   @Test
-  void whatASealedChunkRefusesGoesToTheNewestOne() {
+  void putsRejectedByASealedChunkGoToTheNewestOne() {
     CompletableFuture<PutResult> result = put();
     pump();
     assertThat(newest()).isEqualTo(ChunkId.of(0, DOMAIN));
-    answer(PutStatus.SEALED, 3);
+    reply(PutStatus.SEALED, 3);
     pump();
     assertThat(newest()).isEqualTo(ChunkId.of(2, DOMAIN));
-    answer(PutStatus.STORED, 3);
+    reply(PutStatus.STORED, 3);
     assertThat(((PutResult.Stored) result.join()).chunk()).isEqualTo(ChunkId.of(2, DOMAIN));
   }
 
@@ -92,12 +92,12 @@ final class PutBatcherTest {
     CompletableFuture<PutResult> uncertain = put();
     pump();
     batcher.tick(now + ATTEMPT.toNanos() + 1, ATTEMPT);
-    answer(PutStatus.UNAVAILABLE, 0);
+    reply(PutStatus.UNAVAILABLE, 0);
     chunks.learn(DOMAIN, 2);
     CompletableFuture<PutResult> fresh = put();
     pump();
     assertThat(newest()).isEqualTo(ChunkId.of(0, DOMAIN));
-    answer(PutStatus.STORED, 1);
+    reply(PutStatus.STORED, 1);
     assertThat(uncertain).isCompletedWithValueMatching(PutResult.Stored.class::isInstance);
     assertThat(fresh).isNotCompleted();
     pump();
@@ -108,12 +108,12 @@ final class PutBatcherTest {
   void aPutWhoseIdIsTakenIsPutAgainUnderAnotherOne() {
     CompletableFuture<PutResult> result = put();
     pump();
-    answer(PutStatus.ID_TAKEN, 1);
+    reply(PutStatus.ID_TAKEN, 1);
     pump();
     assertThat(newest()).isEqualTo(ChunkId.of(0, DOMAIN));
     assertThat(messenger.toOwners).hasSize(2);
     assertThat(idIn(1)).isNotEqualTo(idIn(0));
-    answer(PutStatus.STORED, 1);
+    reply(PutStatus.STORED, 1);
     assertThat(result).isCompletedWithValueMatching(PutResult.Stored.class::isInstance);
   }
 
@@ -122,24 +122,24 @@ final class PutBatcherTest {
   void onlyThePutOfAnErasedKeyIsDatedAfterItsErasure() {
     final CompletableFuture<PutResult> erased = put();
     pump();
-    answer(PutStatus.FORGOTTEN, 1, 1_000);
+    reply(PutStatus.FORGOTTEN, 1, 1_000);
     pump();
     assertThat(idIn(1).seconds()).isEqualTo(1_001);
-    answer(PutStatus.STORED, 1, 0);
+    reply(PutStatus.STORED, 1, 0);
     assertThat(erased).isCompletedWithValueMatching(PutResult.Stored.class::isInstance);
     assertThat(put()).isNotCompleted();
     pump();
     assertThat(idIn(2).seconds()).isEqualTo(1);
   }
 
-  /** As each write of a client with a slow clock would have to be sent twice. */
+  /** Otherwise every write of a client with a slow clock would be sent twice. */
   @Test
   void laterPutsAreDatedAfterAHorizonThatIsNear() {
     final CompletableFuture<PutResult> old = put();
     pump();
-    answer(PutStatus.FORGOTTEN, 1, 30);
+    reply(PutStatus.FORGOTTEN, 1, 30);
     pump();
-    answer(PutStatus.STORED, 1, 30);
+    reply(PutStatus.STORED, 1, 30);
     assertThat(old).isCompletedWithValueMatching(PutResult.Stored.class::isInstance);
     assertThat(put()).isNotCompleted();
     pump();
@@ -147,10 +147,10 @@ final class PutBatcherTest {
   }
 
   @Test
-  void aNewPutTakesAnotherIdIfAnEqualEntryHasItsOwn() {
+  void aNewPutGetsAnotherIdIfItCollidesWithAnIdenticalEntry() {
     CompletableFuture<PutResult> result = put();
     pump();
-    answer(PutStatus.ID_TAKEN_BY_IDENTICAL, 1);
+    reply(PutStatus.ID_TAKEN_BY_IDENTICAL, 1);
     pump();
     assertThat(List.of(sent(0), sent(1))).extracting(PutBatch::origin).containsOnly(Origin.NEW);
     assertThat(idIn(1)).isNotEqualTo(idIn(0));
@@ -158,18 +158,18 @@ final class PutBatcherTest {
   }
 
   @Test
-  void aPutThatMayBeStoredKeepsItsIdSoThatItsOwnerKnowsIt() {
+  void anUncertainPutKeepsItsIdForDeduplication() {
     CompletableFuture<PutResult> result = put();
     pump();
     batcher.tick(now + ATTEMPT.toNanos() + 1, ATTEMPT);
-    answer(PutStatus.ID_TAKEN_BY_IDENTICAL, 1);
+    reply(PutStatus.ID_TAKEN_BY_IDENTICAL, 1);
     pump();
     assertThat(List.of(sent(1), sent(2))).extracting(PutBatch::origin).containsOnly(Origin.WRITER);
     assertThat(idIn(2)).isEqualTo(idIn(0));
     assertThat(result).isNotCompleted();
   }
 
-  /** Otherwise, a repeated restore would continue behind the one that is missing. */
+  /** Otherwise, a repeated restore would resume after the missing entry. */
   @Test
   void noRestoredPutIsStoredAfterAnEarlierOneFailed() {
     for (PutStatus status : List.of(PutStatus.FULL, PutStatus.BUSY)) {
@@ -178,7 +178,7 @@ final class PutBatcherTest {
       CompletableFuture<PutResult> first = put();
       pump();
       CompletableFuture<PutResult> second = put();
-      answer(status, 1);
+      reply(status, 1);
       assertThat(batcher.trySend(++requests, now)).isFalse();
       assertThat(List.of(first, second))
           .allSatisfy(

@@ -59,12 +59,12 @@ final class ReadBatcherTest {
   }
 
   private void answer(long request) {
-    batcher.received(
+    batcher.onReply(
         new OwnedValues(request, Optional.of(new ReadBasis(EPOCH, owners, replicas)), NONE));
   }
 
   private void confirm(long request, ReplicaId replica, Epoch promised) {
-    batcher.received(new EpochConfirmed(replica, new Confirmed(promised, request)));
+    batcher.onReply(new EpochConfirmed(replica, new Confirmed(promised, request)));
   }
 
   /** Reads once, so that the batcher learns where the replicas are. */
@@ -138,14 +138,14 @@ final class ReadBatcherTest {
     CompletableFuture<FetchResult<byte[]>> second = read(2);
     batcher.tick(now + Duration.ofMillis(101).toNanos(), SECOND);
     assertThat(messenger.toOwners).hasSize(1);
-    batcher.received(new TableValues(2, ReadStatus.OK, NONE));
+    batcher.onReply(new TableValues(2, ReadStatus.OK, NONE));
     assertThat(second).isCompleted();
   }
 
   @Test
   void theOwnerIsAskedWhenThereIsNoneWhereItShouldBe() {
     assertThat(read(1)).isNotDone();
-    batcher.received(new OwnedValues(1, Optional.empty(), List.of()));
+    batcher.onReply(new OwnedValues(1, Optional.empty(), List.of()));
     assertThat(messenger.toOwners).hasSize(1);
   }
 

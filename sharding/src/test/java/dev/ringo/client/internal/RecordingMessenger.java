@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A messenger that records the messages of requests, and completes their sending at once. */
+/** A messenger that records sent messages and runs completions immediately. */
 public final class RecordingMessenger implements Messenger {
 
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -118,7 +118,7 @@ final class RequestFlowTest {
   }
 
   @Test
-  void anOutcomeThatNobodyTakesCountsAsInFlight() throws Exception {
+  void anUnconsumedOutcomeCountsAsInFlight() throws Exception {
     Asked asked = new Asked(AWAIT_TIMEOUT);
     List<Integer> elements = IntStream.rangeClosed(1, 20).boxed().toList();
     SinkQueueWithCancel<Object> outcomes = run(elements, 4, 1000, asked);
@@ -136,7 +136,7 @@ final class RequestFlowTest {
   }
 
   @Test
-  void elementsWaitWhileThoseInFlightMakeUpTheBytes() throws Exception {
+  void elementsWaitAtTheInFlightByteLimit() throws Exception {
     Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(10, 15, 20, 12), 100, 25, asked);
     asked.awaitRequests(2);
@@ -170,7 +170,7 @@ final class RequestFlowTest {
   }
 
   @Test
-  void elementsOfAGroupAreAskedForOneAfterTheOtherEvenIfTheFirstIsBusy() throws Exception {
+  void requestsOfAGroupRunSequentiallyEvenIfTheFirstIsBusy() throws Exception {
     Asked asked = new Asked(AWAIT_TIMEOUT);
     SinkQueueWithCancel<Object> outcomes = run(List.of(101, 201, 102, 301), 4, 1000, asked);
     asked.awaitRequests(2);
@@ -210,7 +210,7 @@ final class RequestFlowTest {
   }
 
   @Test
-  void everyElementGetsItsOutcomeHoweverTheAnswersCome() throws Exception {
+  void everyElementGetsItsOutcomeInAnyReplyOrder() throws Exception {
     ExecutorService later = Executors.newFixedThreadPool(2);
     try {
       for (long seed = 0; seed < 8; seed++) {

@@ -149,7 +149,7 @@ final class ReturnedValuesTest {
   }
 
   @Test
-  void anEntryWhoseValueIsLostIsLeftAndHoldsUpNothing() throws Exception {
+  void anEntryWithALostBlobIsSkippedAndBlocksNothing() throws Exception {
     try (Stream<Path> files = Files.walk(returning.path())) {
       for (Path file : files.filter(ReturnedValuesTest::isValue).toList()) {
         Files.delete(file);

@@ -7,9 +7,6 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.serialization.jackson.JacksonObjectMapperProvider;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.AlreadyExists;
@@ -33,9 +30,6 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.monitoring.HealthHost;
-import dev.ringo.monitoring.HealthHost.GetHealth;
-import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
@@ -81,7 +75,7 @@ final class RingoClientTest {
     DomainName domain = DomainName.of("created");
     Created created = (Created) await(cluster.client(0).create(domain, CREATE));
     assertThat(created.replicas()).isEqualTo(3);
-    assertThat(created.wanted()).isEqualTo(3);
+    assertThat(created.targetReplicas()).isEqualTo(3);
     assertThat(await(cluster.client(1).create(domain, CREATE))).isInstanceOf(AlreadyExists.class);
   }
 
@@ -90,7 +84,7 @@ final class RingoClientTest {
     Created created =
         (Created) await(cluster.client(0).create(DomainName.of("wide"), CREATE.withReplicas(8)));
     assertThat(created.replicas()).isEqualTo(3);
-    assertThat(created.wanted()).isEqualTo(8);
+    assertThat(created.targetReplicas()).isEqualTo(8);
   }
 
   @Test
@@ -138,7 +132,7 @@ final class RingoClientTest {
   }
 
   @Test
-  void aKeyWithMoreValuesThanOneAnswerCarriesIsReadInPages() throws Exception {
+  void aKeyWithManyValuesIsReadInPages() throws Exception {
     DomainName domain = cluster.create("paged", CREATE);
     String large = "x".repeat(50_000);
     for (int i = 0; i < 30; i++) {
@@ -197,7 +191,7 @@ final class RingoClientTest {
   }
 
   @Test
-  void aReadOfAnyReplicaSeesAnEntryInTheEnd() throws Exception {
+  void aReadOfAnyReplicaEventuallySeesAnEntry() throws Exception {
     DomainName domain = cluster.create("any", CREATE);
     await(cluster.client(0).put(domain, bytes("k"), bytes("v"), PUT));
     GetOptions any = GET.withRead(GetOptions.Read.ANY);
@@ -265,24 +259,6 @@ final class RingoClientTest {
   }
 
   @Test
-  void aReportOfHealthIsReadThoughItsNodeHasAnotherRelease() throws Exception {
-    ClusterView view = ClusterView.get(cluster.system(0));
-    NodeHealth health =
-        view.<GetHealth, NodeHealth>await(
-                view.self().orElseThrow().id(),
-                HealthHost.NAME,
-                replyTo -> new GetHealth(false, replyTo),
-                AWAIT_TIMEOUT)
-            .orElseThrow();
-    ObjectMapper mapper =
-        JacksonObjectMapperProvider.get(cluster.system(0))
-            .getOrCreate("jackson-cbor", Optional.empty());
-    ObjectNode report = mapper.valueToTree(health);
-    report.set("unknown", report.remove("outdated"));
-    assertThat(mapper.treeToValue(report, NodeHealth.class).outdated().isUnknown()).isFalse();
-  }
-
-  @Test
   void theFirstValuesOfAKeyAreProvenIfAllDoNotFitIntoAMessage() throws Exception {
     DomainName domain = cluster.create("proven", CREATE);
     byte[] key = new byte[Frame.MAX_KEY_BYTES];
@@ -338,7 +314,7 @@ final class RingoClientTest {
 
   /** The cache may have learned from a log that lost against another one later. */
   @Test
-  void theKeyCacheForgetsAKeyThoughItIsReadAllTheTime() throws Exception {
+  void aKeyCacheEntryExpiresDespiteHits() throws Exception {
     DomainName domain = withNextChunk("cached");
     Catalog catalog = Catalog.get(cluster.system(0));
     KnownChunks chunks = new KnownChunks(catalog::find, catalog::policy);

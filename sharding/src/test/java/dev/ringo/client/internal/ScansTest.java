@@ -213,7 +213,7 @@ final class ScansTest {
 
   /** All members share the clock of this machine. */
   @Test
-  void entriesOfATimeComeFromAllChunks() throws Exception {
+  void aTimeRangeScanCoversAllChunks() throws Exception {
     DomainName domain = created("timed", false);
     for (int i = 0; i < 30; i++) {
       put(i, domain, "k" + i % 2, 1_000);
@@ -245,7 +245,7 @@ final class ScansTest {
   }
 
   @Test
-  void anEntryThatIsLongerThanAnAnswerComesAlone() throws Exception {
+  void anOversizedEntryGetsItsOwnPage() throws Exception {
     DomainName domain = created("wide", false);
     put(0, domain, "k", 10);
     put(1, domain, "k", 200_000);
@@ -318,7 +318,7 @@ final class ScansTest {
   }
 
   @Test
-  void whatIsNotThereIsAFailure() throws Exception {
+  void scanningNonexistentDataFails() throws Exception {
     Scan scan = Scan.of(ScanCursor.START);
     ScanFailed missing =
         (ScanFailed) await(cluster.client(0).entries(DomainName.of("none"), scan, MANY, GET));

@@ -31,11 +31,11 @@ final class SealedGetBatcherTest {
   }
 
   @Test
-  void getsShareAMessageAndKeysThatTheAnswerIsMissingArePassedOn() {
+  void getsAreBatchedAndKeysMissingFromTheReplyFallBack() {
     CompletableFuture<ReadReply> first = get(1);
     CompletableFuture<ReadReply> second = get(2);
     batcher.trySend(1, System.nanoTime());
-    batcher.received(new OwnedEntries(1, Optional.empty(), List.of(FOUND)));
+    batcher.onReply(new OwnedEntries(1, Optional.empty(), List.of(FOUND)));
     batcher.trySend(2, System.nanoTime());
 
     assertThat(first).isCompletedWithValue(FOUND);
@@ -49,7 +49,7 @@ final class SealedGetBatcherTest {
   void aNodeWithoutAClosedReplicaIsSkipped() {
     CompletableFuture<ReadReply> get = get(1);
     batcher.trySend(1, System.nanoTime());
-    batcher.received(new OwnedValues(1, Optional.empty(), List.of()));
+    batcher.onReply(new OwnedValues(1, Optional.empty(), List.of()));
     CompletableFuture<ReadReply> next = get(2);
     batcher.trySend(2, System.nanoTime());
 

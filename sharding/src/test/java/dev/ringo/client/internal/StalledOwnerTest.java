@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 final class StalledOwnerTest {
 
   @Test
-  void puttingContinuesWithoutAnEntryWhoseValueIsNowhere() throws Exception {
+  void putsContinueWithoutAnEntryWhoseBlobIsLost() throws Exception {
     Map<String, Object> settings = Map.of("ringo.replication.stall-timeout", "1 s");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       RingoClient client = cluster.client(0);

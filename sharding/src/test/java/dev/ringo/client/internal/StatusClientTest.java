@@ -44,7 +44,7 @@ final class StatusClientTest {
         .until(() -> await(client.health(ONE_QUERY)), health -> health.state() == state);
   }
 
-  /** Waits until a figure of all nodes together has a value. */
+  /** Waits until a metric, summed over all nodes, has the expected value. */
   private static void awaitSum(
       RingoClient client, Function<LoadReport, long[]> figure, long wanted) {
     Awaitility.await()
@@ -61,8 +61,8 @@ final class StatusClientTest {
             sum -> sum == wanted);
   }
 
-  /** Waits for a sentence, as each node sums up its replicas only from time to time. */
-  private static void awaitSentence(RingoClient client, String wanted) {
+  /** Waits for a health summary, because nodes cache their reports. */
+  private static void awaitSummary(RingoClient client, String wanted) {
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
@@ -93,7 +93,7 @@ final class StatusClientTest {
       await(other.get(DOMAIN, KEY, GetOptions.within(AWAIT_TIMEOUT)));
       await(other.put(DomainName.of("none"), KEY, KEY, PutOptions.within(AWAIT_TIMEOUT)));
 
-      awaitSentence(other, "All 3 nodes are up, and 1 chunk is fully replicated.");
+      awaitSummary(other, "All 3 nodes are up, and 1 chunk is fully replicated.");
       awaitSum(other, LoadReport::puts, 10);
       awaitSum(other, LoadReport::gets, 2);
       awaitSum(other, LoadReport::bytesIn, 100);
@@ -111,7 +111,7 @@ final class StatusClientTest {
                     return awaitHealth(other, State.UNDER_REPLICATED);
                   });
       assertThat(degraded.unavailable()).isZero();
-      awaitSentence(
+      awaitSummary(
           other,
           "1 chunk is under-replicated: 3 nodes are required, and there are 2."
               + " Missing: ringo-");

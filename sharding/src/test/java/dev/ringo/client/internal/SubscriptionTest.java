@@ -51,13 +51,13 @@ import org.junit.jupiter.api.Test;
 final class SubscriptionTest {
 
   private static final int ENTRIES = 8_000;
-  private static final RestartSettings AT_ONCE =
+  private static final RestartSettings FAST_RESTART =
       RestartSettings.create(Duration.ofMillis(10), Duration.ofMillis(100), 0);
 
   @AutoClose private static LocalCluster cluster;
   private static Domain<String, String> numbers;
   private static List<DomainEntry<String, String>> all;
-  private static Table<String, byte[]> places;
+  private static Table<String, byte[]> offsets;
 
   @BeforeAll
   static void start() throws Exception {
@@ -77,13 +77,13 @@ final class SubscriptionTest {
                 .runWith(Sink.seq(), system()));
     assertThat(puts).hasSize(ENTRIES).allMatch(Stored.class::isInstance);
     all = await(numbers.entries().runWith(Sink.seq(), system()));
-    places =
+    offsets =
         cluster
             .client(3)
             .table("places", Codec.utf8(), Codec.bytes())
             .withWriteTimeout(AWAIT_TIMEOUT)
             .withGets(GetOptions.within(AWAIT_TIMEOUT));
-    assertThat(await(places.create())).isInstanceOf(TableCreated.class);
+    assertThat(await(offsets.create())).isInstanceOf(TableCreated.class);
   }
 
   private static ActorSystem<Void> system() {
@@ -115,14 +115,14 @@ final class SubscriptionTest {
 
   /** Runs a stream until it has emitted a result. Restarts it after each failure. */
   private static <T> CompletionStage<T> until(T last, Source<T, NotUsed> source) {
-    return RestartSource.onFailuresWithBackoff(AT_ONCE, () -> source)
+    return RestartSource.onFailuresWithBackoff(FAST_RESTART, () -> source)
         .filter(last::equals)
         .runWith(Sink.head(), system());
   }
 
   @Test
-  void throughFailuresAndBesideAnotherStreamEachEntryIsAddedExactlyOnce() throws Exception {
-    Subscription<String, String> subscription = numbers.subscription("count", places);
+  void eachEntryIsAppliedExactlyOnceDespiteFailuresAndACompetingStream() throws Exception {
+    Subscription<String, String> subscription = numbers.subscription("count", offsets);
     Set<Integer> failed = ConcurrentHashMap.newKeySet();
     Codec<List<Integer>> codec =
         new Codec<>() {
@@ -153,7 +153,7 @@ final class SubscriptionTest {
     CompletionStage<List<Integer>> other = until(List.of(ENTRIES), counts);
     await(one.applyToEither(other, count -> count));
     assertThat(failed).hasSize(4);
-    assertThat(await(places.get("count")))
+    assertThat(await(offsets.get("count")))
         .isInstanceOfSatisfying(
             ValueResult.Found.class,
             found ->
@@ -162,7 +162,7 @@ final class SubscriptionTest {
 
   @Test
   void itResumesFromTheSavedOffset() throws Exception {
-    Subscription<String, String> subscription = numbers.subscription("restart", places);
+    Subscription<String, String> subscription = numbers.subscription("restart", offsets);
     // A stream continues for a moment after it was cancelled.
     List<DomainEntry<String, String>> seen = new CopyOnWriteArrayList<>();
     ScanCursor saved =
@@ -192,10 +192,10 @@ final class SubscriptionTest {
     Domain<String, String> again = domain("again");
     List<String> seen = Collections.synchronizedList(new ArrayList<>());
     Source<ScanCursor, NotUsed> entries =
-        again.subscription("again", places).atLeastOnce(each(entry -> seen.add(entry.value())));
+        again.subscription("again", offsets).atLeastOnce(each(entry -> seen.add(entry.value())));
     Source<Long, NotUsed> counts =
         again
-            .subscription("count again", places)
+            .subscription("count again", offsets)
             .exactlyOnce(Codec.json(Long.class), 0L, (count, entry) -> count + 1);
     ScanCursor last = putAll(again, 20);
     await(until(last, entries));
@@ -213,7 +213,7 @@ final class SubscriptionTest {
     Domain<String, String> replicas = domain("copies");
     Source<ScanCursor, NotUsed> copying =
         numbers
-            .subscription("copier", places)
+            .subscription("copier", offsets)
             .atLeastOnce(
                 FlowWithContext.<DomainEntry<String, String>, ScanCursor>create()
                     .map(entry -> Pair.create(entry.key(), entry.value()))
@@ -231,7 +231,7 @@ final class SubscriptionTest {
 
     Source<ScanCursor, NotUsed> broken =
         numbers
-            .subscription("broken", places)
+            .subscription("broken", offsets)
             .atLeastOnce(
                 each(
                     entry -> {
@@ -246,21 +246,21 @@ final class SubscriptionTest {
     AtomicInteger seen = new AtomicInteger();
     SinkQueueWithCancel<ScanCursor> saved =
         numbers
-            .subscription("slow", places)
+            .subscription("slow", offsets)
             .atLeastOnce(each(entry -> seen.incrementAndGet()))
             .toMat(
                 Sink.<ScanCursor>queue().withAttributes(Attributes.inputBuffer(1, 1)), Keep.right())
             .run(system());
     await(saved.pull());
     // Another stream has time to read all entries meanwhile.
-    await(until(last(), numbers.subscription("quick", places).atLeastOnce(each(entry -> {}))));
+    await(until(last(), numbers.subscription("quick", offsets).atLeastOnce(each(entry -> {}))));
     assertThat(seen.get()).isPositive().isLessThan(ENTRIES);
     saved.cancel();
   }
 
   @Test
   void anOffsetWithStateIsNotMistakenForOneWithout() throws Exception {
-    Subscription<String, String> subscription = numbers.subscription("mixed", places);
+    Subscription<String, String> subscription = numbers.subscription("mixed", offsets);
     await(
         subscription
             .exactlyOnce(Codec.utf8(), "", (last, entry) -> entry.value())
@@ -270,6 +270,6 @@ final class SubscriptionTest {
                 await(subscription.atLeastOnce(each(entry -> {})).runWith(Sink.ignore(), system())))
         .cause()
         .isInstanceOf(ReadException.class)
-        .hasMessageContaining("the subscription mixed has no place without a state");
+        .hasMessageContaining("the subscription mixed has no offset without a state");
   }
 }

@@ -73,9 +73,9 @@ final class TableCreationTest {
     }
   }
 
-  /** Otherwise a table with other parameters could pass for the wanted one. */
+  /** Otherwise a table with other parameters could be mistaken for the requested one. */
   @Test
-  void allParametersHaveNumbersOfTheirOwn() {
+  void differentParametersGiveDifferentCreationIds() {
     Set<Long> numbers = new HashSet<>();
     int tables = 0;
     for (int partitions = 1; partitions <= TableOptions.MAX_PARTITIONS; partitions++) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 final class TableFlowsTest {
 
-  /** Limits for few requests at a time, so that streams reach them. */
+  /** Low in-flight limits, so that streams reach them. */
   private static final Map<String, Object> SMALL =
       Map.of("ringo.client.max-outstanding", 20, "ringo.client.max-queued-bytes", "1 MiB");
 
@@ -56,7 +56,7 @@ final class TableFlowsTest {
     return cluster.system(3);
   }
 
-  /** Creates a table of texts. */
+  /** Creates a table of strings. */
   private static Table<String, String> texts(String name) throws Exception {
     Table<String, String> table =
         cluster.client(3).table(name, Codec.utf8(), Codec.utf8()).withWriteTimeout(AWAIT_TIMEOUT);
@@ -75,7 +75,7 @@ final class TableFlowsTest {
   }
 
   @Test
-  void aCancelledRequestGivesBackItsCapacity() {
+  void aCancelledRequestReleasesItsCapacity() {
     RequestSender requests = RequestSender.get(system());
     for (int i = 0; i < 30; i++) {
       CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
@@ -89,7 +89,7 @@ final class TableFlowsTest {
   }
 
   @Test
-  void putAllEndsWhenItsTimeIsUp() throws Exception {
+  void putAllRespectsItsTimeout() throws Exception {
     Table<String, String> table = texts("late").withWriteTimeout(Duration.ofNanos(1));
     List<Map.Entry<String, String>> entries =
         IntStream.range(0, 3_000).mapToObj(i -> Map.entry("k" + i, "v")).toList();
@@ -126,7 +126,7 @@ final class TableFlowsTest {
   }
 
   @Test
-  void theLastValueOfAKeyStaysAlthoughOthersHadToBePutAgain() throws Exception {
+  void theLastPutOfAKeyWinsDespiteRetries() throws Exception {
     Table<String, String> table = texts("again");
     List<WriteResult> written =
         await(

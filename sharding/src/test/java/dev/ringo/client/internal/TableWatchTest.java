@@ -113,7 +113,7 @@ final class TableWatchTest {
   }
 
   @Test
-  void aCacheGetsWhatThereIsAndThenWhatChanges() throws Exception {
+  void aCacheGetsExistingEntriesAndThenChanges() throws Exception {
     Table<String, String> table = create("cached");
     Map<String, String> expected = new HashMap<>();
     overwrite(table, 5, keys(0, 60), expected, "");
@@ -227,7 +227,7 @@ final class TableWatchTest {
   }
 
   @Test
-  void aSlowWatcherHoldsUpNobodyAndMissesNoKey() throws Exception {
+  void aSlowWatcherBlocksNothingAndMissesNoKey() throws Exception {
     Table<String, String> table = create("slow");
     SinkQueueWithCancel<TableChange<String, String>> slow = queue(table.watch());
     assertThat(await(slow.pull()).orElseThrow()).isInstanceOf(CaughtUp.class);
@@ -242,7 +242,7 @@ final class TableWatchTest {
   }
 
   @Test
-  void whatCannotBeWatchedIsAFailure() throws Exception {
+  void anInvalidWatchFails() throws Exception {
     Table<String, String> missing = cluster.client(3).table("missing", Codec.utf8(), Codec.utf8());
     assertFails(missing.watch(), Reason.NO_SUCH_DOMAIN);
     Table<String, String> table = create("wrong");

@@ -50,7 +50,7 @@ final class TableWriteBatcherTest {
   }
 
   private void refuse(long request) {
-    batcher.received(
+    batcher.onReply(
         new TableWritten(
             request,
             OWNER,
@@ -67,7 +67,7 @@ final class TableWriteBatcherTest {
   }
 
   private void answer(long request, long horizon) {
-    batcher.received(
+    batcher.onReply(
         new TableWritten(
             request,
             OWNER,
@@ -78,7 +78,7 @@ final class TableWriteBatcherTest {
   }
 
   @Test
-  void aWriteToATableThatWasDeletedEndsEvenIfItMayBeStoredThere() {
+  void anUncertainWriteToADeletedTableFails() {
     put(100);
     batcher.trySend(1, now);
     batcher.tick(now + SECOND.toNanos() + 1, SECOND);
@@ -97,7 +97,7 @@ final class TableWriteBatcherTest {
 
   /** Otherwise the owner would refuse each put to a busy partition once. */
   @Test
-  void whatWasNeverSentGetsAnIdThatTheOwnerTakesForNew() {
+  void anUnsentWriteGetsAnIdAboveTheHorizon() {
     put(100);
     batcher.trySend(1, now);
     answer(1, 500);
@@ -111,7 +111,7 @@ final class TableWriteBatcherTest {
   void aHorizonThatIsFarAheadCountsForLaterWrites() {
     put(100);
     batcher.trySend(1, now);
-    batcher.received(
+    batcher.onReply(
         new TableWritten(
             1, OWNER, new TableStatus[] {TableStatus.FORGOTTEN}, new long[0], new long[0], 500));
     batcher.trySend(2, now);
@@ -123,7 +123,7 @@ final class TableWriteBatcherTest {
 
   /** The owner has an equal entry with the same id, whose random bits are the same by chance. */
   private void answerKnown(long request) {
-    batcher.received(
+    batcher.onReply(
         new TableWritten(
             request,
             OWNER,
@@ -158,7 +158,7 @@ final class TableWriteBatcherTest {
   }
 
   @Test
-  void whatMayBeStoredKeepsItsId() {
+  void anUncertainWriteKeepsItsId() {
     put(100);
     batcher.trySend(1, now);
     batcher.tick(now + SECOND.toNanos() + 1, SECOND);

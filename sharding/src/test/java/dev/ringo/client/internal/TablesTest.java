@@ -111,7 +111,7 @@ final class TablesTest {
   }
 
   @Test
-  void conditionsAreKept() throws Exception {
+  void conditionsAreEnforced() throws Exception {
     byte[] key = bytes("c");
     long first = ((Written) await(table.putIfAbsent(key, bytes("1")))).version();
     assertThat(await(table.putIfAbsent(key, bytes("2")))).isEqualTo(new Conflict(first));
@@ -138,7 +138,7 @@ final class TablesTest {
   }
 
   @Test
-  void aFunctionThatGivesNullFailsAloneAndTheNextUpdateIsDone() throws Exception {
+  void aFunctionThatReturnsNullFailsOnlyItsOwnUpdate() throws Exception {
     CompletionStage<UpdateResult<byte[]>> wrong =
         table.update(bytes("n"), bytes("0"), value -> null);
     CompletionStage<UpdateResult<byte[]>> right =
@@ -148,9 +148,9 @@ final class TablesTest {
     assertThat(get("n")).isEqualTo("1");
   }
 
-  /** Otherwise many updates of a key that cannot be written end long after their time. */
+  /** Otherwise queued updates of an unwritable key would complete long after their deadlines. */
   @Test
-  void anUpdateWhoseTimeIsUpDoesNotBegin() throws Exception {
+  void anExpiredUpdateDoesNotStart() throws Exception {
     byte[] key = bytes("late");
     CompletionStage<UpdateResult<byte[]>> first =
         table.update(key, bytes("0"), TablesTest::plusOne);
@@ -207,7 +207,7 @@ final class TablesTest {
   }
 
   @Test
-  void whatACodecDoesNotTakeIsAFailureAndNoException() throws Exception {
+  void aCodecErrorGivesAFailedResult() throws Exception {
     Table<String, Session> sessions =
         cluster.client(3).table(create("texts").name(), Codec.utf8(), Codec.json(Session.class));
     Session session = new Session("ann", 1);
@@ -250,7 +250,7 @@ final class TablesTest {
   }
 
   @Test
-  void aVersionOfADeletedTableIsNoneInTheNextOneOfItsName() throws Exception {
+  void aVersionOfADeletedTableIsInvalidInItsSuccessor() throws Exception {
     Table<byte[], byte[]> first = create("renewed");
     byte[] key = bytes("lock");
     long before = ((Written) await(first.put(key, bytes("a")))).version();
@@ -313,7 +313,7 @@ final class TablesTest {
   }
 
   @Test
-  void anyReplicaAnswersIfItMay() throws Exception {
+  void anyReplicaServesAReadIfAllowed() throws Exception {
     put("any", "1");
     GetOptions any = GetOptions.within(AWAIT_TIMEOUT).withRead(GetOptions.Read.ANY);
     for (int member = 0; member < 4; member++) {
@@ -329,7 +329,7 @@ final class TablesTest {
   }
 
   @Test
-  void aNameIsADomainsOrATables() throws Exception {
+  void domainsAndTablesShareOneNamespace() throws Exception {
     DomainName domain = cluster.create("domain", CreateOptions.within(AWAIT_TIMEOUT));
     TableOptions options = TableOptions.within(AWAIT_TIMEOUT);
     assertThat(await(cluster.client(0).table(domain).create(options)))
@@ -351,7 +351,7 @@ final class TablesTest {
   }
 
   @Test
-  void whatDoesNotExistIsToldApart() throws Exception {
+  void aMissingTableIsReportedAsSuch() throws Exception {
     Table<byte[], byte[]> missing = cluster.table(3, DomainName.of("missing"));
     assertThat(await(missing.fetch(bytes("k"))))
         .isInstanceOfSatisfying(

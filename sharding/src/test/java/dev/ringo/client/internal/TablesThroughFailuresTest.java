@@ -170,7 +170,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
-  void aNewReplicaGetsWhatIsLeftOfManyOverwrites() throws Exception {
+  void aNewReplicaCatchesUpFromACompactedLog() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 0, SETTINGS)) {
       Table<byte[], byte[]> table = create(cluster, partitions(2).onAllNodes());
       overwrite(table, 60, 30, "");
@@ -314,7 +314,7 @@ final class TablesThroughFailuresTest {
   }
 
   @Test
-  void onDiskAllIsThereAfterARestartAndTheFilesAreSmall() throws Exception {
+  void dataSurvivesARestartAndFilesAreCompacted() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SETTINGS)) {
       List<NodeDirectory> directories = new ArrayList<>();
       for (int i = 0; i < 3; i++) {

@@ -54,7 +54,7 @@ final class TakeoverTest {
   private static final DomainName DOMAIN = DomainName.of("events");
 
   @Test
-  void whatAnOwnerAcknowledgedIsThereAfterItsNodeCrashed() throws Exception {
+  void acknowledgedPutsSurviveAnOwnerCrash() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
       Created created =
           (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
@@ -146,7 +146,7 @@ final class TakeoverTest {
   }
 
   @Test
-  void whatIsLeftOfThreeReplicasContinuesWithAllThatWasAcknowledged() throws Exception {
+  void theLastOfThreeReplicasContinuesWithAllAcknowledgedPuts() throws Exception {
     // On a busy machine, the replica that is left would otherwise count as lagging behind.
     Map<String, Object> settings = Map.of("ringo.replication.max-replica-lag", "20 s");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
@@ -156,7 +156,7 @@ final class TakeoverTest {
         assertThat(await(cluster.client(i % 3).put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT)))
             .isInstanceOf(Stored.class);
       }
-      // Both nodes crash at once: the second one is gone before the first is missed.
+      // Both nodes crash simultaneously, before either failure is detected.
       cluster.crash(cluster.indexOf(created.owner().id()), 1);
       RingoClient left = cluster.client(0);
       assertThat(await(left.put(DOMAIN, bytes("more"), bytes("w"), PUT)))
@@ -171,7 +171,7 @@ final class TakeoverTest {
   }
 
   @Test
-  void aFullStoreTakesNoMorePutsAndContinuesWithGets() throws Exception {
+  void aFullStoreRejectsPutsAndServesGets() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(1, 0, Map.of("ringo.memory.max-bytes", "200 kB"))) {
       RingoClient client = cluster.client(0);
@@ -204,7 +204,7 @@ final class TakeoverTest {
       assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
 
       // The next owner cannot serve. Each further claim would add a barrier to the log.
-      endOwner(cluster);
+      stopOwner(cluster);
       GetOptions longerThanATakeover = GetOptions.within(Duration.ofSeconds(3));
       Awaitility.await("the claims to end")
           .atMost(AWAIT_TIMEOUT)
@@ -221,7 +221,7 @@ final class TakeoverTest {
   void aFullReplicaTakesTheEntriesThatANewOwnerNeedsToServe() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       putOnOneOfTwoReplicas(cluster, 91_000);
-      endOwner(cluster);
+      stopOwner(cluster);
       assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
     }
   }
@@ -257,8 +257,8 @@ final class TakeoverTest {
         .orElseThrow();
   }
 
-  /** Ends the owner, and waits until the next one has claimed the chunk. */
-  private static void endOwner(LocalCluster cluster) {
+  /** Stops the owner, and waits until the next one has claimed the chunk. */
+  private static void stopOwner(LocalCluster cluster) {
     Epoch before = firstReplica(cluster).promised();
     for (int member = 0; member < cluster.size(); member++) {
       cluster

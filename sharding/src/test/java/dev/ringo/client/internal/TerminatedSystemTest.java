@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Requests of an actor system that ends, as it does when its member is removed. */
+/** Requests of an actor system that terminates, as it does when its member is removed. */
 @Order(2)
 final class TerminatedSystemTest {
 
@@ -33,17 +33,20 @@ final class TerminatedSystemTest {
   private static final byte[] KEY = {1};
 
   @Test
-  void requestsFailIfTheActorSystemHasEnded() throws Exception {
+  void requestsFailIfTheActorSystemHasTerminated() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RequestSender sender = RequestSender.get(cluster.system(0));
       CompletionStage<Optional<Reply>> before = unanswered(sender);
       cluster.system(0).terminate();
-      requireToHaveFailed(before);
-      requireToHaveFailed(unanswered(sender));
+      assertFailed(before);
+      assertFailed(unanswered(sender));
     }
   }
 
-  /** Without the only node with replicas, the writes are still in flight when their member ends. */
+  /**
+   * Without the only node with replicas, the writes are still in flight when their member
+   * terminates.
+   */
   @Test
   void writesInFlightHaveAnUnknownOutcome() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
@@ -52,14 +55,14 @@ final class TerminatedSystemTest {
       assertThat(LocalCluster.await(table.create(TableOptions.within(LIMIT))))
           .isInstanceOf(TableCreated.class);
       assertThat(LocalCluster.await(table.put(KEY, KEY))).isInstanceOf(Written.class);
-      end(cluster, 0);
+      terminate(cluster, 0);
 
       var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
       var write = table.put(KEY, KEY);
       var updates = Stream.generate(() -> table.update(KEY, KEY, old -> old)).limit(3).toList();
       assertThat(Stream.of(put, write, updates.get(0)))
           .noneMatch(stage -> stage.toCompletableFuture().isDone());
-      end(cluster, 1);
+      terminate(cluster, 1);
 
       assertThat(LocalCluster.await(put)).isInstanceOf(PutResult.Unknown.class);
       assertThat(LocalCluster.await(write)).isInstanceOf(UnknownWrite.class);
@@ -80,14 +83,14 @@ final class TerminatedSystemTest {
 
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       DomainName domain = cluster.create("d", CreateOptions.within(LIMIT));
-      end(cluster, 0);
+      terminate(cluster, 0);
       RingoClient client = cluster.client(1);
       List<CompletionStage<?>> asked =
           List.of(
               client.health(time),
               client.create(DomainName.of("e"), CreateOptions.within(time)),
               client.changePolicy(domain, List.of(), time));
-      end(cluster, 1);
+      terminate(cluster, 1);
       for (CompletionStage<?> stage : asked) {
         CompletionStage<Boolean> ended = stage.handle((answer, failure) -> true);
         assertThat(LocalCluster.await(ended)).isTrue();
@@ -95,7 +98,7 @@ final class TerminatedSystemTest {
     }
   }
 
-  private static void end(LocalCluster cluster, int member) throws Exception {
+  private static void terminate(LocalCluster cluster, int member) throws Exception {
     cluster.system(member).terminate();
     LocalCluster.await(cluster.system(member).getWhenTerminated());
   }
@@ -105,7 +108,7 @@ final class TerminatedSystemTest {
     return sender.ask(deadline, (number, messenger) -> {}, reply -> true);
   }
 
-  private static void requireToHaveFailed(CompletionStage<?> request) {
+  private static void assertFailed(CompletionStage<?> request) {
     assertThatThrownBy(() -> LocalCluster.await(request))
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("actor system has terminated");

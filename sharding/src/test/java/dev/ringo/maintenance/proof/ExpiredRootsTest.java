@@ -45,7 +45,7 @@ final class ExpiredRootsTest {
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       fill(client);
       Catalog catalog = Catalog.get(system);
-      String created = Proofs.createdOf(catalog.find(NAME).orElseThrow().creation());
+      String created = Proofs.formatCreation(catalog.find(NAME).orElseThrow().creation());
       ClosedRoots roots = new ClosedRoots(system);
       Proofs proofs = Proofs.get(system);
       // The proof waits until the roots of all closed chunks are recorded.

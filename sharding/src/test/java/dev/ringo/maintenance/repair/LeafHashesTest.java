@@ -118,7 +118,7 @@ final class LeafHashesTest {
   }
 
   @Test
-  void whatWasNotReadHasNoTree() {
+  void anUnreadRangeHasNoTree() {
     LeafHashes leaves = new LeafHashes();
     StoredLog log = log(1, 0);
     leaves.read(log, 2_000, 1_000_000, batch -> {});

@@ -64,7 +64,9 @@ final class RepairRoundTest {
     assertThat(round.backoff()).isZero();
   }
 
-  /** Once, a replica with many damaged locations kept the repairer busy with the first ones. */
+  /**
+   * Regression: a replica with many damaged locations kept the repairer busy with the first ones.
+   */
   @Test
   void manyFailedRepairsDoNotStarveOtherReplicas() {
     for (long index = 1; index <= 10_000; index++) {

@@ -112,7 +112,7 @@ final class RepairTest {
   }
 
   @Property(tries = 2000)
-  void whateverBytesOfEntriesAreDamagedTheFileIsAsItWasAfterwards(@ForAll long seed) {
+  void repairRestoresTheFileAfterAnyEntryDamage(@ForAll long seed) {
     Random random = new Random(seed);
     List<Batch> batches = batches(random);
     byte[] whole = fileOf(batches);
@@ -167,7 +167,7 @@ final class RepairTest {
     assertThat(repair.accept(List.of(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, longer)))).isFalse();
     Batch first = batches.get(0).between(1, 1);
     Batch foreign = new Batch(new Epoch(2, 1), 1, 1, Batch.Kind.DATA, first.bytes());
-    repair.begin();
+    repair.reset();
     assertThat(repair.accept(List.of(foreign))).isFalse();
     assertThat(repair.accept(List.of())).isFalse();
     assertThat(repair.accept(List.of(first))).isTrue();

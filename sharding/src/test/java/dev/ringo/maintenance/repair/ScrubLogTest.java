@@ -31,7 +31,7 @@ final class ScrubLogTest {
   }
 
   @Test
-  void theOneThatWaitsForLongestIsFirst() {
+  void theMostOverdueReplicaIsFirst() {
     ScrubLog log = log();
     log.done(ONE, NOW - 10);
     log.done(OTHER, NOW - 20);
@@ -45,7 +45,7 @@ final class ScrubLogTest {
 
   /** At its start, a node asks for the times before most replicas have been read. */
   @Test
-  void timesAreRememberedOfReplicasThatAreNotThereYet() {
+  void timesOfReplicasThatAreStillLoadingAreRetained() {
     ScrubLog before = log();
     before.done(ONE, NOW - PERIOD.toSeconds());
     before.done(OTHER, NOW);

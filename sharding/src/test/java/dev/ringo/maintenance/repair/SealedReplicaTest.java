@@ -171,7 +171,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
 
   /** After a start without an index, the next event triggers a snapshot. */
   @Test
-  void aSnapshotHasTheEntriesOfTheEventThatBroughtIt() throws IOException {
+  void aSnapshotIncludesTheEventThatTriggeredIt() throws IOException {
     seal();
     stop();
     Files.delete(file("index"));
@@ -189,7 +189,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aDamagedIndexIsFoundWhenItIsAskedAndRebuilt() throws IOException {
+  void aDamagedIndexIsDetectedOnLookupAndRebuilt() throws IOException {
     seal();
     stop();
     byte[] index = Files.readAllBytes(file("index"));

@@ -63,7 +63,7 @@ final class ComponentOrder {
         ReplicaReader.Read.class,
         ReplicaReader.Read::replica,
         ReplicaReader.Read::chunk,
-        ReplicaReader.Read::wanted,
+        ReplicaReader.Read::selection,
         ReplicaReader.Read::from,
         ReplicaReader.Read::upTo,
         ReplicaReader.Read::maxEntries,

@@ -322,7 +322,7 @@ final class DataSerializerTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void aMessageComesOutAsItWentIn(Object message) throws Exception {
+  void aMessageRoundTrips(Object message) throws Exception {
     SerializerWithStringManifest serializer =
         (SerializerWithStringManifest) SERIALIZATION.serializerFor(message.getClass());
     if (message instanceof PersistedEvent || message instanceof TableSnapshot) {
@@ -361,7 +361,7 @@ final class DataSerializerTest {
   }
 
   @Test
-  void aLengthBeyondTheMessageIsRefusedBeforeMemoryIsMistakenForIt() {
+  void anExcessiveLengthIsRejectedBeforeAllocation() {
     byte[] numberAndLength = ByteBuffer.allocate(12).putLong(1).putInt(0xffffff7f).array();
     assertThatThrownBy(() -> SERIALIZATION.deserialize(numberAndLength, 7464, "F").get())
         .hasMessageContaining("bytes are left");

@@ -76,9 +76,9 @@ public final class AcceptanceCommand implements Callable<Integer> {
     log.info("seed " + seed + ", node logs and data in " + directory);
     int failed = 0;
     for (Scenario scenario : chosen) {
-      boolean isRight = run(scenario, directory.resolve(scenario.toString()), out);
-      failed += isRight ? 0 : 1;
-      log.info(scenario + (isRight ? ": ok" : ": FAILED, see above"));
+      boolean passed = run(scenario, directory.resolve(scenario.toString()), out);
+      failed += passed ? 0 : 1;
+      log.info(scenario + (passed ? ": ok" : ": FAILED, see above"));
     }
     log.info("%d of %d failed, seed %d".formatted(failed, chosen.size(), seed));
     return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
@@ -86,12 +86,12 @@ public final class AcceptanceCommand implements Callable<Integer> {
 
   private List<Scenario> chosen() {
     for (String name : only) {
-      if (Stream.of(Scenario.values()).noneMatch(scenario -> scenario.isCalled(name))) {
+      if (Stream.of(Scenario.values()).noneMatch(scenario -> scenario.hasName(name))) {
         throw CommandFailure.usage("--only " + name + ": --list prints the available scenarios");
       }
     }
     return Stream.of(Scenario.values())
-        .filter(scenario -> only.isEmpty() || only.stream().anyMatch(scenario::isCalled))
+        .filter(scenario -> only.isEmpty() || only.stream().anyMatch(scenario::hasName))
         .toList();
   }
 

@@ -40,14 +40,14 @@ enum Scenario {
 
   /** The steps of a scenario, which throw if the cluster is not as expected. */
   private interface Steps {
-    void run(ScenarioCluster stage) throws IOException;
+    void run(ScenarioCluster cluster) throws IOException;
   }
 
   private final Steps steps;
   private final String summary;
   private final List<String> originals;
 
-  /** Creates a scenario. The last arguments are the original tests that it stands for. */
+  /** Creates a scenario. The trailing arguments name the original tests that it covers. */
   Scenario(Steps steps, String summary, String... originals) {
     this.steps = steps;
     this.summary = summary;
@@ -55,12 +55,12 @@ enum Scenario {
   }
 
   /** Whether a name is that of the scenario or of one of its original tests. */
-  boolean isCalled(String other) {
+  boolean hasName(String other) {
     return toString().equals(other) || originals.contains(other);
   }
 
-  void run(ScenarioCluster stage) throws IOException {
-    steps.run(stage);
+  void run(ScenarioCluster cluster) throws IOException {
+    steps.run(cluster);
   }
 
   String description() {
@@ -72,96 +72,96 @@ enum Scenario {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static void expect(boolean condition, String otherwise) {
+  private static void expect(boolean condition, String message) {
     if (!condition) {
-      throw new AssertionError(otherwise);
+      throw new AssertionError(message);
     }
   }
 
-  private static void oneReplica(ScenarioCluster stage) throws IOException {
-    stage.start(2);
-    replicate(stage, 1, 100);
+  private static void oneReplica(ScenarioCluster cluster) throws IOException {
+    cluster.start(2);
+    replicate(cluster, 1, 100);
   }
 
-  private static void replicaOnEveryNode(ScenarioCluster stage) throws IOException {
-    stage.start(20);
-    stage.awaitRing();
-    replicate(stage, 19, 50);
+  private static void replicaOnEveryNode(ScenarioCluster cluster) throws IOException {
+    cluster.start(20);
+    cluster.awaitRing();
+    replicate(cluster, 19, 50);
   }
 
-  private static void replicate(ScenarioCluster stage, int nrepl, int puts) throws IOException {
-    TestDomain contents = stage.create("copied", nrepl);
-    contents.put(puts, 100);
-    stage.checkEachReplica(contents, nrepl + 1);
+  private static void replicate(ScenarioCluster cluster, int nrepl, int puts) throws IOException {
+    TestDomain domain = cluster.create("copied", nrepl);
+    domain.put(puts, 100);
+    cluster.checkEachReplica(domain, nrepl + 1);
   }
 
-  private static void addReplica(ScenarioCluster stage) throws IOException {
-    ProcessNode first = stage.start(1).get(0);
-    TestDomain contents = stage.create("add-replica", 1);
-    contents.put(500, 200);
-    stage.start(1);
-    stage.checkEachReplica(contents, 2);
+  private static void addReplica(ScenarioCluster cluster) throws IOException {
+    ProcessNode first = cluster.start(1).get(0);
+    TestDomain domain = cluster.create("add-replica", 1);
+    domain.put(500, 200);
+    cluster.start(1);
+    cluster.checkEachReplica(domain, 2);
     first.kill();
-    contents.check();
+    domain.check();
   }
 
-  private static void addOwner(ScenarioCluster stage) throws IOException {
-    stage.start(3);
-    TestDomain contents = stage.create("add-owner", 2);
-    contents.put(500, 200);
-    NodeId owner = futureOwner(stage, contents);
-    stage.start(owner);
-    stage.awaitOwner(contents, owner);
-    contents.put(500, 200);
-    stage.checkEachReplica(contents, 3);
+  private static void addOwner(ScenarioCluster cluster) throws IOException {
+    cluster.start(3);
+    TestDomain domain = cluster.create("add-owner", 2);
+    domain.put(500, 200);
+    NodeId owner = futureOwner(cluster, domain);
+    cluster.start(owner);
+    cluster.awaitOwner(domain, owner);
+    domain.put(500, 200);
+    cluster.checkEachReplica(domain, 3);
   }
 
   private static Ring ring(Stream<NodeId> nodes) {
     return Ring.of(nodes.collect(Collectors.toMap(node -> node, node -> "127.0.0.1")), 64);
   }
 
-  private static ChunkId firstChunk(TestDomain contents) {
-    return ChunkId.of(0, DomainName.of(contents.name()));
+  private static ChunkId firstChunk(TestDomain domain) {
+    return ChunkId.of(0, DomainName.of(domain.name()));
   }
 
   /** Returns an id with which a new node would own the domain's first chunk. */
-  private static NodeId futureOwner(ScenarioCluster stage, TestDomain contents) {
+  private static NodeId futureOwner(ScenarioCluster cluster, TestDomain domain) {
     while (true) {
-      NodeId node = stage.newId();
-      Ring after = ring(Stream.concat(stage.ids(), Stream.of(node)));
-      if (after.ownerOf(firstChunk(contents).shard()).equals(node)) {
+      NodeId node = cluster.newId();
+      Ring after = ring(Stream.concat(cluster.ids(), Stream.of(node)));
+      if (after.ownerOf(firstChunk(domain).shard()).equals(node)) {
         return node;
       }
     }
   }
 
-  private static void emptyOwner(ScenarioCluster stage) throws IOException {
-    stage.with("ringo.replication.catch-up-bytes-per-second=1MiB").start(3);
-    TestDomain contents = stage.create("empty-owner", 2);
-    contents.put(4_000, 4_000);
-    NodeId owner = futureOwner(stage, contents);
-    stage.start(owner);
-    List<String> keys = contents.keys();
-    GatewayClient client = contents.client();
+  private static void emptyOwner(ScenarioCluster cluster) throws IOException {
+    cluster.with("ringo.replication.catch-up-bytes-per-second=1MiB").start(3);
+    TestDomain domain = cluster.create("empty-owner", 2);
+    domain.put(4_000, 4_000);
+    NodeId owner = futureOwner(cluster, domain);
+    cluster.start(owner);
+    List<String> keys = domain.keys();
+    GatewayClient client = domain.client();
     AtomicInteger gets = new AtomicInteger();
     AtomicInteger whileEmpty = new AtomicInteger();
     during(
-        () -> contents.get(client, keys.get(gets.incrementAndGet() % keys.size())),
+        () -> domain.get(client, keys.get(gets.incrementAndGet() % keys.size())),
         () -> {
           ScenarioCluster.await(
               owner + " has its replica",
               () -> {
                 int before = gets.get();
-                boolean isCaughtUp = stage.holders(contents).contains(owner);
+                boolean isCaughtUp = cluster.holders(domain).contains(owner);
                 whileEmpty.set(isCaughtUp ? whileEmpty.get() : before);
                 return isCaughtUp;
               });
-          stage.awaitOwner(contents, owner);
+          cluster.awaitOwner(domain, owner);
         });
     expect(
         whileEmpty.get() >= 100, "only " + whileEmpty + " gets while the replica was catching up");
-    stage.awaitFullyReplicated(contents, 3);
-    contents.check();
+    cluster.awaitFullyReplicated(domain, 3);
+    domain.check();
   }
 
   /** Repeats an operation while another one runs. */
@@ -182,114 +182,114 @@ enum Scenario {
     repeated.join();
   }
 
-  private static void restarts(ScenarioCluster stage) throws IOException {
-    List<NodeId> ids = stage.onDisk().start(4).stream().map(ProcessNode::id).toList();
-    TestDomain contents = stage.create("restarts", 2);
-    contents.put(100, 200);
-    GatewayClient client = contents.client();
+  private static void restarts(ScenarioCluster cluster) throws IOException {
+    List<NodeId> ids = cluster.onDisk().start(4).stream().map(ProcessNode::id).toList();
+    TestDomain domain = cluster.create("restarts", 2);
+    domain.put(100, 200);
+    GatewayClient client = domain.client();
     during(
-        () -> contents.put(client, "during-" + contents.entries() % 100, 200),
+        () -> domain.put(client, "during-" + domain.entries() % 100, 200),
         () -> {
           for (NodeId id : ids) {
-            long before = contents.entries();
-            int exitCode = stage.node(id).terminate();
+            long before = domain.entries();
+            int exitCode = cluster.node(id).terminate();
             expect(exitCode == ExitCode.OK, id + " ended with " + exitCode);
-            stage.start(id);
-            stage.awaitHealthy();
-            expect(contents.entries() > before, "no put while " + id + " restarted");
+            cluster.start(id);
+            cluster.awaitHealthy();
+            expect(domain.entries() > before, "no put while " + id + " restarted");
           }
         });
-    stage.checkEachReplica(contents, 3);
+    cluster.checkEachReplica(domain, 3);
   }
 
   /**
    * Loses the only complete replica twice. Each time, the other one continues with different
    * contents.
    */
-  private static void reunion(ScenarioCluster stage) throws IOException {
-    // The third replica catches up so slowly that it cannot reunite the other two before that. A
-    // chunk holds 140 to 150 values.
-    stage
+  private static void reunion(ScenarioCluster cluster) throws IOException {
+    // The third replica catches up so slowly that it cannot reconcile the other two before they
+    // diverge. A chunk holds 140 to 150 values.
+    cluster
         .onDisk()
         .with(
             "ringo.domain.chunk-size=430KiB",
             "ringo.replication.forced-recovery-after=8s",
             "ringo.replication.catch-up-bytes-per-second=16KiB")
         .start(3);
-    TestDomain contents = stage.create("reunion", 1);
-    contents.put(100, 3_000);
-    NodeId one = stage.awaitOwner(contents);
-    stage.awaitFullyReplicated(contents, 2);
+    TestDomain domain = cluster.create("reunion", 1);
+    domain.put(100, 3_000);
+    NodeId one = cluster.awaitOwner(domain);
+    cluster.awaitFullyReplicated(domain, 2);
     NodeId other =
-        stage.holders(contents).stream()
+        cluster.holders(domain).stream()
             .filter(node -> !node.equals(one))
             .findFirst()
             .orElseThrow();
-    stage.node(other).kill();
-    contents.put(30, 3_000);
-    stage.node(one).kill();
-    ProcessNode back = stage.start(other);
-    contents.put(30, 3_000);
-    expect(contents.countAt(back) < contents.entries(), "the replicas never differed");
-    stage.start(one);
-    expect(stage.awaitFullyReplicated(contents, 2) > 0, "no chunk is full");
-    contents.check();
+    cluster.node(other).kill();
+    domain.put(30, 3_000);
+    cluster.node(one).kill();
+    ProcessNode restarted = cluster.start(other);
+    domain.put(30, 3_000);
+    expect(domain.countAt(restarted) < domain.entries(), "the replicas never differed");
+    cluster.start(one);
+    expect(cluster.awaitFullyReplicated(domain, 2) > 0, "no chunk is full");
+    domain.check();
   }
 
-  private static void distantOwner(ScenarioCluster stage) throws IOException {
-    stage.onDisk().with("ringo.replication.replace-after=3s").start(4);
-    TestDomain contents = stage.create("distant", 2);
-    contents.put(500, 200);
-    NodeId owner = stage.awaitOwner(contents);
-    stage.awaitFullyReplicated(contents, 3);
-    List<NodeId> others = newHolders(stage, contents, owner);
-    stage.node(owner).kill();
-    stage.start(others);
-    contents.put(500, 200);
-    stage.awaitFullyReplicated(contents, 3);
-    expect(others.containsAll(stage.holders(contents)), "an old node has a replica");
-    stage.start(owner);
-    stage.awaitOwner(contents, owner);
-    stage.checkEachReplica(contents, 3);
+  private static void distantOwner(ScenarioCluster cluster) throws IOException {
+    cluster.onDisk().with("ringo.replication.replace-after=3s").start(4);
+    TestDomain domain = cluster.create("distant", 2);
+    domain.put(500, 200);
+    NodeId owner = cluster.awaitOwner(domain);
+    cluster.awaitFullyReplicated(domain, 3);
+    List<NodeId> others = newHolders(cluster, domain, owner);
+    cluster.node(owner).kill();
+    cluster.start(others);
+    domain.put(500, 200);
+    cluster.awaitFullyReplicated(domain, 3);
+    expect(others.containsAll(cluster.holders(domain)), "an old node has a replica");
+    cluster.start(owner);
+    cluster.awaitOwner(domain, owner);
+    cluster.checkEachReplica(domain, 3);
   }
 
   /** Returns new nodes that would hold all replicas of the first chunk if its owner were gone. */
-  private static List<NodeId> newHolders(ScenarioCluster stage, TestDomain contents, NodeId owner) {
-    ChunkId chunk = firstChunk(contents);
+  private static List<NodeId> newHolders(ScenarioCluster cluster, TestDomain domain, NodeId owner) {
+    ChunkId chunk = firstChunk(domain);
     while (true) {
-      List<NodeId> more = Stream.generate(stage::newId).limit(10).toList();
-      List<NodeId> all = new ArrayList<>(Stream.concat(stage.ids(), more.stream()).toList());
-      boolean comesBack = ring(all.stream()).ownerOf(chunk.shard()).equals(owner);
+      List<NodeId> more = Stream.generate(cluster::newId).limit(10).toList();
+      List<NodeId> all = new ArrayList<>(Stream.concat(cluster.ids(), more.stream()).toList());
+      boolean regainsOwnership = ring(all.stream()).ownerOf(chunk.shard()).equals(owner);
       all.remove(owner);
-      if (comesBack && more.containsAll(ring(all.stream()).placement(chunk, 3))) {
+      if (regainsOwnership && more.containsAll(ring(all.stream()).placement(chunk, 3))) {
         return more;
       }
     }
   }
 
-  private static void newNodes(ScenarioCluster stage) throws IOException {
-    stage.start(10);
-    stage.awaitRing();
-    TestDomain contents = stage.create("new-nodes", 2);
-    contents.put(500, 200);
-    stage.start(10);
-    stage.awaitRing();
-    stage.awaitFullyReplicated(contents, 3);
-    contents.check();
+  private static void newNodes(ScenarioCluster cluster) throws IOException {
+    cluster.start(10);
+    cluster.awaitRing();
+    TestDomain domain = cluster.create("new-nodes", 2);
+    domain.put(500, 200);
+    cluster.start(10);
+    cluster.awaitRing();
+    cluster.awaitFullyReplicated(domain, 3);
+    domain.check();
   }
 
-  private static void randomKill(ScenarioCluster stage) throws IOException {
-    stage.with("ringo.replication.replace-after=3s").start(20);
-    stage.awaitRing();
-    TestDomain contents = stage.create("random-kill", 2);
-    contents.put(200, 200);
+  private static void randomKill(ScenarioCluster cluster) throws IOException {
+    cluster.with("ringo.replication.replace-after=3s").start(20);
+    cluster.awaitRing();
+    TestDomain domain = cluster.create("random-kill", 2);
+    domain.put(200, 200);
     for (int i = 0; i < 10; i++) {
-      List<ProcessNode> nodes = stage.nodes();
-      nodes.get(stage.random().nextInt(nodes.size())).kill();
-      contents.put(20, 200);
-      stage.awaitRing();
-      stage.awaitFullyReplicated(contents, 3);
-      contents.check();
+      List<ProcessNode> nodes = cluster.nodes();
+      nodes.get(cluster.random().nextInt(nodes.size())).kill();
+      domain.put(20, 200);
+      cluster.awaitRing();
+      cluster.awaitFullyReplicated(domain, 3);
+      domain.check();
     }
   }
 }

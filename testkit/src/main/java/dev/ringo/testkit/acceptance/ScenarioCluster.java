@@ -50,7 +50,7 @@ final class ScenarioCluster implements AutoCloseable {
     return this;
   }
 
-  /** Waits less for further nodes and longer for slow ones, as many nodes share few processors. */
+  /** Shortens the rebalance delay and relaxes timeouts, because many nodes share few CPUs. */
   private static NodeSpec withTestSettings(NodeSpec spec, String... settings) {
     return spec.withSettings(
         Stream.concat(
@@ -104,80 +104,83 @@ final class ScenarioCluster implements AutoCloseable {
     return new TestDomain(cluster, name, nrepl);
   }
 
-  static void await(String what, Callable<Boolean> condition) {
-    Awaitility.await(what)
+  static void await(String description, Callable<Boolean> condition) {
+    Awaitility.await(description)
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptions()
         .until(condition);
   }
 
-  private Map<String, List<JsonNode>> replicas(TestDomain contents) throws IOException {
+  private Map<String, List<JsonNode>> replicas(TestDomain domain) throws IOException {
     Map<String, List<JsonNode>> chunks = new TreeMap<>();
-    String path = "/mon/domains/domain?detail&name=" + contents.name();
+    String path = "/mon/domains/domain?detail&name=" + domain.name();
     for (JsonNode row : nodes().get(0).get(path)) {
       chunks.computeIfAbsent(row.path("id").asText(), first -> new ArrayList<>()).add(row);
     }
     return chunks;
   }
 
-  private static NodeId idIn(String name) {
+  private static NodeId parseNodeId(String name) {
     return NodeId.parse(name.substring(name.indexOf('-') + 1, name.indexOf('@')));
   }
 
-  private List<JsonNode> firstChunk(TestDomain contents) throws IOException {
-    return replicas(contents).values().iterator().next();
+  private List<JsonNode> firstChunk(TestDomain domain) throws IOException {
+    return replicas(domain).values().iterator().next();
   }
 
   /** Returns the nodes with a complete replica of the first chunk. */
-  List<NodeId> holders(TestDomain contents) throws IOException {
-    return firstChunk(contents).stream()
+  List<NodeId> holders(TestDomain domain) throws IOException {
+    return firstChunk(domain).stream()
         .filter(ScenarioCluster::isActive)
         .map(ScenarioCluster::nodeOf)
         .toList();
   }
 
   private static NodeId nodeOf(JsonNode row) {
-    return idIn(row.path("node").asText());
+    return parseNodeId(row.path("node").asText());
   }
 
   private static boolean isActive(JsonNode replica) {
     return replica.path("voter").asBoolean() && replica.path("assigned").asBoolean();
   }
 
-  NodeId awaitOwner(TestDomain contents) {
-    return awaitOwner("an owner of " + contents.name(), contents, replica -> true);
+  NodeId awaitOwner(TestDomain domain) {
+    return awaitOwner("an owner of " + domain.name(), domain, replica -> true);
   }
 
   /** Waits until a node owns the only chunk. */
-  void awaitOwner(TestDomain contents, NodeId node) {
+  void awaitOwner(TestDomain domain, NodeId node) {
     awaitOwner(
-        node + " owns " + contents.name(),
-        contents,
+        node + " owns " + domain.name(),
+        domain,
         replica -> replica.path("preferred_owner").asBoolean() && nodeOf(replica).equals(node));
   }
 
-  /** Waits for an owner. Sends requests meanwhile, with which an owner that moved starts. */
-  private NodeId awaitOwner(String what, TestDomain contents, Predicate<JsonNode> isRight) {
+  /** Waits for an owner. Keeps sending requests, because a relocated owner starts on demand. */
+  private NodeId awaitOwner(String description, TestDomain domain, Predicate<JsonNode> condition) {
     AtomicReference<NodeId> found = new AtomicReference<>();
     await(
-        what,
+        description,
         () -> {
-          contents.get(contents.client(), contents.keys().get(0));
-          firstChunk(contents).stream()
-              .filter(replica -> replica.path("owner").asBoolean() && isRight.test(replica))
+          domain.get(domain.client(), domain.keys().get(0));
+          firstChunk(domain).stream()
+              .filter(replica -> replica.path("owner").asBoolean() && condition.test(replica))
               .forEach(replica -> found.set(nodeOf(replica)));
           return found.get() != null;
         });
     return found.get();
   }
 
-  /** Waits until each chunk has a number of equal replicas. Returns the number of full chunks. */
-  long awaitFullyReplicated(TestDomain contents, int replicas) throws IOException {
+  /**
+   * Waits until each chunk has the given number of identical replicas. Returns the number of full
+   * chunks.
+   */
+  long awaitFullyReplicated(TestDomain domain, int replicas) throws IOException {
     await(
-        replicas + " complete replicas of " + contents.name(),
-        () -> areFullyReplicated(replicas(contents).values(), replicas, contents.entries()));
-    return replicas(contents).values().stream()
+        replicas + " complete replicas of " + domain.name(),
+        () -> areFullyReplicated(replicas(domain).values(), replicas, domain.entries()));
+    return replicas(domain).values().stream()
         .filter(chunk -> !chunk.get(0).path("open").asBoolean())
         .count();
   }
@@ -187,7 +190,7 @@ final class ScenarioCluster implements AutoCloseable {
     long sum = 0;
     for (List<JsonNode> chunk : chunks) {
       JsonNode first = chunk.get(0);
-      boolean alike =
+      boolean identical =
           chunk.stream()
               .allMatch(
                   replica ->
@@ -195,7 +198,7 @@ final class ScenarioCluster implements AutoCloseable {
                           && replica.path("behind").asLong() == 0
                           && replica.path("num_entries").equals(first.path("num_entries"))
                           && replica.path("size").equals(first.path("size")));
-      if (chunk.size() != replicas || !alike) {
+      if (chunk.size() != replicas || !identical) {
         return false;
       }
       sum += first.path("num_entries").asLong();
@@ -206,12 +209,12 @@ final class ScenarioCluster implements AutoCloseable {
   /**
    * Waits until the replicas of the only chunk are complete, and reads each through its own node.
    */
-  void checkEachReplica(TestDomain contents, int replicas) throws IOException {
-    awaitFullyReplicated(contents, replicas);
-    for (NodeId holder : holders(contents)) {
-      contents.checkAt(node(holder));
+  void checkEachReplica(TestDomain domain, int replicas) throws IOException {
+    awaitFullyReplicated(domain, replicas);
+    for (NodeId holder : holders(domain)) {
+      domain.checkAt(node(holder));
     }
-    contents.check();
+    domain.check();
   }
 
   /** Waits until every node reports the same ring. */
@@ -227,17 +230,17 @@ final class ScenarioCluster implements AutoCloseable {
 
   private static boolean isRing(JsonNode rows, List<NodeId> order) {
     int size = order.size();
-    boolean right = rows.size() == size;
-    for (int i = 0; right && i < size; i++) {
+    boolean matches = rows.size() == size;
+    for (int i = 0; matches && i < size; i++) {
       JsonNode row = rows.get(i);
       JsonNode neighbours = row.path("neighbors");
-      right =
+      matches =
           row.path("ok").asBoolean()
               && nodeOf(row).equals(order.get(i))
-              && idIn(neighbours.path(0).asText()).equals(order.get((i + size - 1) % size))
-              && idIn(neighbours.path(1).asText()).equals(order.get((i + 1) % size));
+              && parseNodeId(neighbours.path(0).asText()).equals(order.get((i + size - 1) % size))
+              && parseNodeId(neighbours.path(1).asText()).equals(order.get((i + 1) % size));
     }
-    return right;
+    return matches;
   }
 
   void awaitHealthy() {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The stores that keep three replicas on disk, beside the logs, until they are closed. */
+/** Stores that keep three replicas on disk, in the log directory. Closing one deletes its data. */
 final class DiskPeers {
   private DiskPeers() {}
 

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A persistent connection with a minimal client for HTTP/1.1, so that the server is measured. */
+/** A persistent HTTP/1.1 connection. The client is minimal so that it is not the bottleneck. */
 final class HttpConnection implements Closeable {
 
   record Response(int status, byte[] body) {
@@ -30,7 +30,7 @@ final class HttpConnection implements Closeable {
   private static final int READ_TIMEOUT_MILLIS = 70_000;
 
   private final Socket socket;
-  private final String common;
+  private final String commonHeaders;
   private final InputStream in;
   private final OutputStream out;
   private final StringBuilder line = new StringBuilder();
@@ -39,7 +39,7 @@ final class HttpConnection implements Closeable {
   HttpConnection(URI url, Optional<Access> access) throws IOException {
     String authorization =
         access.map(client -> "Authorization: " + client.authorization() + "\r\n").orElse("");
-    this.common = " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n" + authorization;
+    this.commonHeaders = " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n" + authorization;
     this.socket =
         access.isPresent() ? access.get().trust().getSocketFactory().createSocket() : new Socket();
     try {
@@ -68,7 +68,7 @@ final class HttpConnection implements Closeable {
   }
 
   private Response send(String method, String path, String header, byte[] body) throws IOException {
-    String head = method + " " + path + common + header + "\r\n";
+    String head = method + " " + path + commonHeaders + header + "\r\n";
     out.write(head.getBytes(StandardCharsets.ISO_8859_1));
     out.write(body);
     out.flush();
@@ -84,11 +84,11 @@ final class HttpConnection implements Closeable {
         isClosing = lower.contains("close");
       }
     }
-    byte[] answer = in.readNBytes(length);
-    if (answer.length < length) {
+    byte[] responseBody = in.readNBytes(length);
+    if (responseBody.length < length) {
       throw new EOFException("the response is truncated");
     }
-    return new Response(status, answer);
+    return new Response(status, responseBody);
   }
 
   private String line() throws IOException {

@@ -63,25 +63,25 @@ final class HttpPeer {
   }
 
   private interface Request {
-    Response over(HttpConnection connection) throws IOException;
+    Response execute(HttpConnection connection) throws IOException;
   }
 
   private CompletionStage<?> put(byte[] key, byte[] value) {
-    return ask(connection -> connection.post(path + text(key), value))
+    return send(connection -> connection.post(path + text(key), value))
         .thenAccept(
             response -> {
               if (response.status() != 200 || !response.text().startsWith("[\"ok\"")) {
-                throw new IllegalStateException(kindOf(response));
+                throw new IllegalStateException(errorKind(response));
               }
             });
   }
 
   private CompletionStage<byte[]> get(byte[] key) {
-    return ask(connection -> connection.get(path + text(key) + "?single"))
+    return send(connection -> connection.get(path + text(key) + "?single"))
         .thenApply(
             response -> {
               if (response.status() != 200 && response.status() != 404) {
-                throw new IllegalStateException(kindOf(response));
+                throw new IllegalStateException(errorKind(response));
               }
               return response.status() == 200 ? response.body() : null;
             });
@@ -91,7 +91,7 @@ final class HttpPeer {
     return new String(key, StandardCharsets.ISO_8859_1);
   }
 
-  private static String kindOf(Response response) {
+  private static String errorKind(Response response) {
     String text = response.text();
     Matcher code = CODE.matcher(text);
     return response.status()
@@ -101,27 +101,27 @@ final class HttpPeer {
             : text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
   }
 
-  private CompletionStage<Response> ask(Request request) {
+  private CompletionStage<Response> send(Request request) {
     HttpConnection pooled = idle.poll();
     try {
       if (pooled != null) {
-        return CompletableFuture.completedFuture(ask(pooled, request));
+        return CompletableFuture.completedFuture(send(pooled, request));
       }
     } catch (IOException e) {
-      // A gateway closes connections that were idle for long.
+      // The gateway may have closed the idle connection. Retry on a new one.
     }
     try {
       int number = Math.floorMod(connections.getAndIncrement(), gateways.size());
       return CompletableFuture.completedFuture(
-          ask(new HttpConnection(gateways.get(number), access), request));
+          send(new HttpConnection(gateways.get(number), access), request));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private Response ask(HttpConnection connection, Request request) throws IOException {
+  private Response send(HttpConnection connection, Request request) throws IOException {
     try {
-      Response response = request.over(connection);
+      Response response = request.execute(connection);
       if (connection.isClosing()) {
         connection.close();
       } else {

@@ -101,30 +101,30 @@ final class Load {
     }
   }
 
-  private CompletionStage<Object> put(byte[] key, int tries) {
+  private CompletionStage<Object> put(byte[] key, int attempts) {
     return peer.put()
         .apply(key, value)
         .thenApply(Object.class::cast)
         .exceptionallyCompose(
             error ->
-                tries == 1
+                attempts == 1
                     ? CompletableFuture.failedStage(error)
                     : CompletableFuture.runAsync(() -> {}, BACKOFF)
-                        .thenCompose(paused -> put(key, tries - 1)));
+                        .thenCompose(paused -> put(key, attempts - 1)));
   }
 
   /** Puts a number of values under new keys, however long that takes. */
   Measurement puts(long count, int outstanding) {
-    AtomicLong left = new AtomicLong(count);
+    AtomicLong remaining = new AtomicLong(count);
     LongSupplier keys = newKeys();
     return run(
         outstanding,
         new Measurement(Duration.ZERO, Duration.ofDays(1)),
-        () -> left.getAndDecrement() <= 0,
+        () -> remaining.getAndDecrement() <= 0,
         () -> peer.put().apply(key(keys.getAsLong()), value));
   }
 
-  /** Sends requests until the time is over, and waits for the last answers. */
+  /** Sends requests until the stop condition holds, then waits for those in flight. */
   private Measurement run(
       int outstanding,
       Measurement measurement,
@@ -136,9 +136,9 @@ final class Load {
           @Override
           public void run() {
             while (!isOver.getAsBoolean()) {
-              long began = System.nanoTime();
+              long startNanos = System.nanoTime();
               CompletionStage<?> measured =
-                  request.get().handle((done, error) -> measurement.add(began, error));
+                  request.get().handle((done, error) -> measurement.add(startNanos, error));
               if (!measured.toCompletableFuture().isDone()) {
                 measured.thenRunAsync(this, executor);
                 return;

@@ -61,7 +61,7 @@ final class LoadOptions {
     return new Measurement(Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds));
   }
 
-  void run(String what, Function<Load, Measurement> work) {
+  void run(String operation, Function<Load, Measurement> work) {
     if (connections < 1 || connections > 10_000 || valueSize < 0 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
           "--connections must be 1 to 10000, --seconds 1 or more, --value-size and"
@@ -70,7 +70,7 @@ final class LoadOptions {
     if (!urls.stream().allMatch(url -> "http".equals(url.getScheme()) && url.getPort() > 0)) {
       throw CommandFailure.usage("--url must be http://HOST:PORT");
     }
-    String name = "bench-" + what + "-" + valueSize;
+    String name = "bench-" + operation + "-" + valueSize;
     try (Peer peer =
         join.isEmpty() ? HttpPeer.create(urls, name) : RingoPeers.domains(join, List.of(name))) {
       System.out.print(work.apply(new Load(peer, valueSize)).report(valueSize));

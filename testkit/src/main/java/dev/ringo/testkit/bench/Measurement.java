@@ -14,11 +14,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * The latencies and errors of a load. Thread-safe.
- *
- * <pre>
- * warm-up (nothing counts) -> measured -> over (nothing counts, and the load ends)
- * </pre>
+ * The latencies and errors of a load. Only requests that complete between the end of the warm-up
+ * and the end of the measurement are recorded. Thread-safe.
  */
 final class Measurement {
 
@@ -68,10 +65,10 @@ final class Measurement {
   }
 
   /** Counts a request. Returns whether it succeeded. */
-  boolean add(long began, Throwable error) {
+  boolean add(long startNanos, Throwable error) {
     long now = System.nanoTime();
     if (counts(now) && error == null) {
-      nanos.recordValue(Math.min(now - began, nanos.getHighestTrackableValue()));
+      nanos.recordValue(Math.min(now - startNanos, nanos.getHighestTrackableValue()));
     } else if (counts(now)) {
       Throwable cause = error instanceof CompletionException ? error.getCause() : error;
       errors
@@ -85,7 +82,7 @@ final class Measurement {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
-  /** Returns the number of successful requests a second. */
+  /** Returns the number of successful requests per second. */
   double rate() {
     return nanos.getTotalCount() / ((until - from) / 1e9);
   }

@@ -5,7 +5,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A client of a running store. Servers that a benchmark started end with its process.
+ * A client of a running store. Servers that a benchmark started exit with its process.
  *
  * @param put fails if the value may have fewer replicas than the store promises by default
  * @param get returns the value of a key, or null if it has none

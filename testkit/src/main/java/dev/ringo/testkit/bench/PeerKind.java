@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** The stores that can be compared, each on three nodes, in memory unless it says otherwise. */
+/** The stores that can be compared, each on three nodes, in memory unless noted otherwise. */
 @SuppressWarnings("ImmutableEnumChecker") // The methods have no state.
 enum PeerKind {
   /** A domain behind the gateways of all nodes. Gets return the first value of a key. */
   RINGO_HTTP(processes -> HttpPeer.create(processes.startNodes(false), "peers")),
-  /** Like {@link #RINGO_HTTP}, with encrypted connections of clients and between nodes. */
+  /** Like {@link #RINGO_HTTP}, with TLS for client and node-to-node connections. */
   RINGO_HTTPS(processes -> HttpPeer.create(processes.startNodes(true), "peers")),
   /**
    * As many domains as a table has partitions, for an equal number of owners. Gets return the first
@@ -28,9 +28,12 @@ enum PeerKind {
   FILES(DiskPeers::files),
   /** A bare Akka HTTP server that stores nothing. */
   AKKA_HTTP(HelloServer::start),
-  /** An IMap of Hazelcast with two synchronous backups. */
+  /** A Hazelcast IMap with two synchronous backups. */
   HAZELCAST(processes -> OptionalPeers.require().hazelcast(processes)),
-  /** A map as a state machine of Ratis, with its log in memory. The leader answers gets alone. */
+  /**
+   * A map implemented as a Ratis state machine with an in-memory log. The leader serves gets
+   * locally.
+   */
   RATIS(processes -> OptionalPeers.require().ratis(processes, "DEFAULT")),
   /** Like {@link #RATIS}, with the option for linearizable gets. */
   RATIS_LINEARIZABLE(processes -> OptionalPeers.require().ratis(processes, "LINEARIZABLE"));

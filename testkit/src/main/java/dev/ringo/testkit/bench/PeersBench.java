@@ -112,10 +112,12 @@ final class PeersBench implements Callable<Integer> {
     }
     PeersTable table = new PeersTable();
     for (PeerKind system : systems) {
-      List<String> again =
+      List<String> childArguments =
           new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
-      again.add("--here=" + system.name());
-      processes.run(BenchCommand.class.getName(), again).forEach(line -> table.add(system, line));
+      childArguments.add("--here=" + system.name());
+      processes
+          .run(BenchCommand.class.getName(), childArguments)
+          .forEach(line -> table.add(system, line));
     }
     System.out.print(table);
     return 0;
@@ -142,24 +144,26 @@ final class PeersBench implements Callable<Integer> {
       for (int inFlight : outstanding) {
         measure(load, inFlight, seconds)
             .forEach(
-                (what, measurement) -> {
+                (label, measurement) -> {
                   System.err.printf(
-                      Locale.ROOT, "%s: %s: %,.0f/s%n", here, what, measurement.rate());
-                  measured.computeIfAbsent(what, first -> new ArrayList<>()).add(measurement);
+                      Locale.ROOT, "%s: %s: %,.0f/s%n", here, label, measurement.rate());
+                  measured.computeIfAbsent(label, first -> new ArrayList<>()).add(measurement);
                 });
       }
     }
-    measured.forEach((what, all) -> System.out.println(PeersTable.line(what, median(all))));
+    measured.forEach((label, all) -> System.out.println(PeersTable.line(label, median(all))));
   }
 
   private Map<String, Measurement> measure(Load load, int inFlight, int time) {
-    LongSupplier some = Load.randomKeys(keys);
+    LongSupplier randomKeys = Load.randomKeys(keys);
     Duration duration = Duration.ofSeconds(time);
     Map<String, Measurement> measured = new LinkedHashMap<>();
     measured.put(
-        "put, " + inFlight, load.puts(some, inFlight, new Measurement(Duration.ZERO, duration)));
+        "put, " + inFlight,
+        load.puts(randomKeys, inFlight, new Measurement(Duration.ZERO, duration)));
     measured.put(
-        "get, " + inFlight, load.gets(some, inFlight, new Measurement(Duration.ZERO, duration)));
+        "get, " + inFlight,
+        load.gets(randomKeys, inFlight, new Measurement(Duration.ZERO, duration)));
     measured.values().forEach(measurement -> check(measurement, VALUE_SIZE));
     return measured;
   }

@@ -28,8 +28,8 @@ final class PeersTable {
   private final Map<PeerKind, Map<String, Result>> rows = new EnumMap<>(PeerKind.class);
 
   /** Returns the line in which a child process reports a result. */
-  static String line(String what, Measurement measured) {
-    return what
+  static String line(String label, Measurement measured) {
+    return label
         + ": rate "
         + measured.rate()
         + ", p50 "
@@ -58,7 +58,7 @@ final class PeersTable {
                 .computeIfAbsent(results.keySet(), first -> new EnumMap<>(PeerKind.class))
                 .put(system, results));
     StringJoiner tables = new StringJoiner(System.lineSeparator());
-    byColumns.forEach((columns, some) -> tables.add(table(columns, some)));
+    byColumns.forEach((columns, group) -> tables.add(table(columns, group)));
     return tables.toString();
   }
 

@@ -34,7 +34,7 @@ final class Processes {
       names = "--jvm-option",
       paramLabel = "OPTION",
       description = "Additional JVM option for each process, such as -XX:+UseZGC. May be repeated.")
-  private List<String> more = List.of();
+  private List<String> extraJvmOptions = List.of();
 
   @Option(
       names = "--set",
@@ -50,7 +50,7 @@ final class Processes {
     options.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
     options.add("-XX:+ExitOnOutOfMemoryError");
     options.add("-Xmx" + heap);
-    options.addAll(more);
+    options.addAll(extraJvmOptions);
     return options;
   }
 
@@ -98,7 +98,7 @@ final class Processes {
     return all;
   }
 
-  /** Reports that this server is ready, and ends with the parent process. */
+  /** Reports that this server is ready, and exits when the parent process does. */
   static void serve() throws IOException {
     System.out.println(READY);
     System.in.transferTo(OutputStream.nullOutputStream());

@@ -92,8 +92,8 @@ final class RingoPeers {
     return stage.toCompletableFuture().join();
   }
 
-  private static void check(boolean isRight, Object result) {
-    if (!isRight) {
+  private static void check(boolean condition, Object result) {
+    if (!condition) {
       throw new IllegalStateException(result.toString());
     }
   }

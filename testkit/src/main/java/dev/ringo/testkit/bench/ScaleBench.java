@@ -64,7 +64,7 @@ final class ScaleBench implements Callable<Integer> {
           "akka.actor.internal-dispatcher.fork-join-executor.parallelism-min=2",
           "akka.remote.default-remote-dispatcher.fork-join-executor.parallelism-min=2");
 
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int CLIENTS = 8;
   private static final long IDLE_SECONDS = 20;
   private static final Pattern SENT = Pattern.compile("lo:\\s*(\\d+)\\s+(\\d+)");
@@ -96,14 +96,14 @@ final class ScaleBench implements Callable<Integer> {
     if (count < 10 || domains < 1) {
       throw CommandFailure.usage("--nodes must be 10 or more, --domains 1 or more");
     }
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     String[] all = Stream.concat(RELAXED.stream(), settings.stream()).toArray(String[]::new);
     try (RingoCluster started = RingoCluster.start(count, all)) {
       cluster = started;
       await("all members up", () -> hasConverged(count));
-      report(count + " nodes started, and each sees all of them up", began);
+      report(count + " nodes started, and each sees all of them up", startNanos);
       reportIdle("without domains");
-      fill();
+      populate();
       kill();
       DomainReport report = DomainChecker.check(history);
       System.out.println(report);
@@ -111,8 +111,8 @@ final class ScaleBench implements Callable<Integer> {
     }
   }
 
-  private void fill() {
-    long began = System.nanoTime();
+  private void populate() {
+    long startNanos = System.nanoTime();
     InParallel.run(
         CLIENTS,
         domains,
@@ -122,35 +122,37 @@ final class ScaleBench implements Callable<Integer> {
             throw CommandFailure.failed("domain " + domain + " rejected a put");
           }
         });
-    report(domains + " domains created, with an entry each", began);
+    report(domains + " domains created, with an entry each", startNanos);
     await("order", () -> isHealthy(count));
-    report("all domains are fully replicated", began);
+    report("all domains are fully replicated", startNanos);
     reportIdle("with " + domains + " domains");
   }
 
   /** Crashes a tenth of the nodes simultaneously. */
   private void kill() {
-    int left = count - count / 10;
-    long began = System.nanoTime();
-    InParallel.run(count - left, count - left, victim -> cluster.crash(left + victim));
-    await("removal of the killed nodes", () -> hasConverged(left));
-    report(count - left + " nodes killed simultaneously, and removed by all others", began);
+    int survivors = count - count / 10;
+    long startNanos = System.nanoTime();
+    InParallel.run(
+        count - survivors, count - survivors, victim -> cluster.crash(survivors + victim));
+    await("removal of the killed nodes", () -> hasConverged(survivors));
+    report(
+        count - survivors + " nodes killed simultaneously, and removed by all others", startNanos);
     AtomicInteger lostDomains = new AtomicInteger();
     InParallel.run(
         CLIENTS,
         domains,
         domain -> {
-          boolean isThere =
+          boolean found =
               client(domain).get("k").filter(List.of("value of " + domain)::equals).isPresent();
-          lostDomains.addAndGet(isThere ? 0 : 1);
+          lostDomains.addAndGet(found ? 0 : 1);
         });
-    report("every domain read, " + lostDomains + " without its entry", began);
-    await("order", () -> isHealthy(left) || lostDomains.get() > 0);
-    report("all domains are fully replicated", began);
+    report("every domain read, " + lostDomains + " without its entry", startNanos);
+    await("order", () -> isHealthy(survivors) || lostDomains.get() > 0);
+    report("all domains are fully replicated", startNanos);
   }
 
   private GatewayClient client(int domain) {
-    return new GatewayClient(cluster::gateways, "scale-" + domain, history, LIMIT);
+    return new GatewayClient(cluster::gateways, "scale-" + domain, history, TIMEOUT);
   }
 
   /** Whether each of the first nodes sees exactly this number of members. */
@@ -178,19 +180,19 @@ final class ScaleBench implements Callable<Integer> {
         && health.catchingUp() + health.leaving() + health.misplacedOwners() == 0;
   }
 
-  private static void await(String what, Callable<Boolean> condition) {
+  private static void await(String description, Callable<Boolean> condition) {
     try {
-      Awaitility.await(what)
+      Awaitility.await(description)
           .pollInterval(200, TimeUnit.MILLISECONDS)
-          .atMost(LIMIT)
+          .atMost(TIMEOUT)
           .until(condition);
     } catch (ConditionTimeoutException e) {
-      throw CommandFailure.failed("no " + what + " within " + LIMIT);
+      throw CommandFailure.failed("no " + description + " within " + TIMEOUT);
     }
   }
 
-  private static void report(String what, long since) {
-    System.out.printf(Locale.ROOT, "%s: %.1f s%n", what, (System.nanoTime() - since) / 1e9);
+  private static void report(String description, long since) {
+    System.out.printf(Locale.ROOT, "%s: %.1f s%n", description, (System.nanoTime() - since) / 1e9);
   }
 
   private void reportIdle(String when) {
@@ -200,13 +202,13 @@ final class ScaleBench implements Callable<Integer> {
     long[] before = traffic();
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(IDLE_SECONDS));
     long[] after = traffic();
-    double each = (double) count * IDLE_SECONDS;
+    double nodeSeconds = (double) count * IDLE_SECONDS;
     System.out.printf(
         Locale.ROOT,
         "idle %s, per node: %.0f kB/s and %.0f packets/s sent, %.1f MB of heap%n",
         when,
-        (after[0] - before[0]) / each / 1e3,
-        (after[1] - before[1]) / each,
+        (after[0] - before[0]) / nodeSeconds / 1e3,
+        (after[1] - before[1]) / nodeSeconds,
         (double) heap / count / 1e6);
   }
 

@@ -116,7 +116,7 @@ final class YcsbBench implements Callable<Integer> {
     all.forEach(property -> arguments.addAll(List.of("-p", property)));
     List<String> lines = processes.run("site.ycsb.Client", arguments);
     YcsbReport report = YcsbReport.of(lines);
-    if (!report.isAllOf(expected)) {
+    if (!report.allSucceeded(expected)) {
       throw CommandFailure.failed("not all operations succeeded: " + report + " of " + expected);
     }
     return lines;

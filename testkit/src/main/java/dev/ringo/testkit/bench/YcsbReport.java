@@ -27,7 +27,7 @@ record YcsbReport(long ok, Map<String, Long> failed) {
   }
 
   /** Whether at least this number of operations succeeded, and none failed. */
-  boolean isAllOf(long operations) {
+  boolean allSucceeded(long operations) {
     return failed.isEmpty() && ok >= operations;
   }
 }

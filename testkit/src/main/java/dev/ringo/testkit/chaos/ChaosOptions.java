@@ -9,10 +9,7 @@ import picocli.CommandLine.Option;
 
 final class ChaosOptions {
 
-  /**
-   * Exceeds the seconds in which the cluster notices an unresponsive node, and decides to remove
-   * it.
-   */
+  /** Longer than the cluster takes to detect an unresponsive node and decide to remove it. */
   private static final int MIN_TABLE_SETTLE_SECONDS = 10;
 
   @Option(
@@ -131,7 +128,7 @@ final class ChaosOptions {
       description = "Directory for the nodes' logs (default: a new temporary directory).")
   Path logs;
 
-  /** Returns an error message for wrong options, or an empty text. */
+  /** Returns an error message if the options are invalid, otherwise an empty string. */
   String problem() {
     if (minutes <= 0 || writers < 1 || readers < 1 || rate < 1) {
       return "--minutes, --writers, --readers and --rate must be positive";

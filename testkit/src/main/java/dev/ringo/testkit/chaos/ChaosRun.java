@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A run of a cluster under load and faults, which ends with a check of all answers. */
+/** Runs a cluster under load and faults, then checks the recorded history. */
 final class ChaosRun {
 
   private static final long TICK = TimeUnit.MILLISECONDS.toNanos(200);
@@ -39,7 +39,8 @@ final class ChaosRun {
   /** Runs the cluster, and prints a report. Returns whether all guarantees held. */
   boolean run() {
     try (ProcessHarness cluster = ProcessHarness.inNamespaces(options.logs)) {
-      ProcessHarness.whyNoNamespaces().ifPresent(why -> log.info("no network partitions: " + why));
+      ProcessHarness.whyNoNamespaces()
+          .ifPresent(reason -> log.info("no network partitions: " + reason));
       Random random = new Random(options.seed);
       Duration settle = Duration.ofSeconds(options.settle);
       Fleet fleet = new Fleet(cluster, spec(), random, settle, log);
@@ -117,7 +118,7 @@ final class ChaosRun {
     }
   }
 
-  /** Returns a random time, from half the mean pause to one and a half times the mean. */
+  /** Returns a random delay between 0.5 and 1.5 times the mean interval. */
   private long nextDelay(Random random) {
     return (long) ((0.5 + random.nextDouble()) * TimeUnit.SECONDS.toNanos(options.every));
   }

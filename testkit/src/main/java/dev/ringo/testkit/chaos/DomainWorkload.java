@@ -30,9 +30,9 @@ final class DomainWorkload extends Workload {
 
   private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(60);
   private static final int MAX_REPETITIONS = 1_000;
-  private static final int LONG_ONE_IN = 50;
+  private static final int LARGE_VALUE_ONE_IN = 50;
 
-  /** Leaves room in the history for the last reading of all keys. */
+  /** Reserves history capacity for the final read of all keys. */
   private static final int MAX_OPERATIONS = DomainHistory.DEFAULT_LIMIT / 2;
 
   private final DomainHistory history = new DomainHistory();
@@ -69,17 +69,17 @@ final class DomainWorkload extends Workload {
     };
   }
 
-  /** Returns the number of repetitions in a value, which makes a few values long. */
+  /** Returns how often a value repeats its label. A small fraction of the values is large. */
   private static int repetitions() {
     ThreadLocalRandom random = ThreadLocalRandom.current();
-    return 1 + random.nextInt(random.nextInt(LONG_ONE_IN) == 0 ? MAX_REPETITIONS : 10);
+    return 1 + random.nextInt(random.nextInt(LARGE_VALUE_ONE_IN) == 0 ? MAX_REPETITIONS : 10);
   }
 
   private Runnable reader() {
-    Map<String, GatewayClient> itsClients = new ConcurrentHashMap<>();
+    Map<String, GatewayClient> clientsByDomain = new ConcurrentHashMap<>();
     return () -> {
       String domain = domains.get(ThreadLocalRandom.current().nextInt(domains.size()));
-      GatewayClient client = itsClients.computeIfAbsent(domain, clients);
+      GatewayClient client = clientsByDomain.computeIfAbsent(domain, clients);
       boolean isAnswered = client.get(keys.get(domain).toGet()).isPresent();
       count(isAnswered ? Read.ANSWERED : Read.UNANSWERED);
     };
@@ -105,8 +105,8 @@ final class DomainWorkload extends Workload {
   }
 
   /**
-   * Gets every key of a domain, up to the first that cannot be read. Lost values show here at the
-   * latest, and so does a domain that stays unavailable.
+   * Gets every key of a domain, up to the first that cannot be read. This exposes lost values and
+   * domains that remain unavailable.
    */
   private void readAll(String domain, Map<String, String> unavailable) {
     GatewayClient client = clients.apply(domain);

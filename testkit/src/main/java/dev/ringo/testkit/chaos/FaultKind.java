@@ -6,7 +6,7 @@ enum FaultKind {
   STOP("SIGSTOP for some seconds"),
   LEAVE("SIGTERM and a new node in its place"),
   JOIN("an additional node"),
-  CUT("one node isolated for a few seconds");
+  PARTITION("one node isolated for a few seconds");
 
   private final String description;
 
@@ -14,7 +14,7 @@ enum FaultKind {
     this.description = description;
   }
 
-  /** Whether a node may end permanently, and with it the data on its disk. */
+  /** Whether the fault may remove a node permanently, along with its disk. */
   boolean losesDisk() {
     return this == REPLACE || this == LEAVE || this == JOIN;
   }

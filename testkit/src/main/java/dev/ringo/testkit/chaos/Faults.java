@@ -33,7 +33,7 @@ final class Faults {
   private final List<FaultKind> kinds;
   private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
 
-  /** The end of the current fault. */
+  /** The scheduled recovery from the current fault. */
   private Optional<Recovery> recovery = Optional.empty();
 
   /** A fault that was chosen, and waits until the replicas are complete. */
@@ -51,12 +51,12 @@ final class Faults {
     this.workloads = workloads;
     this.log = log;
     this.random = random;
-    // With a joined node, there is one more for some time.
+    // A JOIN fault temporarily adds one node.
     this.size = options.nodes;
     this.isInMemory = options.data == null;
     this.kinds =
         options.kinds.stream()
-            .filter(kind -> kind != FaultKind.CUT || cluster.canPartition())
+            .filter(kind -> kind != FaultKind.PARTITION || cluster.canPartition())
             .toList();
   }
 
@@ -118,7 +118,7 @@ final class Faults {
         node.stop();
         later(1 + random.nextInt(MAX_FAULT_SECONDS), () -> resume(node));
       }
-      case CUT -> {
+      case PARTITION -> {
         fleet.markDown();
         List<ProcessNode> others =
             fleet.nodes().stream().filter(other -> !other.equals(node)).toList();

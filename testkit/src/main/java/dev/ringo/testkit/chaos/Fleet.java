@@ -35,10 +35,10 @@ final class Fleet {
   private OptionalLong settledAt = OptionalLong.of(System.nanoTime());
 
   /**
-   * Prepares the nodes.
+   * Creates a fleet.
    *
-   * @param settle the time after the return or replacement of a node in which it counts as down, as
-   *     its replicas have to catch up
+   * @param settle how long a restarted or replacement node still counts as down while its replicas
+   *     catch up
    */
   Fleet(ProcessHarness cluster, NodeSpec spec, Random random, Duration settle, RunLog log) {
     this.cluster = cluster;
@@ -73,7 +73,7 @@ final class Fleet {
     settledAt = OptionalLong.empty();
   }
 
-  /** Records that a node serves again, or its replacement. */
+  /** Records that a node or its replacement is serving again. */
   void markUp() {
     settledAt = OptionalLong.of(System.nanoTime() + settleNanos);
   }
@@ -135,22 +135,22 @@ final class Fleet {
         nodes.remove(node);
         missing.add(node.id());
         int code = node.awaitExit(EXIT_TIMEOUT);
-        String ended = "node " + node.id() + " exited with " + code;
+        String exitMessage = "node " + node.id() + " exited with " + code;
         if (code == ExitCode.DOWNED) {
-          log.info(ended + ": the others had removed it");
+          log.info(exitMessage + ": the others had removed it");
         } else {
-          problem(ended + ", see " + node.logFile());
+          problem(exitMessage + ", see " + node.logFile());
         }
       }
     }
-    List<NodeId> again = List.copyOf(missing);
+    List<NodeId> toRestart = List.copyOf(missing);
     missing.clear();
-    again.forEach(this::restart);
+    toRestart.forEach(this::restart);
   }
 
-  private void problem(String what) {
-    problems.add(what);
-    log.info("PROBLEM: " + what);
+  private void problem(String description) {
+    problems.add(description);
+    log.info("PROBLEM: " + description);
   }
 
   List<String> problems() {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Keys {
 
   private static final int WINDOW = 50;
-  private static final int VALUES_OF_KEY = 20;
+  private static final int VALUES_PER_KEY = 20;
 
   private final AtomicLong puts = new AtomicLong();
 
@@ -34,7 +34,7 @@ final class Keys {
   }
 
   private static long first(long puts) {
-    return puts / VALUES_OF_KEY;
+    return puts / VALUES_PER_KEY;
   }
 
   private static long random(long bound) {

@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
  */
 final class Members implements AutoCloseable {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int MAX_JOINS = 5;
 
   private final ProcessHarness cluster;
@@ -46,9 +46,9 @@ final class Members implements AutoCloseable {
   private ApplicationMember join() {
     for (int i = 0; i < MAX_JOINS; i++) {
       ApplicationMember member = ApplicationMember.join(settings.withFallback(cluster.joining()));
-      CompletableFuture<Boolean> found = member.client().awaitNodes(LIMIT).toCompletableFuture();
+      CompletableFuture<Boolean> found = member.client().awaitNodes(TIMEOUT).toCompletableFuture();
       Awaitility.await()
-          .atMost(LIMIT.multipliedBy(2))
+          .atMost(TIMEOUT.multipliedBy(2))
           .until(() -> found.isDone() || member.isTerminated());
       if (found.getNow(false)) {
         return member;
@@ -74,7 +74,7 @@ final class Members implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    // Ends all at the same time, as leaving takes a while.
+    // Terminate concurrently, because leaving the cluster is slow.
     members.forEach(member -> member.system().terminate());
     members.forEach(ApplicationMember::close);
   }

@@ -69,7 +69,7 @@ final class TableWorkload extends Workload {
     run(options.writers, this::user);
   }
 
-  /** Creates the table. Tries another member if one ends before its client answers. */
+  /** Creates the table. Retries with a new member if the current one terminates first. */
   private void create() {
     for (int i = 0; i < MAX_CREATIONS; i++) {
       ApplicationMember member = members.member(0);

@@ -21,7 +21,7 @@ abstract class Workload implements AutoCloseable {
   /** A human-readable summary, and whether all guarantees held. */
   record Findings(String summary, boolean isClean) {}
 
-  /** Exceeds the time of any operation. */
+  /** Longer than any operation can take. */
   private static final long STOP_SECONDS = 180;
 
   final ChaosOptions options;
@@ -108,9 +108,9 @@ abstract class Workload implements AutoCloseable {
   }
 
   /**
-   * Ends the load.
+   * Stops the load.
    *
-   * @throws IllegalStateException if a client failed, which is a fault of the run and not of Ringo
+   * @throws IllegalStateException if a client threw, which indicates a bug in the workload
    */
   final void stop() {
     stopped = true;

@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 /** A client member of a cluster, in the test's JVM. */
 public final class ApplicationMember implements AutoCloseable {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final ActorSystem<Void> system;
 
@@ -53,8 +53,8 @@ public final class ApplicationMember implements AutoCloseable {
     try (Socket socket = new Socket(first.host(), first.port())) {
       host = socket.getLocalAddress().getHostAddress();
       // A node answers only to its own address, which may be an IP instead of the given name.
-      String number = socket.getInetAddress().getHostAddress();
-      addresses.add(new Endpoint(number, first.port()).toString());
+      String ipAddress = socket.getInetAddress().getHostAddress();
+      addresses.add(new Endpoint(ipAddress, first.port()).toString());
     } catch (IOException e) {
       throw CommandFailure.failed("no node answers at " + first + ": " + e.getMessage());
     }
@@ -74,7 +74,7 @@ public final class ApplicationMember implements AutoCloseable {
                 joining(host, addresses).withFallback(NodeConfig.of(options, List.of()))));
     Cluster cluster = Cluster.get(member.system);
     Awaitility.await("the membership")
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .until(() -> cluster.selfMember().status().equals(MemberStatus.up()));
     return member;
   }
@@ -109,6 +109,6 @@ public final class ApplicationMember implements AutoCloseable {
   @Override
   public void close() {
     system.terminate();
-    Awaitility.await().atMost(LIMIT).until(this::isTerminated);
+    Awaitility.await().atMost(TIMEOUT).until(this::isTerminated);
   }
 }

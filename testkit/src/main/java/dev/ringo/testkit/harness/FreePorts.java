@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Free ports at 127.0.0.1, below those that the system assigns, so that they stay free for a
- * restart. Each of three JVMs with tests, numbered by {@code -Dringo.test.fork}, takes every third.
+ * Allocates free loopback ports below the ephemeral range, so that they stay free across a restart.
+ * Each of the three test JVMs, numbered by {@code -Dringo.test.fork}, uses every third port.
  */
 public final class FreePorts {
 

@@ -27,20 +27,24 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * A client that puts and gets in a domain over HTTP. Retries through other gateways until there is
- * a clear answer, and records both. Not thread-safe; clients can share a history.
+ * A client that puts and gets in a domain over HTTP. Retries through other gateways until the
+ * outcome is definite, and records each operation in a history. Not thread-safe; clients can share
+ * a history.
  */
 public final class GatewayClient {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /** Shorter than the client's own timeout, so that the gateway can report the outcome of a put. */
-  private static final Duration ATTEMPT_AT_GATEWAY = Duration.ofSeconds(3);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
-  /** Longer, as a new cluster is slow, and a second attempt finds the domain of the first. */
-  private static final Duration CREATE_AT_GATEWAY = Duration.ofSeconds(40);
+  /**
+   * Longer than other attempts: a new cluster is slow, and a retry would find that the domain
+   * already exists.
+   */
+  private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(40);
 
   private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -51,22 +55,22 @@ public final class GatewayClient {
   private final Supplier<List<URI>> gateways;
   private final String domain;
   private final DomainHistory history;
-  private final Duration limit;
+  private final Duration timeout;
   private final Optional<Access> access;
   private final GatewayTransport transport;
   private int next = ThreadLocalRandom.current().nextInt(1_000);
 
   /** Creates a client. Each attempt asks for the gateways, and each operation has a timeout. */
   public GatewayClient(
-      Supplier<List<URI>> gateways, String domain, DomainHistory history, Duration limit) {
-    this(gateways, domain, history, limit, Optional.empty());
+      Supplier<List<URI>> gateways, String domain, DomainHistory history, Duration timeout) {
+    this(gateways, domain, history, timeout, Optional.empty());
   }
 
   private GatewayClient(
       Supplier<List<URI>> gateways,
       String domain,
       DomainHistory history,
-      Duration limit,
+      Duration timeout,
       Optional<Access> access) {
     this.access = access;
     this.transport =
@@ -76,17 +80,17 @@ public final class GatewayClient {
     this.gateways = gateways;
     this.domain = domain;
     this.history = history;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /** Returns a client that uses all running nodes. */
   public static GatewayClient of(
-      ProcessHarness cluster, String domain, DomainHistory history, Duration limit) {
+      ProcessHarness cluster, String domain, DomainHistory history, Duration timeout) {
     return new GatewayClient(
         () -> cluster.nodes().stream().map(ProcessNode::gateway).toList(),
         domain,
         history,
-        limit,
+        timeout,
         cluster.access());
   }
 
@@ -103,7 +107,7 @@ public final class GatewayClient {
     String last = "no gateway";
     while (System.nanoTime() < deadline) {
       try (GatewayResponse response =
-          send(request("POST", "", "create&" + parameters), CREATE_AT_GATEWAY)) {
+          send(request("POST", "", "create&" + parameters), CREATE_TIMEOUT)) {
         last = text(response);
         if (response.status() == 200) {
           return OWNER
@@ -117,12 +121,12 @@ public final class GatewayClient {
       }
       nextGateway();
     }
-    throw new IllegalStateException("no domain within " + limit + ", last: " + last);
+    throw new IllegalStateException("no domain within " + timeout + ", last: " + last);
   }
 
   /** Puts a value, which must be unique in the history, exactly once. */
   public Outcome put(String key, String value) {
-    DomainHistory.PendingPut put = history.put(inHistory(key), value);
+    DomainHistory.PendingPut put = history.put(historyKey(key), value);
     Outcome outcome = putWithin(deadline(), key, value);
     switch (outcome) {
       case STORED -> put.stored();
@@ -134,27 +138,27 @@ public final class GatewayClient {
 
   private Outcome putWithin(long deadline, String key, String value) {
     GatewayRequest request =
-        request("POST", "/" + encoded(key), "")
+        request("POST", "/" + encode(key), "")
             .withHeader("Idempotency-Key", UUID.randomUUID().toString())
             .withBody(RequestBody.of(value.getBytes(StandardCharsets.ISO_8859_1)));
-    boolean clear = true;
+    boolean definitelyNotStored = true;
     while (System.nanoTime() < deadline) {
-      try (GatewayResponse response = send(request, ATTEMPT_AT_GATEWAY)) {
+      try (GatewayResponse response = send(request, ATTEMPT_TIMEOUT)) {
         String body = text(response);
         if (response.status() == 200 && body.startsWith("[\"ok\"")) {
           return Outcome.STORED;
         }
-        clear &= isRefused(response);
+        definitelyNotStored &= isRefused(response);
       } catch (ConnectException e) {
         // The request was not sent.
       } catch (TransportException e) {
-        clear &= !e.mayHaveBeenSent();
+        definitelyNotStored &= !e.mayHaveBeenSent();
       } catch (IOException e) {
-        clear = false;
+        definitelyNotStored = false;
       }
       nextGateway();
     }
-    return clear ? Outcome.NOT_STORED : Outcome.UNKNOWN;
+    return definitelyNotStored ? Outcome.NOT_STORED : Outcome.UNKNOWN;
   }
 
   private static boolean isRefused(GatewayResponse response) {
@@ -166,7 +170,7 @@ public final class GatewayClient {
   public Optional<List<String>> get(String key) {
     return retry(
         () -> {
-          DomainHistory.PendingGet get = history.get(inHistory(key));
+          DomainHistory.PendingGet get = history.get(historyKey(key));
           Optional<List<String>> values = tryToGet(key, "");
           values.ifPresent(get::returned);
           return values;
@@ -192,7 +196,7 @@ public final class GatewayClient {
 
   private Optional<List<String>> tryToGet(String key, String parameters) {
     try (GatewayResponse response =
-        send(request("GET", "/" + encoded(key), parameters), ATTEMPT_AT_GATEWAY)) {
+        send(request("GET", "/" + encode(key), parameters), ATTEMPT_TIMEOUT)) {
       return response.status() == 200 ? decodeValues(response.readAllBytes()) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
@@ -214,12 +218,12 @@ public final class GatewayClient {
     }
   }
 
-  private String inHistory(String key) {
+  private String historyKey(String key) {
     return domain + "/" + key;
   }
 
   private long deadline() {
-    return System.nanoTime() + limit.toNanos();
+    return System.nanoTime() + timeout.toNanos();
   }
 
   private void nextGateway() {
@@ -229,12 +233,12 @@ public final class GatewayClient {
 
   private GatewayRequest request(String method, String key, String parameters) {
     GatewayRequest request =
-        GatewayRequest.of(method, "/mon/data/" + encoded(domain) + key + "?" + parameters);
+        GatewayRequest.of(method, "/mon/data/" + encode(domain) + key + "?" + parameters);
     return access.map(Access::token).map(request::withToken).orElse(request);
   }
 
   /** Makes a single attempt at the current gateway. */
-  private GatewayResponse send(GatewayRequest request, Duration atGateway) throws IOException {
+  private GatewayResponse send(GatewayRequest request, Duration gatewayTimeout) throws IOException {
     if (Thread.currentThread().isInterrupted()) {
       throw new IllegalStateException("interrupted");
     }
@@ -243,11 +247,11 @@ public final class GatewayClient {
       throw new ConnectException("there is no gateway");
     }
     URI gateway = known.get(next % known.size());
-    GatewayRequest timed = request.with("timeout", Long.toString(atGateway.toMillis()));
-    return transport.send(gateway, timed, atGateway.plus(TIMEOUT_MARGIN));
+    GatewayRequest timed = request.with("timeout", Long.toString(gatewayTimeout.toMillis()));
+    return transport.send(gateway, timed, gatewayTimeout.plus(TIMEOUT_MARGIN));
   }
 
-  private static String encoded(String name) {
+  private static String encode(String name) {
     return PercentEncoding.encode(name.getBytes(StandardCharsets.ISO_8859_1));
   }
 

@@ -12,7 +12,10 @@ public final class InParallel {
 
   private InParallel() {}
 
-  /** Calls a function for each number below a count, in some threads. Throws the first failure. */
+  /**
+   * Calls a function for each number in {@code [0, count)} on a thread pool. Throws the first
+   * failure.
+   */
   public static void run(int threads, int count, IntConsumer work) {
     ExecutorService executor = Executors.newFixedThreadPool(threads);
     try {

@@ -38,8 +38,8 @@ final class Namespaces implements AutoCloseable {
   private static final String UNUSED_MAC = "02:00:00:00:00:01";
 
   /**
-   * Beginning of all names. In those of namespaces, the test's process id follows, so that a later
-   * test can remove the ones of a killed test; in those of links, the subnet's number.
+   * Prefix of all names. Namespace names continue with the test's process id, so that a later test
+   * can clean up after a killed one. Link names continue with the subnet number.
    */
   private static final String PREFIX = "ringo-test-";
 

@@ -48,8 +48,8 @@ public record NodeSpec(
   }
 
   /**
-   * Returns options for nodes that start in half the time but are slower under load. Much of their
-   * code runs too seldom to be worth compiling.
+   * Returns options for nodes that start in half the time but are slower under load. They use only
+   * C1, with raised compile thresholds.
    *
    * @param heap the maximum size of the heap, in the JVM's format
    */

@@ -24,8 +24,8 @@ import org.awaitility.Awaitility;
 
 /**
  * A cluster of nodes in processes on this machine, which get real signals. If possible, each node
- * has a network namespace, so that it can be isolated. The nodes end with the test. Faults may be
- * injected in one thread while others use the nodes.
+ * has a network namespace, so that it can be isolated. The nodes exit when the test's JVM does.
+ * Faults may be injected in one thread while others use the nodes.
  */
 public final class ProcessHarness implements AutoCloseable {
 
@@ -39,16 +39,16 @@ public final class ProcessHarness implements AutoCloseable {
   private final Optional<CertificateAuthority> authority;
   private final Map<NodeId, NodeLocation> locations = new HashMap<>();
   private final List<ProcessNode> nodes = new ArrayList<>();
-  private final Thread atExit = new Thread(this::killAll, "ringo-harness-end");
+  private final Thread shutdownHook = new Thread(this::killAll, "ringo-harness-end");
   private int started;
-  private boolean ended;
+  private boolean closed;
 
   private ProcessHarness(
       Path logs, Optional<Namespaces> network, Optional<CertificateAuthority> authority) {
     this.logs = logs;
     this.network = network;
     this.authority = authority;
-    Runtime.getRuntime().addShutdownHook(atExit);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
   /** Returns a cluster at 127.0.0.1, whose nodes cannot be isolated. */
@@ -99,7 +99,7 @@ public final class ProcessHarness implements AutoCloseable {
   }
 
   private synchronized ProcessNode launch(NodeSpec spec) {
-    if (ended) {
+    if (closed) {
       throw new IllegalStateException("the harness is closed");
     }
     NodeId id = spec.id().orElseGet(NodeId::random);
@@ -186,21 +186,21 @@ public final class ProcessHarness implements AutoCloseable {
     awaitHealthy(HEALTHY_TIMEOUT);
   }
 
-  public void awaitHealthy(Duration limit) {
+  public void awaitHealthy(Duration timeout) {
     Awaitility.await("order")
-        .atMost(limit)
-        // For its answer, each node asks all others.
+        .atMost(timeout)
+        // Each health request fans out to all nodes.
         .pollInterval(Duration.ofMillis(500))
         .until(this::unhealthyNodes, List::isEmpty);
   }
 
-  /** Returns the nodes that report otherwise, each with its answer. */
+  /** Returns the nodes that do not report a healthy cluster, each with its response. */
   private List<String> unhealthyNodes() {
     List<ProcessNode> all = nodes();
-    return all.stream().flatMap(node -> trouble(node, all.size()).stream()).toList();
+    return all.stream().flatMap(node -> healthProblem(node, all.size()).stream()).toList();
   }
 
-  private static Optional<String> trouble(ProcessNode node, int nodes) {
+  private static Optional<String> healthProblem(ProcessNode node, int nodes) {
     try {
       JsonNode health = node.get("/mon/ring/health");
       boolean isHealthy =
@@ -257,7 +257,7 @@ public final class ProcessHarness implements AutoCloseable {
   }
 
   private synchronized void killAll() {
-    ended = true;
+    closed = true;
     nodes().forEach(ProcessNode::kill);
     network.ifPresent(Namespaces::close);
   }
@@ -265,9 +265,9 @@ public final class ProcessHarness implements AutoCloseable {
   @Override
   public void close() {
     try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // The JVM is ending, and the shutdown hook ends the nodes.
+      // The JVM is shutting down, and the shutdown hook kills the nodes.
       return;
     }
     killAll();

@@ -20,8 +20,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A run of a node in a process, which ends with the test's. A restarted node is another object.
- * Methods throw an {@link IllegalStateException} after a timeout. Thread-safe.
+ * One incarnation of a node in a child process, which exits when the test's JVM does. A restart
+ * creates a new instance. Methods throw an {@link IllegalStateException} after a timeout.
+ * Thread-safe.
  */
 public final class ProcessNode {
 
@@ -87,11 +88,12 @@ public final class ProcessNode {
     }
   }
 
-  void awaitReady(Duration limit) {
+  void awaitReady(Duration timeout) {
     try {
-      Awaitility.await().atMost(limit).until(() -> isReady() || !process.isAlive());
+      Awaitility.await().atMost(timeout).until(() -> isReady() || !process.isAlive());
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("the node is not ready within " + limit + ", see " + log, e);
+      throw new IllegalStateException(
+          "the node is not ready within " + timeout + ", see " + log, e);
     }
     if (!isReady()) {
       throw new IllegalStateException("the node exited before it was ready, see " + log);
@@ -189,10 +191,10 @@ public final class ProcessNode {
   }
 
   /** Waits until the process has terminated, and returns its exit code. */
-  public int awaitExit(Duration limit) {
+  public int awaitExit(Duration timeout) {
     try {
-      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException("the node did not exit within " + limit + ", see " + log);
+      if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IllegalStateException("the node did not exit within " + timeout + ", see " + log);
       }
       return process.exitValue();
     } catch (InterruptedException e) {

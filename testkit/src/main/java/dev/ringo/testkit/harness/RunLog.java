@@ -7,14 +7,14 @@ import java.util.Locale;
 public final class RunLog {
 
   private final PrintWriter out;
-  private final long began = System.nanoTime();
+  private final long startNanos = System.nanoTime();
 
   public RunLog(PrintWriter out) {
     this.out = out;
   }
 
-  public synchronized void info(String what) {
-    out.printf(Locale.ROOT, "[%7.1f s] %s%n", (System.nanoTime() - began) / 1e9, what);
+  public synchronized void info(String message) {
+    out.printf(Locale.ROOT, "[%7.1f s] %s%n", (System.nanoTime() - startNanos) / 1e9, message);
     out.flush();
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** Short system commands, which throw unless they succeed. */
 final class SystemCommand {
 
-  private static final long LIMIT_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private SystemCommand() {}
 
@@ -29,9 +29,9 @@ final class SystemCommand {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       // Input and output fit into the buffers of their pipes, so that neither side blocks.
       process.outputWriter(StandardCharsets.UTF_8).append(input).close();
-      if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw new IllegalStateException(command + " takes more than " + LIMIT_SECONDS + " s");
+        throw new IllegalStateException(command + " takes more than " + TIMEOUT_SECONDS + " s");
       }
       String output =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The longest times in which the writers of a domain got no acknowledgement, by the last fault
- * before the end of each time. Thread-safe.
+ * Tracks the longest gaps between write acknowledgements in any domain. Each gap is attributed to
+ * the most recent fault. Thread-safe.
  */
 public final class AckGaps {
 
@@ -43,7 +43,7 @@ public final class AckGaps {
     fault = kind;
   }
 
-  /** Records the end of the load. Writers that still wait have waited up to now. */
+  /** Records the end of the load, which closes all open gaps. */
   public synchronized void end() {
     fault(NO_FAULT);
   }

@@ -13,12 +13,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A check whether a domain can have produced a history of puts and gets, whatever failed meanwhile.
- * The values of a key are a list that only grows at its end. A put takes effect once; if its
- * outcome is unknown, once or never. A get returns the list as it was at some moment during the
- * get.
+ * Checks whether a correct domain could have produced a history of puts and gets, regardless of
+ * faults. The values of a key are an append-only list. A put takes effect once; if its outcome is
+ * unknown, once or never. A get returns the list as it was at some moment during the get.
  *
- * <p>The check takes a second for some million returned values.
+ * <p>The check takes a second for a few million returned values.
  */
 public final class DomainChecker {
 
@@ -35,24 +34,24 @@ public final class DomainChecker {
    */
   public static DomainReport check(Collection<Put> puts, Collection<Get> gets) {
     Map<String, Put> byValue = new HashMap<>();
-    Map<String, List<Put>> putsOfKey = new HashMap<>();
+    Map<String, List<Put>> putsByKey = new HashMap<>();
     Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
     for (Put put : puts) {
       if (byValue.put(put.value(), put) != null) {
         throw new IllegalArgumentException("put twice: " + ReportText.quoted(put.value()));
       }
-      putsOfKey.computeIfAbsent(put.key(), first -> new ArrayList<>()).add(put);
+      putsByKey.computeIfAbsent(put.key(), first -> new ArrayList<>()).add(put);
       outcomes.merge(put.outcome(), 1, Integer::sum);
     }
-    Map<String, List<Get>> getsOfKey = new HashMap<>();
-    gets.forEach(get -> getsOfKey.computeIfAbsent(get.key(), first -> new ArrayList<>()).add(get));
+    Map<String, List<Get>> getsByKey = new HashMap<>();
+    gets.forEach(get -> getsByKey.computeIfAbsent(get.key(), first -> new ArrayList<>()).add(get));
 
     Findings findings = new Findings();
-    getsOfKey.forEach(
-        (key, itsGets) ->
-            new KeyCheck(byValue, putsOfKey.getOrDefault(key, List.of()), itsGets, findings).run());
-    Set<String> keys = new HashSet<>(putsOfKey.keySet());
-    keys.addAll(getsOfKey.keySet());
+    getsByKey.forEach(
+        (key, keyGets) ->
+            new KeyCheck(byValue, putsByKey.getOrDefault(key, List.of()), keyGets, findings).run());
+    Set<String> keys = new HashSet<>(putsByKey.keySet());
+    keys.addAll(getsByKey.keySet());
     return new DomainReport(keys.size(), outcomes, gets.size(), findings.violations());
   }
 }

@@ -23,7 +23,7 @@ public final class DomainHistory {
 
   public enum Outcome {
     STORED,
-    /** The value may be stored, now or later, or not. */
+    /** The value may or may not be stored, now or later. */
     UNKNOWN,
     /** The value is not stored, and never will be. */
     NOT_STORED
@@ -35,7 +35,7 @@ public final class DomainHistory {
   /** A get that returned all values. */
   public record Get(String key, List<String> values, Span span) {}
 
-  private final long began = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private final int limit;
   private final AtomicInteger operations = new AtomicInteger();
   private final Map<String, PendingPut> puts = new ConcurrentHashMap<>();
@@ -99,7 +99,7 @@ public final class DomainHistory {
   }
 
   private long now() {
-    return System.nanoTime() - began;
+    return System.nanoTime() - startNanos;
   }
 
   /** A put in flight. One thread reports its outcome, once. */
@@ -142,12 +142,12 @@ public final class DomainHistory {
     /** Reports the values of the key, in the order of the answer. */
     public void returned(List<String> values) {
       Span span = new Span(invoked, now());
-      gets.add(new Get(key, values.stream().map(DomainHistory.this::known).toList(), span));
+      gets.add(new Get(key, values.stream().map(DomainHistory.this::intern).toList(), span));
     }
   }
 
   /** Returns the string of the put instead of an equal one, to save memory. */
-  private String known(String value) {
+  private String intern(String value) {
     PendingPut put = puts.get(value);
     return put == null ? value : put.done.value;
   }

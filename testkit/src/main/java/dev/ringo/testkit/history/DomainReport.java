@@ -32,10 +32,10 @@ public record DomainReport(
     return String.format(
             "%,d keys, %,d puts stored, %,d unknown, %,d not stored, %,d gets: ",
             keys, puts(Outcome.STORED), puts(Outcome.UNKNOWN), puts(Outcome.NOT_STORED), gets)
-        + listed(violations);
+        + formatViolations(violations);
   }
 
-  static String listed(List<Violation> violations) {
+  static String formatViolations(List<Violation> violations) {
     if (violations.isEmpty()) {
       return "all guarantees held";
     }

@@ -13,27 +13,28 @@ final class Findings {
 
   private record Subject(Kind kind, String key, String value) {}
 
-  private final Map<Subject, String> firsts = new LinkedHashMap<>();
+  private final Map<Subject, String> firstOccurrences = new LinkedHashMap<>();
   private final Map<Subject, Integer> gets = new HashMap<>();
 
   /**
    * Adds a violation that a get shows.
    *
-   * @param what the end of a sentence that begins with "the get (times)"
+   * @param description the end of a sentence that begins with "the get (times)"
    */
-  void add(Kind kind, Get get, String value, String what) {
+  void add(Kind kind, Get get, String value, String description) {
     Subject subject = new Subject(kind, get.key(), value);
-    firsts.computeIfAbsent(subject, first -> "the get (" + get.span() + ") " + what);
+    firstOccurrences.computeIfAbsent(
+        subject, first -> "the get (" + get.span() + ") " + description);
     gets.merge(subject, 1, Integer::sum);
   }
 
   List<Violation> violations() {
     List<Violation> all = new ArrayList<>();
-    firsts.forEach(
-        (subject, what) -> {
+    firstOccurrences.forEach(
+        (subject, description) -> {
           int later = gets.get(subject) - 1;
           String more = later == 0 ? "" : "; the same in " + later + " later gets";
-          all.add(new Violation(subject.kind(), subject.key(), what + more));
+          all.add(new Violation(subject.kind(), subject.key(), description + more));
         });
     return all;
   }

@@ -57,10 +57,10 @@ final class HistoryRefiner {
         change.after().ifPresent(value -> writers.merge(value, 1, Integer::sum));
         each.answer()
             .ifPresent(
-                made ->
+                response ->
                     change
                         .after()
-                        .ifPresent(value -> reported.put(value, ((Changed) made).version())));
+                        .ifPresent(value -> reported.put(value, ((Changed) response).version())));
       }
       if (each.request() instanceof SetIfValue set) {
         set.expected().ifPresent(named::add);
@@ -94,17 +94,17 @@ final class HistoryRefiner {
   }
 
   private Operation<Request, Answer> refine(Operation<Request, Answer> operation) {
-    if (!(operation.request() instanceof Change asked)) {
+    if (!(operation.request() instanceof Change original)) {
       return operation;
     }
-    Change change = onVersion(asked);
+    Change change = onVersion(original);
     String value = change.after().orElse("");
     boolean isLost = operation.answer().isEmpty();
     if (isLost && change.after().isPresent() && !named.contains(value)) {
       change = renamed(change);
     }
     Operation<Request, Answer> restated =
-        change.equals(asked)
+        change.equals(original)
             ? operation
             : new Operation<>(change, operation.answer(), operation.span());
     return isLost && isWrittenOnce(value) && seen.containsKey(value)

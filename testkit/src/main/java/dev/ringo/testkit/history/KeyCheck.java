@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A check of the gets of one key, in the order in which they began. */
+/** Checks the gets of one key, in invocation order. */
 final class KeyCheck {
 
   /** A value that was put or returned, and its put, if there is one. */
@@ -28,7 +28,7 @@ final class KeyCheck {
       this.put = put;
     }
 
-    /** Returns the time from which on every get has to return the value. */
+    /** Returns the time after which every get must return the value. */
     private long due() {
       if (put == null || put.outcome() == Outcome.NOT_STORED) {
         return Span.NEVER;
@@ -90,16 +90,16 @@ final class KeyCheck {
     Get longest = null;
     List<Get> wellFormed = new ArrayList<>();
     for (Answer answer : answers) {
-      boolean valid = eachValueIsAsPut(answer);
-      valid &= nothingIsMissing(answer, due);
-      valid &= ordersAreKept(answer);
+      boolean valid = checkValues(answer);
+      valid &= checkComplete(answer, due);
+      valid &= checkOrder(answer);
       if (valid) {
         wellFormed.add(answer.get);
         longest = longest == null || isLonger(answer.get, longest) ? answer.get : longest;
       }
     }
     for (Get get : wellFormed) {
-      agrees(get, longest);
+      checkIsPrefix(get, longest);
     }
   }
 
@@ -107,7 +107,7 @@ final class KeyCheck {
     return get.values().size() > than.values().size();
   }
 
-  private boolean eachValueIsAsPut(Answer answer) {
+  private boolean checkValues(Answer answer) {
     boolean valid = true;
     for (Item item : answer.items) {
       if (answer.shows(item)) {
@@ -115,27 +115,28 @@ final class KeyCheck {
         valid = report(Kind.DOUBLED, answer.get, item.value, twice);
       }
       item.seenIn = answer.number;
-      valid &= isAsPut(answer.get, item);
+      valid &= checkValue(answer.get, item);
     }
     return valid;
   }
 
-  private boolean isAsPut(Get get, Item item) {
+  private boolean checkValue(Get get, Item item) {
     Put put = item.put;
     if (put == null) {
       return reportUnknownValue(get, item.value);
     }
     if (!put.key().equals(get.key())) {
       String elsewhere = ", which was put under the key " + ReportText.quoted(put.key());
-      return report(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + elsewhere);
+      return report(Kind.FROM_NOWHERE, get, item.value, "shows " + describe(put) + elsewhere);
     }
     if (get.span().isBefore(put.span())) {
       String early = " before it was put";
-      return report(Kind.FROM_NOWHERE, get, item.value, "shows " + named(put) + early);
+      return report(Kind.FROM_NOWHERE, get, item.value, "shows " + describe(put) + early);
     }
     if (put.outcome() == Outcome.NOT_STORED) {
       String reported = ", of which its writer was told that it is not stored";
-      return report(Kind.NOT_STORED_BUT_SHOWN, get, item.value, "shows " + named(put) + reported);
+      return report(
+          Kind.NOT_STORED_BUT_SHOWN, get, item.value, "shows " + describe(put) + reported);
     }
     return true;
   }
@@ -143,19 +144,19 @@ final class KeyCheck {
   private boolean reportUnknownValue(Get get, String value) {
     for (Put put : puts) {
       if (looksLike(value, put.value())) {
-        String what =
+        String description =
             "shows "
                 + ReportText.quoted(value)
                 + ", which is not all of "
                 + ReportText.quoted(put.value());
-        return report(Kind.BROKEN, get, value, what + " (put " + put.span() + ")");
+        return report(Kind.BROKEN, get, value, description + " (put " + put.span() + ")");
       }
     }
     return report(
         Kind.FROM_NOWHERE, get, value, "shows " + ReportText.quoted(value) + ", which nobody put");
   }
 
-  /** Whether one text has the beginning or the end of the other. */
+  /** Whether two strings share a prefix or a suffix. */
   private static boolean looksLike(String shown, String put) {
     int letters = Math.min(SIMILARITY_LENGTH, Math.min(shown.length(), (put.length() + 1) / 2));
     return letters == 0
@@ -164,11 +165,11 @@ final class KeyCheck {
   }
 
   /** Whether an answer has all values that it must have. */
-  private boolean nothingIsMissing(Answer answer, List<Item> due) {
+  private boolean checkComplete(Answer answer, List<Item> due) {
     Get get = answer.get;
     Put newest = newest(answer);
-    long began = get.span().invoked();
-    long dueBefore = newest == null ? began : Math.max(began, newest.span().invoked());
+    long invoked = get.span().invoked();
+    long dueBefore = newest == null ? invoked : Math.max(invoked, newest.span().invoked());
     boolean valid = true;
     for (Item item : due) {
       if (item.due() >= dueBefore) {
@@ -177,16 +178,16 @@ final class KeyCheck {
       if (answer.shows(item)) {
         continue;
       }
-      String misses = "misses " + named(item.put);
+      String misses = "misses " + describe(item.put);
       if (item.put.span().isBefore(get.span())) {
-        String why = ", acknowledged before it began";
-        valid = report(Kind.LOST, get, item.value, misses + why);
-      } else if (item.due() < began) {
-        String why = ", which an earlier get (" + item.shownFirst.span() + ") had shown";
-        valid = report(Kind.VANISHED, get, item.value, misses + why);
+        String reason = ", acknowledged before it began";
+        valid = report(Kind.LOST, get, item.value, misses + reason);
+      } else if (item.due() < invoked) {
+        String reason = ", which an earlier get (" + item.shownFirst.span() + ") had shown";
+        valid = report(Kind.VANISHED, get, item.value, misses + reason);
       } else {
-        String why = " but shows the later " + named(newest);
-        valid = report(Kind.REORDERED, get, item.value, misses + why);
+        String reason = " but shows the later " + describe(newest);
+        valid = report(Kind.REORDERED, get, item.value, misses + reason);
       }
     }
     return valid;
@@ -204,8 +205,8 @@ final class KeyCheck {
     return newest;
   }
 
-  /** Whether no value follows one whose put began after the follower was acknowledged. */
-  private boolean ordersAreKept(Answer answer) {
+  /** Whether the order of the values respects the real-time order of their puts. */
+  private boolean checkOrder(Answer answer) {
     boolean valid = true;
     Put firstEnded = null;
     for (int i = answer.items.size() - 1; i >= 0; i--) {
@@ -215,8 +216,8 @@ final class KeyCheck {
       }
       if (firstEnded != null && firstEnded.span().isBefore(put.span())) {
         String pair = put.value() + '\n' + firstEnded.value();
-        String what = "shows " + named(put) + " before " + named(firstEnded);
-        valid = report(Kind.REORDERED, answer.get, pair, what + ", acknowledged earlier");
+        String description = "shows " + describe(put) + " before " + describe(firstEnded);
+        valid = report(Kind.REORDERED, answer.get, pair, description + ", acknowledged earlier");
       }
       if (put.outcome() == Outcome.STORED
           && (firstEnded == null || put.span().returned() < firstEnded.span().returned())) {
@@ -226,32 +227,32 @@ final class KeyCheck {
     return valid;
   }
 
-  private static String named(Put put) {
+  private static String describe(Put put) {
     return ReportText.quoted(put.value()) + " (put " + put.span() + ")";
   }
 
-  private void agrees(Get get, Get longest) {
+  private void checkIsPrefix(Get get, Get longest) {
     for (int i = 0; i < get.values().size(); i++) {
       String value = get.values().get(i);
       String other = longest.values().get(i);
       if (!value.equals(other)) {
         String at = " at position " + (i + 1);
-        String what =
+        String description =
             "shows "
                 + ReportText.quoted(value)
                 + at
                 + ", where another get ("
                 + longest.span()
                 + ")";
-        report(Kind.CONTRADICTION, get, value, what + " shows " + ReportText.quoted(other));
+        report(Kind.CONTRADICTION, get, value, description + " shows " + ReportText.quoted(other));
         return;
       }
     }
   }
 
   /** Records a violation and returns false. */
-  private boolean report(Kind kind, Get get, String value, String what) {
-    findings.add(kind, get, value, what);
+  private boolean report(Kind kind, Get get, String value, String description) {
+    findings.add(kind, get, value, description);
     return false;
   }
 }

@@ -17,11 +17,11 @@ import java.util.Queue;
 import java.util.TreeMap;
 
 /**
- * A check whether a history is linearizable. A history is if its operations have an order in which
+ * Checks whether a history is linearizable, that is, whether its operations have an order in which
  * each takes effect between its invocation and its return, and in which a model gives the recorded
- * answers. The search is that of Wing and Gong ("Testing and verifying concurrent objects", 1993)
+ * responses. The search is that of Wing and Gong ("Testing and verifying concurrent objects", 1993)
  * with Lowe's cache of visited states ("Testing for linearizability", 2017). It first extends the
- * longest order so far, and uses operations without an answer only where no other fits.
+ * longest order so far, and uses operations without a response only where no other fits.
  *
  * <p>The search takes exponential time at worst. Check independent objects, such as the keys of a
  * table, one by one.
@@ -200,8 +200,8 @@ public final class Linearizability<S, I, O> {
     return failed(Result.NOT_LINEARIZABLE, "");
   }
 
-  private Verdict<I, O> failed(Result result, String why) {
-    return new Verdict<>(result, why, longest.node.order.operations(), candidates());
+  private Verdict<I, O> failed(Result result, String reason) {
+    return new Verdict<>(result, reason, longest.node.order.operations(), candidates());
   }
 
   private Frontier frontier(Linearized linearized) {

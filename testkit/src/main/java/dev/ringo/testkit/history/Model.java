@@ -47,8 +47,8 @@ public interface Model<S, I, O> {
   }
 
   /**
-   * Returns a number that never falls along a valid order, for operations that have one. The search
-   * then skips orders that cannot be completed.
+   * Returns a number that never decreases along a valid order, for operations that have one. The
+   * search then skips orders that cannot be completed.
    *
    * @param answer empty if it is unknown. Such an operation has a rank only if no equal one can
    *     take effect after it.

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A check whether each register of a history is linearizable. The history of a map is linearizable
+ * Checks whether each register of a history is linearizable. The history of a map is linearizable
  * if that of each key is (Herlihy and Wing, "Linearizability", 1990).
  */
 public final class RegisterChecker {
@@ -44,11 +44,11 @@ public final class RegisterChecker {
       operations += entry.getValue().size();
       Verdict<Request, Answer> verdict = verdict(entry.getValue(), bound);
       if (verdict.result() == Result.NOT_LINEARIZABLE) {
-        String what = "no order explains all answers; one explains " + describe(verdict);
-        violations.add(new Violation(Kind.NOT_LINEARIZABLE, key, what));
+        String description = "no order explains all answers; one explains " + describe(verdict);
+        violations.add(new Violation(Kind.NOT_LINEARIZABLE, key, description));
       } else if (verdict.result() == Result.UNDECIDED) {
         String longest = "; the longest order so far explains " + describe(verdict);
-        undecided.put(key, verdict.why() + longest);
+        undecided.put(key, verdict.reason() + longest);
       }
     }
     return new RegisterReport(byKey.size(), operations, violations, undecided);
@@ -57,20 +57,20 @@ public final class RegisterChecker {
   /** Returns whether an order of the operations on one register explains all answers. */
   public static Verdict<Request, Answer> verdict(
       Collection<Operation<Request, Answer>> ofOneKey, Bound bound) {
-    HistoryRefiner clues = new HistoryRefiner(ofOneKey);
-    List<Operation<Request, Answer>> clarified = clues.refined(ofOneKey);
+    HistoryRefiner refiner = new HistoryRefiner(ofOneKey);
+    List<Operation<Request, Answer>> refined = refiner.refined(ofOneKey);
     // The first check lets operations without an answer take effect many times. Most histories that
     // fail the second check fail this one too, and much sooner.
     Verdict<Request, Answer> verdict =
-        Linearizability.check(new Register(), clarified, bound, Lost.OFTEN);
+        Linearizability.check(new Register(), refined, bound, Lost.OFTEN);
     if (verdict.result() != Result.NOT_LINEARIZABLE) {
-      verdict = Linearizability.check(new Register(), clarified, bound);
+      verdict = Linearizability.check(new Register(), refined, bound);
     }
     return new Verdict<>(
         verdict.result(),
-        verdict.why(),
-        clues.originals(verdict.order()),
-        clues.originals(verdict.next()));
+        verdict.reason(),
+        refiner.originals(verdict.order()),
+        refiner.originals(verdict.next()));
   }
 
   private static String describe(Verdict<Request, Answer> verdict) {

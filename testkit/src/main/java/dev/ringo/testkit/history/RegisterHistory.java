@@ -21,7 +21,7 @@ public final class RegisterHistory {
   /** Maximum number of operations in a history. */
   public static final int LIMIT = 2_000_000;
 
-  private final long began = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private final AtomicInteger operations = new AtomicInteger();
   private final Map<String, Collection<Pending>> keys = new ConcurrentHashMap<>();
 
@@ -60,7 +60,7 @@ public final class RegisterHistory {
   }
 
   private long now() {
-    return System.nanoTime() - began;
+    return System.nanoTime() - startNanos;
   }
 
   /** An operation in flight. One thread reports its outcome, at most once. */

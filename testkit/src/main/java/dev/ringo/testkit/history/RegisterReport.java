@@ -16,7 +16,7 @@ public record RegisterReport(
     undecided = Map.copyOf(undecided);
   }
 
-  /** Whether every key is linearizable beyond doubt. */
+  /** Whether every key was proven linearizable. */
   public boolean isClean() {
     return violations.isEmpty() && undecided.isEmpty();
   }
@@ -27,7 +27,7 @@ public record RegisterReport(
     return violations.isEmpty() && !undecided.isEmpty()
         ? found + "undecided for " + undecided
         : found
-            + DomainReport.listed(violations)
+            + DomainReport.formatViolations(violations)
             + (undecided.isEmpty() ? "" : "\n  undecided for " + undecided);
   }
 }

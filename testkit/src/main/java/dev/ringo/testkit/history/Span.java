@@ -3,10 +3,12 @@ package dev.ringo.testkit.history;
 import java.util.Locale;
 
 /**
- * The time of an operation. If the operation took effect, it did so between the two times.
+ * The interval between an operation's invocation and its return. If the operation took effect, it
+ * did so within this interval.
  *
- * @param invoked in nanoseconds since the history began
- * @param returned the same; {@link #NEVER} if the operation may take effect at any later time
+ * @param invoked nanoseconds since the start of the history
+ * @param returned nanoseconds since the start of the history, or {@link #NEVER} if the operation
+ *     may take effect at any later time
  */
 public record Span(long invoked, long returned) {
 

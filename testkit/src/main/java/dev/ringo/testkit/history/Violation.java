@@ -3,9 +3,9 @@ package dev.ringo.testkit.history;
 /**
  * A violated guarantee.
  *
- * @param what a description with the values and times involved
+ * @param description a description with the values and times involved
  */
-public record Violation(Kind kind, String key, String what) {
+public record Violation(Kind kind, String key, String description) {
 
   /** The kinds of violations. */
   public enum Kind {
@@ -23,7 +23,7 @@ public record Violation(Kind kind, String key, String what) {
     FROM_NOWHERE,
     /** A get returns only a part of a value. */
     BROKEN,
-    /** A get returns a value whose writer was promised that it would never be stored. */
+    /** A get returns a value whose put was reported as not stored. */
     NOT_STORED_BUT_SHOWN,
     /** No order of the operations on a register explains their answers. */
     NOT_LINEARIZABLE
@@ -31,6 +31,6 @@ public record Violation(Kind kind, String key, String what) {
 
   @Override
   public String toString() {
-    return kind + ", key " + ReportText.quoted(key) + ": " + what;
+    return kind + ", key " + ReportText.quoted(key) + ": " + description;
   }
 }

@@ -18,7 +18,7 @@ final class Chunk {
   final ChunkId id;
   final Ledger ledger = new Ledger();
   final List<SimulatedOwner> owners = new ArrayList<>();
-  private List<NodeId> wanted = List.of();
+  private List<NodeId> targetNodes = List.of();
   private int nextEntry;
 
   Chunk(World world, ChunkInfo info) {
@@ -42,15 +42,15 @@ final class Chunk {
   }
 
   /** Returns the nodes that should hold the replicas now. */
-  List<NodeId> wanted() {
-    return wanted;
+  List<NodeId> targetNodes() {
+    return targetNodes;
   }
 
   /** Chooses other nodes for the replicas, as after a change of the ring. */
   void rebalance() {
     List<NodeId> nodes =
         world.nodes.stream().filter(node -> !node.isRetired()).map(Node::id).toList();
-    wanted = world.pick(nodes, Math.min(world.scenario.replicas(), nodes.size()));
+    targetNodes = world.pick(nodes, Math.min(world.scenario.replicas(), nodes.size()));
   }
 
   private Stream<SimulatedReplica> stored(Predicate<Node> nodes) {
@@ -82,13 +82,13 @@ final class Chunk {
   }
 
   private boolean survivesLossOf(Set<Node> lost, ReplicaSet replicaSet) {
-    List<SimulatedReplica> left =
+    List<SimulatedReplica> survivors =
         stored(node -> !lost.contains(node))
             .filter(replica -> replicaSet.contains(replica.log().self()))
             .toList();
     return world.scenario.ofTables()
-        ? left.size() >= replicaSet.majority()
-        : left.stream().anyMatch(this::isComplete);
+        ? survivors.size() >= replicaSet.majority()
+        : survivors.stream().anyMatch(this::isComplete);
   }
 
   private boolean isComplete(SimulatedReplica replica) {

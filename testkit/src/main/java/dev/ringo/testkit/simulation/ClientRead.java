@@ -78,7 +78,7 @@ final class ClientRead {
     if (replica.log().exists()) {
       ReplicaId self = replica.log().self();
       Epoch promised = replica.log().promised();
-      replyFrom(replica, () -> read.confirmed(self, promised));
+      replyFrom(replica, () -> read.onConfirmed(self, promised));
     }
   }
 

@@ -20,13 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node's actor system in a {@link MembershipWorld}, from its start to its end. It uses the same
- * {@link MembershipVote} and {@link MembershipView} as production, and imitates Akka's cluster.
+ * A node's actor system in a {@link MembershipWorld}, for one incarnation. It uses the same {@link
+ * MembershipVote} and {@link MembershipView} as production, and imitates Akka's cluster.
  */
 final class ClusterProcess {
 
   /** The members that a member does not reach, by its last report. */
-  private record Reachability(int version, Set<Long> unreached) {}
+  private record Reachability(int version, Set<Long> unreachable) {}
 
   private final MembershipWorld world;
   private final int node;
@@ -74,7 +74,7 @@ final class ClusterProcess {
   void bootstrap(Set<Voter> lost) {
     vote.bootstrap(lost);
     members.add(uid);
-    learned();
+    applyVoteState();
   }
 
   /** Carries out one of the regular tasks, some of which need another process. */
@@ -93,13 +93,13 @@ final class ClusterProcess {
   }
 
   void receive(Message message) {
-    List<Outgoing> answers = vote.receive(message);
-    learned();
-    world.send(this, answers);
+    List<Outgoing> replies = vote.receive(message);
+    applyVoteState();
+    world.send(this, replies);
   }
 
   /** Stores the vote's state, and then removes the members that it names. */
-  private void learned() {
+  private void applyVoteState() {
     world.store(this, vote.state());
     members.removeAll(roster().removed());
     if (roster().removed().contains(uid)) {
@@ -131,7 +131,8 @@ final class ClusterProcess {
   }
 
   /**
-   * Bootstraps a cluster if none is left. The first voter does this, once most voters are present.
+   * Bootstraps a cluster if none is left. The first voter does this, once a majority of the voters
+   * is present.
    */
   private void bootstrapIfNeeded() {
     List<ClusterProcess> reachable = world.reachedBy(this);
@@ -153,16 +154,18 @@ final class ClusterProcess {
     }
   }
 
-  /** Updates the members that this process does not reach. Sometimes errs, like a busy machine. */
+  /**
+   * Updates the set of unreachable members, with occasional false positives as on a busy machine.
+   */
   private void detectFailures() {
-    Set<Long> unreached = new HashSet<>();
+    Set<Long> unreachable = new HashSet<>();
     for (ClusterProcess member : world.processes(members)) {
       if (member != this && (!world.areConnected(this, member) || chance(200))) {
-        unreached.add(member.uid);
+        unreachable.add(member.uid);
       }
     }
     int version = reachability.containsKey(uid) ? reachability.get(uid).version() + 1 : 1;
-    reachability.put(uid, new Reachability(version, unreached));
+    reachability.put(uid, new Reachability(version, unreachable));
   }
 
   /**
@@ -173,8 +176,9 @@ final class ClusterProcess {
     boolean knowsOther = members.contains(other.uid);
     if (knowsOther && other.members.contains(uid)) {
       reachability.forEach(
-          (member, news) ->
-              other.reachability.merge(member, news, (a, b) -> a.version() > b.version() ? a : b));
+          (member, update) ->
+              other.reachability.merge(
+                  member, update, (a, b) -> a.version() > b.version() ? a : b));
       members.retainAll(other.members);
       other.members.retainAll(members);
     } else if (knowsOther || learnFrom(other) || !hasMajority()) {
@@ -183,7 +187,10 @@ final class ClusterProcess {
     }
   }
 
-  /** Whether most voters are in this cluster. Of two clusters with one roster, one stays. */
+  /**
+   * Whether this cluster has a majority of the voters. Of two clusters with the same roster, only
+   * one survives.
+   */
   private boolean hasMajority() {
     List<Voter> present = world.processes(members).stream().map(ClusterProcess::voter).toList();
     return roster().isDecidedBy(present, Set.of());
@@ -220,12 +227,12 @@ final class ClusterProcess {
     }
     Set<BrokenLink<Long>> brokenLinks = new HashSet<>();
     reachability.forEach(
-        (member, news) ->
-            news.unreached().forEach(one -> brokenLinks.add(new BrokenLink<>(member, one))));
+        (member, update) ->
+            update.unreachable().forEach(one -> brokenLinks.add(new BrokenLink<>(member, one))));
     new MembershipView(participants, brokenLinks, dead, awaited)
         .desiredChange(roster(), uid)
         .ifPresentOrElse(change -> propose(change, dead, present, lost), vote::withdraw);
-    learned();
+    applyVoteState();
   }
 
   private void propose(Change change, Set<Long> dead, Set<Voter> present, Set<Voter> lost) {
@@ -238,8 +245,8 @@ final class ClusterProcess {
 
   private void askForRoster(Set<Voter> others) {
     if (roster().number() == 0) {
-      Decided news = new Decided(voter, roster());
-      world.send(this, others.stream().map(to -> new Outgoing(to, news)).toList());
+      Decided update = new Decided(voter, roster());
+      world.send(this, others.stream().map(to -> new Outgoing(to, update)).toList());
     }
   }
 

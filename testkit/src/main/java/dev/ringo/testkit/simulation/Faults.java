@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Random faults, until the world is healed. They never take more of a chunk than it can survive.
+ * Injects random faults until the world is healed. Never destroys more replicas than a chunk can
+ * tolerate losing.
  */
 final class Faults {
 
@@ -17,7 +18,7 @@ final class Faults {
   }
 
   void scheduleNext() {
-    world.timeline.in(
+    world.timeline.schedule(
         world.random.nextInt(1, world.scenario.faultMillis()),
         () -> "fate",
         () -> {
@@ -41,18 +42,18 @@ final class Faults {
       case 11 -> expel();
       case 12 -> world.pick(world.chunks).rebalance();
       case 13 -> abandon();
-      default -> rare(node);
+      default -> injectRareFault(node);
     }
   }
 
-  private void rare(Node node) {
+  private void injectRareFault(Node node) {
     if (world.chance(20)) {
       retire(node);
     } else if (world.nodes.stream().allMatch(other -> other.isRetired() || isAvailable(other))) {
       // While other nodes are away, a full one might have been the last with capacity for entries.
       trace("the store of " + node + " is full");
       node.full(true);
-      in(world.random.nextInt(50, 300), () -> node.full(false));
+      scheduleRecovery(world.random.nextInt(50, 300), () -> node.full(false));
     }
   }
 
@@ -60,12 +61,12 @@ final class Faults {
     return node.isMember() && node.isUp();
   }
 
-  private void trace(String what) {
-    world.trace.log(() -> what);
+  private void trace(String message) {
+    world.trace.log(() -> message);
   }
 
-  private void in(int millis, Runnable action) {
-    world.timeline.in(millis, () -> "a fault ends", action);
+  private void scheduleRecovery(int millis, Runnable action) {
+    world.timeline.schedule(millis, () -> "a fault ends", action);
   }
 
   private boolean areExpendable(Set<Node> nodes) {
@@ -87,7 +88,7 @@ final class Faults {
       world.counters.count(Counter.LOST_STORES);
       world.chunks.forEach(Chunk::checkHeld);
     }
-    in(world.random.nextInt(10, 600), () -> restart(node));
+    scheduleRecovery(world.random.nextInt(10, 600), () -> restart(node));
   }
 
   private void restart(Node node) {
@@ -102,43 +103,43 @@ final class Faults {
    */
   private void expel() {
     List<Node> members = world.nodes.stream().filter(Node::isMember).toList();
-    Set<Node> out = new LinkedHashSet<>();
+    Set<Node> victims = new LinkedHashSet<>();
     for (int count = world.random.nextInt(1, 3); count > 0; count--) {
-      out.add(world.pick(members));
+      victims.add(world.pick(members));
     }
-    boolean minority = 2L * out.size() < members.stream().filter(Node::isUp).count();
-    if (!minority || out.stream().anyMatch(node -> !node.isUp()) || !areExpendable(out)) {
+    boolean minority = 2L * victims.size() < members.stream().filter(Node::isUp).count();
+    if (!minority || victims.stream().anyMatch(node -> !node.isUp()) || !areExpendable(victims)) {
       return;
     }
     boolean othersAreExcused =
         world.chunks.stream()
             .flatMap(chunk -> chunk.owners.stream())
-            .filter(owner -> out.contains(owner.node()))
-            .anyMatch(owner -> owner.excuses(node -> !out.contains(node)));
+            .filter(owner -> victims.contains(owner.node()))
+            .anyMatch(owner -> owner.excuses(node -> !victims.contains(node)));
     if (!othersAreExcused) {
-      trace(out + " are expelled");
-      // Nodes that are expelled now do not hear those that were expelled before.
+      trace(victims + " are expelled");
+      // Nodes expelled now cannot reach those expelled earlier.
       expulsions++;
-      out.forEach(this::expel);
+      victims.forEach(this::expel);
     }
   }
 
   /** Takes nodes down. The others forget them, and later they come back with their stores. */
   private void abandon() {
-    Set<Node> out = new LinkedHashSet<>();
+    Set<Node> victims = new LinkedHashSet<>();
     for (int count = world.random.nextInt(1, 3); count > 0; count--) {
-      out.add(world.pick(world.nodes));
+      victims.add(world.pick(world.nodes));
     }
-    boolean mayGo =
-        out.stream().allMatch(node -> node.isUp() && node.isMember() && node.isDurable());
-    if (mayGo && areExpendable(out)) {
-      trace(out + " go down and are forgotten");
-      for (Node node : out) {
+    boolean areEligible =
+        victims.stream().allMatch(node -> node.isUp() && node.isMember() && node.isDurable());
+    if (areEligible && areExpendable(victims)) {
+      trace(victims + " go down and are forgotten");
+      for (Node node : victims) {
         world.counters.count(Counter.ABANDONED_NODES);
         world.stopOwnersOn(node);
         node.crash(false);
         node.expel();
-        in(world.random.nextInt(200, 1_000), () -> restart(node));
+        scheduleRecovery(world.random.nextInt(200, 1_000), () -> restart(node));
       }
     }
   }
@@ -147,7 +148,7 @@ final class Faults {
     world.counters.count(Counter.EXPELLED_NODES);
     world.network.group(node.index(), expulsions);
     node.expel();
-    in(world.random.nextInt(50, 800), () -> rejoin(node));
+    scheduleRecovery(world.random.nextInt(50, 800), () -> rejoin(node));
   }
 
   private void rejoin(Node node) {
@@ -156,7 +157,7 @@ final class Faults {
     }
     world.stopOwnersOn(node);
     node.crash(!node.isDurable());
-    in(world.random.nextInt(1, 300), () -> restart(node));
+    scheduleRecovery(world.random.nextInt(1, 300), () -> restart(node));
   }
 
   private void retire(Node node) {
@@ -201,8 +202,8 @@ final class Faults {
   }
 
   private void healLater() {
-    world.counters.count(Counter.CUTS);
-    in(world.random.nextInt(50, 500), world.network::restoreLinks);
+    world.counters.count(Counter.PARTITIONS);
+    scheduleRecovery(world.random.nextInt(50, 500), world.network::restoreLinks);
   }
 
   private void startOwner(Node node) {

@@ -127,7 +127,7 @@ final class MembershipWorld {
   }
 
   private void scheduleWork(int node) {
-    timeline.in(
+    timeline.schedule(
         random.nextInt(1, MAX_IDLE_MILLIS),
         () -> node + " runs its periodic task",
         () -> {
@@ -154,7 +154,7 @@ final class MembershipWorld {
   }
 
   private void scheduleFault() {
-    timeline.in(
+    timeline.schedule(
         random.nextInt(1, MAX_FAULT_MILLIS),
         () -> "fate",
         () -> {

@@ -34,7 +34,10 @@ final class Network {
   private final Counters counters;
   private final boolean[][] cut;
 
-  /** The group of each node. Nodes in different groups are disconnected, whatever is repaired. */
+  /**
+   * The group of each node. Nodes in different groups stay disconnected even when links are
+   * restored.
+   */
   private final int[] group;
 
   private boolean healed;
@@ -53,16 +56,16 @@ final class Network {
     this.group = new int[nodes];
   }
 
-  void send(int from, int to, Supplier<String> what, Runnable deliver) {
+  void send(int from, int to, Supplier<String> description, Runnable deliver) {
     if (from == to) {
-      timeline.in(random.nextInt(2), what, deliver);
+      timeline.schedule(random.nextInt(2), description, deliver);
     } else if (isCut(from, to) || (!healed && random.nextInt(100) < faultRates.lostPercent())) {
       counters.count(Counter.MESSAGES_LOST);
     } else {
-      timeline.in(delay(), what, deliver);
+      timeline.schedule(delay(), description, deliver);
       if (!healed && random.nextInt(100) < faultRates.duplicatedPercent()) {
         counters.count(Counter.MESSAGES_DOUBLED);
-        timeline.in(delay(), () -> what.get() + " (again)", deliver);
+        timeline.schedule(delay(), () -> description.get() + " (again)", deliver);
       }
     }
   }

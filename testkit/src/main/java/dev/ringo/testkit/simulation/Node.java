@@ -101,8 +101,8 @@ final class Node {
   }
 
   /**
-   * Whether the node is a member in the eyes of the others. A node that is down may come back with
-   * its store.
+   * Whether the node is a member from the other nodes' point of view. A node that is down may come
+   * back with its store.
    */
   boolean isMember() {
     return state != State.RETIRED && !empty && expelledAt < 0;
@@ -180,7 +180,7 @@ final class Node {
   }
 
   private void tellRestarted(SimulatedOwner owner) {
-    world.timeline.in(
+    world.timeline.schedule(
         world.random.nextInt(1, 30),
         () -> owner + " hears that " + this + " is back",
         () -> owner.restarted(this));

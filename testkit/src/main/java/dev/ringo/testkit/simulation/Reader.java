@@ -33,7 +33,7 @@ final class Reader {
     if (!chunk.owners.isEmpty()) {
       new ClientRead(world, chunk, number).ask(world.pick(chunk.owners));
     }
-    world.timeline.in(
+    world.timeline.schedule(
         world.random.nextInt(20, 160 + world.scenario.idleMillis()),
         () -> "reader " + number + " reads again",
         () -> {

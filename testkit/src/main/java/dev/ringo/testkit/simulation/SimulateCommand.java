@@ -64,7 +64,7 @@ public final class SimulateCommand implements Callable<Integer> {
     Counters all = new Counters();
     int run = 0;
     int broken = 0;
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     while (run < seeds && broken < MAX_FAILURES) {
       long seed = first + run++;
       Optional<String> failure = membership ? runMembership(seed, out) : run(seed, out, all);
@@ -73,7 +73,7 @@ public final class SimulateCommand implements Callable<Integer> {
         out.println(failure.get());
       }
     }
-    double seconds = (System.nanoTime() - began) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.printf("%,d seeds from %d, %,d broken, %,.0f seeds/s%n", run, first, broken, run / seconds);
     if (!membership) {
       out.println(all);

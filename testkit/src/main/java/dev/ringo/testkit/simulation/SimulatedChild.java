@@ -78,7 +78,7 @@ final class SimulatedChild implements ChildProtocol.Child {
   /** Claims the replica again if it is on the restarted node. */
   void onNodeRestarted(Node node) {
     if (node.has(chunk, id.replica())) {
-      post(replicator::restarted);
+      post(replicator::onRestarted);
     }
   }
 
@@ -93,7 +93,7 @@ final class SimulatedChild implements ChildProtocol.Child {
     message.run();
     if (!isRetryScheduled && replicator.isWaiting()) {
       isRetryScheduled = true;
-      world.timeline.in(RETRY_MILLIS, () -> this + " ticks", () -> handle(this::retry));
+      world.timeline.schedule(RETRY_MILLIS, () -> this + " ticks", () -> handle(this::retry));
     }
   }
 
@@ -102,8 +102,8 @@ final class SimulatedChild implements ChildProtocol.Child {
     replicator.tick();
   }
 
-  private void ask(Supplier<String> what, Consumer<SimulatedReplica> request) {
-    world.ask(owner.node(), id.replica(), chunk, what, request);
+  private void ask(Supplier<String> description, Consumer<SimulatedReplica> request) {
+    world.ask(owner.node(), id.replica(), chunk, description, request);
   }
 
   /** Sends the replica's reply back to this child. */
@@ -131,7 +131,7 @@ final class SimulatedChild implements ChildProtocol.Child {
             node.receive(
                 chunk,
                 stored ->
-                    stored.claim(claim, reply -> answer(reply, () -> replicator.received(reply)))));
+                    stored.claim(claim, reply -> answer(reply, () -> replicator.onReply(reply)))));
   }
 
   @Override
@@ -141,15 +141,14 @@ final class SimulatedChild implements ChildProtocol.Child {
         bytes <= BATCH_BYTES || append.batches().size() == 1, "an append is bounded", bytes);
     ask(
         append::toString,
-        stored -> stored.append(append, reply -> answer(reply, () -> replicator.received(reply))));
+        stored -> stored.append(append, reply -> answer(reply, () -> replicator.onReply(reply))));
   }
 
   @Override
   public void confirm(Confirm confirm) {
     ask(
         confirm::toString,
-        stored ->
-            stored.confirm(confirm, reply -> answer(reply, () -> replicator.received(reply))));
+        stored -> stored.confirm(confirm, reply -> answer(reply, () -> replicator.onReply(reply))));
   }
 
   @Override

@@ -28,7 +28,7 @@ final class SimulatedMailbox {
   private void schedule() {
     boolean isDelayed = !world.isHealed() && world.chance(DELAYED_PERCENT);
     int delay = isDelayed ? world.random.nextInt(1, MAX_DELAY_MILLIS) : 0;
-    world.timeline.in(delay, description, this::deliverNext);
+    world.timeline.schedule(delay, description, this::deliverNext);
   }
 
   private void deliverNext() {

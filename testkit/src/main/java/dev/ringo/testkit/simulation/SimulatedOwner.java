@@ -74,11 +74,11 @@ final class SimulatedOwner extends Replicators {
     owner.scheduleTick();
   }
 
-  void stop(String why) {
+  void stop(String reason) {
     if (!stopped) {
       stopped = true;
       chunk.owners.remove(this);
-      world.trace.log(() -> name + " stops: " + why);
+      world.trace.log(() -> name + " stops: " + reason);
     }
   }
 
@@ -97,7 +97,7 @@ final class SimulatedOwner extends Replicators {
   }
 
   private void scheduleTick() {
-    world.timeline.in(
+    world.timeline.schedule(
         TICK_MILLIS,
         () -> name + " ticks",
         () -> {
@@ -200,7 +200,7 @@ final class SimulatedOwner extends Replicators {
    */
   void put(
       int from,
-      Supplier<String> what,
+      Supplier<String> description,
       byte[] entries,
       boolean areMerged,
       Consumer<PutStatus> reply) {
@@ -209,12 +209,12 @@ final class SimulatedOwner extends Replicators {
             world.network.send(
                 node.index(),
                 from,
-                () -> this + " answers the put of " + what.get() + ": " + status,
+                () -> this + " answers the put of " + description.get() + ": " + status,
                 () -> reply.accept(status));
     world.network.send(
         from,
         node.index(),
-        () -> "put " + what.get() + " to " + this,
+        () -> "put " + description.get() + " to " + this,
         () -> input(() -> serve(serving -> serving.put(entries, areMerged, answer))));
   }
 
@@ -254,7 +254,7 @@ final class SimulatedOwner extends Replicators {
   }
 
   @Override
-  public void serving() {
+  public void onServing() {
     world.trace.log(() -> name + " serves in " + epoch() + " with " + replicas());
     world.counters.count(Counter.TAKEOVERS);
     chunk.ledger.serving(this, ownership.log());
@@ -281,14 +281,14 @@ final class SimulatedOwner extends Replicators {
   }
 
   @Override
-  public void confirmed(long round) {
+  public void onConfirmed(long round) {
     if (service != null) {
       input(() -> service.confirmed(round));
     }
   }
 
   @Override
-  public void lost(Epoch by) {
+  public void onLost(Epoch by) {
     stop("lost to " + by);
     if (!world.isHealed() && node.isUp() && world.chance(30)) {
       start(world, chunk, node, claimant.mayCreate());
@@ -296,8 +296,8 @@ final class SimulatedOwner extends Replicators {
   }
 
   /** Notifies the replicators of a node's replicas that the node has restarted. */
-  void restarted(Node back) {
-    children.forEach(child -> child.onNodeRestarted(back));
+  void restarted(Node restartedNode) {
+    children.forEach(child -> child.onNodeRestarted(restartedNode));
   }
 
   /** Returns null until the survey is complete. */

@@ -79,7 +79,9 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
     return !node.has(chunk, replica) || !world.areInContact(owner.node(), node);
   }
 
-  /** Whether the replica has certainly ended, or most of the cluster can be reached without it. */
+  /**
+   * Whether the replica is certainly down, or a majority of the cluster is reachable without it.
+   */
   @Override
   public boolean mayBeExcluded(ReplicaId replica) {
     Node node = world.nodeOf(replica);
@@ -91,7 +93,7 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   @Override
   public List<NodeId> placement() {
     Set<NodeId> members = stores().keySet();
-    return chunk.wanted().stream().filter(members::contains).toList();
+    return chunk.targetNodes().stream().filter(members::contains).toList();
   }
 
   @Override

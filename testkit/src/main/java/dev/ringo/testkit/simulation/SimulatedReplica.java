@@ -80,14 +80,14 @@ final class SimulatedReplica {
     }
   }
 
-  private void persist(Supplier<String> what, Runnable fact, Runnable then) {
+  private void persist(Supplier<String> description, Runnable fact, Runnable then) {
     persisting = fact;
-    int began = incarnation;
-    world.timeline.in(
+    int startIncarnation = incarnation;
+    world.timeline.schedule(
         world.random.nextInt(world.scenario.persistMillis()),
-        () -> node + " persisted " + what.get(),
+        () -> node + " persisted " + description.get(),
         () -> {
-          if (began == incarnation) {
+          if (startIncarnation == incarnation) {
             persisting = null;
             fact.run();
             then.run();
@@ -99,7 +99,8 @@ final class SimulatedReplica {
   }
 
   private void persist(Optional<Event> event, Runnable then) {
-    event.ifPresentOrElse(news -> persist(news::toString, () -> store(news), then), then);
+    event.ifPresentOrElse(
+        newEvent -> persist(newEvent::toString, () -> store(newEvent), then), then);
   }
 
   private void store(Event event) {
@@ -112,7 +113,7 @@ final class SimulatedReplica {
       chunk.ledger.stored(appended.batches());
     }
     if (truncates) {
-      world.counters.count(Counter.LOGS_CUT);
+      world.counters.count(Counter.LOGS_TRUNCATED);
       chunk.checkHeld();
     }
   }
@@ -123,10 +124,10 @@ final class SimulatedReplica {
           if (creation.isEmpty() || log().exists() || !world.rules.creationIsReserved()) {
             reply.accept(answer());
           } else {
-            Reserved promise = new Reserved(chunk.id, creation.get());
+            Reserved reservation = new Reserved(chunk.id, creation.get());
             persist(
-                promise::toString,
-                () -> node.promises().apply(promise),
+                reservation::toString,
+                () -> node.promises().apply(reservation),
                 () -> reply.accept(answer()));
           }
         });
@@ -170,8 +171,8 @@ final class SimulatedReplica {
     AppendReply answer = log().reply(append, node.isFull());
     chunk.ledger.checkCommitted(this);
     reply.accept(answer);
-    if (log().closing().isPresent()) {
-      persist(log().closing(), this::closed);
+    if (log().closeEvent().isPresent()) {
+      persist(log().closeEvent(), this::closed);
     }
   }
 
@@ -206,7 +207,7 @@ final class SimulatedReplica {
     return entries.read(from, Math.min(to, entries.last()), bytes);
   }
 
-  /** Ends the replica. An event that is being persisted may be stored or lost. */
+  /** Crashes the replica. An event that is being persisted may be stored or lost. */
   void crash() {
     incarnation++;
     waiting.clear();

@@ -46,7 +46,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   private final Chunk chunk;
   private final SimulatedOwner owner;
   private final Ownership ownership;
-  private final DeduplicationWindow known = new DeduplicationWindow(LIMITS, 0);
+  private final DeduplicationWindow window = new DeduplicationWindow(LIMITS, 0);
   private final Appender appender;
   private final long oldEntries;
   private long rebuilt;
@@ -76,7 +76,8 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
     if (batches.isEmpty() || batches.get(0).first() != rebuilt + 1) {
       return;
     }
-    eachEntry(batches, (entry, index) -> known.add(entry.frame().id(), entry.contentHash(), index));
+    eachEntry(
+        batches, (entry, index) -> window.add(entry.frame().id(), entry.contentHash(), index));
     rebuilt = batches.get(batches.size() - 1).last();
     tick();
   }
@@ -132,15 +133,15 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
     Map<EntryId, Long> indexes = new LinkedHashMap<>();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
       EntryId id = scan.frame().id();
-      indexes.put(id, known.indexOf(id, scan.contentHash()));
+      indexes.put(id, window.indexOf(id, scan.contentHash()));
     }
-    puts.add(new WaitingPut(indexes, outcome.reached(), reply));
+    puts.add(new WaitingPut(indexes, outcome.maxIndex(), reply));
     committed(ownership.committed());
   }
 
   @Override
   public DeduplicationWindow deduplicationWindow() {
-    return known;
+    return window;
   }
 
   @Override
@@ -151,7 +152,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   }
 
   @Override
-  public void appended(long bytes) {
+  public void onAppended(long bytes) {
     Violation.unless(
         ownership.uncommittedBytes() <= MAX_UNCOMMITTED_BYTES, "what is uncommitted is bounded");
     int sealAfter = world.scenario.sealAfter();
@@ -184,9 +185,13 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
 
   @Override
   public boolean fetch(long request, ReplicaId replica, long from, long to) {
-    world.counters.count(Counter.PAGES_HANDED_IN);
+    world.counters.count(Counter.PAGES_MERGED);
     owner.read(
-        replica, from, to, SimulatedChild.BATCH_BYTES, batches -> merge.fetched(request, batches));
+        replica,
+        from,
+        to,
+        SimulatedChild.BATCH_BYTES,
+        batches -> merge.onFetched(request, batches));
     return true;
   }
 

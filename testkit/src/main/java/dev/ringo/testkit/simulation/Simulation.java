@@ -78,7 +78,7 @@ public final class Simulation {
     } catch (RuntimeException e) {
       failure = Optional.of(e instanceof Violation ? e.getMessage() : describe(e));
     }
-    failure.ifPresent(what -> world.trace.log(() -> "BROKEN: " + what));
+    failure.ifPresent(message -> world.trace.log(() -> "BROKEN: " + message));
     return new SimulationReport(seed, failure, world.timeline.now(), world.counters);
   }
 
@@ -90,7 +90,7 @@ public final class Simulation {
     for (Chunk chunk : world.chunks) {
       for (int creator = 0; creator < world.scenario.creators(); creator++) {
         Node node = world.pick(world.nodes);
-        world.timeline.in(
+        world.timeline.schedule(
             world.random.nextInt(world.scenario.creationMillis()),
             () -> "a creator comes to " + node,
             () -> {
@@ -106,9 +106,9 @@ public final class Simulation {
     scheduleSharding();
   }
 
-  /** Starts owners for chunks without one, again and again, like Cluster Sharding. */
+  /** Periodically starts owners for chunks that have none, like Cluster Sharding. */
   private void scheduleSharding() {
-    world.timeline.in(
+    world.timeline.schedule(
         SHARDING_MILLIS,
         () -> "sharding allocates the owners",
         () -> {
@@ -165,12 +165,12 @@ public final class Simulation {
   }
 
   private void settle() {
-    long latest = world.timeline.now() + SETTLE_MILLIS;
-    String left = unsettled();
-    while (!left.isEmpty()) {
-      Violation.unless(world.timeline.now() < latest, "a healed world settles", left);
+    long deadline = world.timeline.now() + SETTLE_MILLIS;
+    String reason = unsettled();
+    while (!reason.isEmpty()) {
+      Violation.unless(world.timeline.now() < deadline, "a healed world settles", reason);
       stepUntil(world.timeline.now() + SHARDING_MILLIS);
-      left = unsettled();
+      reason = unsettled();
     }
   }
 
@@ -189,7 +189,7 @@ public final class Simulation {
     ReplicaSet replicas = chunk.ledger.replicas();
     Set<NodeId> nodes =
         replicas.members().stream().map(ReplicaId::node).collect(Collectors.toUnmodifiableSet());
-    return nodes.equals(Set.copyOf(chunk.wanted()))
+    return nodes.equals(Set.copyOf(chunk.targetNodes()))
         && replicas.members().stream().allMatch(replica -> isComplete(chunk, replica));
   }
 

@@ -19,7 +19,9 @@ public record SimulationReport(
   @Override
   public String toString() {
     return failure
-        .map(what -> "seed " + seed + " broke at " + millis + " ms: " + what + "\n  " + command())
+        .map(
+            message ->
+                "seed " + seed + " broke at " + millis + " ms: " + message + "\n  " + command())
         .orElse("seed " + seed + " held for " + millis + " ms: " + counters);
   }
 }

@@ -9,20 +9,20 @@ import java.util.function.Supplier;
  */
 final class Timeline {
 
-  private record Due(long at, long order, Supplier<String> what, Runnable action)
-      implements Comparable<Due> {
+  private record ScheduledEvent(long at, long order, Supplier<String> description, Runnable action)
+      implements Comparable<ScheduledEvent> {
 
     @Override
-    public int compareTo(Due other) {
+    public int compareTo(ScheduledEvent other) {
       int byTime = Long.compare(at, other.at);
       return byTime != 0 ? byTime : Long.compare(order, other.order);
     }
   }
 
-  private final PriorityQueue<Due> due = new PriorityQueue<>();
+  private final PriorityQueue<ScheduledEvent> due = new PriorityQueue<>();
   private final Trace trace;
   private long now;
-  private long asked;
+  private long nextSequence;
 
   Timeline(Trace trace) {
     this.trace = trace;
@@ -33,8 +33,8 @@ final class Timeline {
     return now;
   }
 
-  void in(long millis, Supplier<String> what, Runnable action) {
-    due.add(new Due(now + millis, asked++, what, action));
+  void schedule(long millis, Supplier<String> description, Runnable action) {
+    due.add(new ScheduledEvent(now + millis, nextSequence++, description, action));
   }
 
   /** Returns the number of scheduled events. */
@@ -44,9 +44,9 @@ final class Timeline {
 
   /** Runs the next event. There always is one, as owners tick for ever. */
   void step() {
-    Due next = due.remove();
+    ScheduledEvent next = due.remove();
     now = next.at();
-    trace.step(now, next.what());
+    trace.step(now, next.description());
     next.action().run();
   }
 }

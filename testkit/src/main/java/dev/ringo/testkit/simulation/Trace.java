@@ -6,11 +6,11 @@ import java.util.function.Supplier;
 /** A human-readable trace: a line for each step, and indented lines for its effects. */
 final class Trace {
 
-  private final boolean on;
+  private final boolean enabled;
   private final Consumer<String> lines;
 
-  private Trace(boolean on, Consumer<String> lines) {
-    this.on = on;
+  private Trace(boolean enabled, Consumer<String> lines) {
+    this.enabled = enabled;
     this.lines = lines;
   }
 
@@ -22,15 +22,15 @@ final class Trace {
     return new Trace(false, line -> {});
   }
 
-  void step(long time, Supplier<String> what) {
-    if (on) {
-      lines.accept(String.format("%6d ms  %s", time, what.get()));
+  void step(long time, Supplier<String> message) {
+    if (enabled) {
+      lines.accept(String.format("%6d ms  %s", time, message.get()));
     }
   }
 
-  void log(Supplier<String> what) {
-    if (on) {
-      lines.accept("             " + what.get());
+  void log(Supplier<String> message) {
+    if (enabled) {
+      lines.accept("             " + message.get());
     }
   }
 }

@@ -54,16 +54,16 @@ final class World {
     return random.nextInt(100) < percent;
   }
 
-  <T> T pick(List<T> some) {
-    return some.get(random.nextInt(some.size()));
+  <T> T pick(List<T> candidates) {
+    return candidates.get(random.nextInt(candidates.size()));
   }
 
   /** Returns a number of different elements. */
-  <T> List<T> pick(List<T> some, int count) {
-    List<T> left = new ArrayList<>(some);
+  <T> List<T> pick(List<T> candidates, int count) {
+    List<T> remaining = new ArrayList<>(candidates);
     List<T> picked = new ArrayList<>();
     while (picked.size() < count) {
-      picked.add(left.remove(random.nextInt(left.size())));
+      picked.add(remaining.remove(random.nextInt(remaining.size())));
     }
     return picked;
   }
@@ -88,11 +88,11 @@ final class World {
     return one.isUp() && other.isUp() && network.areConnected(one.index(), other.index());
   }
 
-  /** Whether a node reaches most of the cluster. */
+  /** Whether a node can reach a majority of the cluster. */
   boolean reachesMajority(Node node) {
     long members = nodes.stream().filter(other -> !other.isRetired()).count();
-    long heard = nodes.stream().filter(other -> areInContact(node, other)).count();
-    return 2 * heard > members;
+    long reachable = nodes.stream().filter(other -> areInContact(node, other)).count();
+    return 2 * reachable > members;
   }
 
   boolean hasDurableNodes() {
@@ -108,11 +108,11 @@ final class World {
   }
 
   /** Sends a request from a node to another one. */
-  void ask(Node from, Node to, Supplier<String> what, Consumer<Node> request) {
+  void ask(Node from, Node to, Supplier<String> description, Consumer<Node> request) {
     network.send(
         from.index(),
         to.index(),
-        () -> from + " to " + to + ": " + what.get(),
+        () -> from + " to " + to + ": " + description.get(),
         () -> request.accept(to));
   }
 
@@ -121,8 +121,8 @@ final class World {
       Node from,
       ReplicaId to,
       Chunk chunk,
-      Supplier<String> what,
+      Supplier<String> description,
       Consumer<SimulatedReplica> request) {
-    ask(from, nodeOf(to), what, node -> node.receive(to, chunk, request));
+    ask(from, nodeOf(to), description, node -> node.receive(to, chunk, request));
   }
 }

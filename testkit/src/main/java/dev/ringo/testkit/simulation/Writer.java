@@ -52,7 +52,7 @@ final class Writer {
   }
 
   private void later(int millis, Runnable action) {
-    world.timeline.in(millis, () -> "writer " + number + " continues", action);
+    world.timeline.schedule(millis, () -> "writer " + number + " continues", action);
   }
 
   private void put(List<EntryId> current) {
@@ -64,10 +64,15 @@ final class Writer {
       return;
     }
     if (!chunk.owners.isEmpty()) {
-      Supplier<String> what = () -> "writer " + number + "'s " + current;
+      Supplier<String> description = () -> "writer " + number + "'s " + current;
       world
           .pick(chunk.owners)
-          .put(Network.OUTSIDE, what, frames(current), false, status -> answered(status, current));
+          .put(
+              Network.OUTSIDE,
+              description,
+              frames(current),
+              false,
+              status -> onReply(status, current));
     }
     later(world.random.nextInt(50, 200), () -> put(current));
   }
@@ -81,7 +86,7 @@ final class Writer {
     return frames.toByteArray();
   }
 
-  private void answered(PutStatus status, List<EntryId> put) {
+  private void onReply(PutStatus status, List<EntryId> put) {
     if (status == PutStatus.SEALED) {
       ids = List.of();
       afterHealing = Integer.MAX_VALUE;

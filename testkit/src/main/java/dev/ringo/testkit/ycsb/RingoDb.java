@@ -43,8 +43,8 @@ import site.ycsb.Status;
 import site.ycsb.workloads.CoreWorkload;
 
 /**
- * A binding of YCSB for Ringo's tables. A record is one value with all its fields. An update of
- * some fields reads the record, and writes it back if it has not changed meanwhile.
+ * A YCSB binding for Ringo's tables. A record is one value with all its fields. An update of some
+ * fields reads the record, and writes it back if it has not changed meanwhile.
  *
  * <p>All threads share one client member. The property {@value #JOIN} has the cluster addresses of
  * nodes, and {@value #TIMEOUT} the timeout of an operation in milliseconds.
@@ -84,8 +84,8 @@ public final class RingoDb extends DB {
     client = member.client();
   }
 
-  private long number(String property, String otherwise) throws DBException {
-    String text = getProperties().getProperty(property, otherwise);
+  private long number(String property, String defaultValue) throws DBException {
+    String text = getProperties().getProperty(property, defaultValue);
     if (text.matches("[1-9]\\d{0,8}")) {
       return Long.parseLong(text);
     }
@@ -127,9 +127,9 @@ public final class RingoDb extends DB {
                   .client()
                   .table(DomainName.of(name))
                   .create(TableOptions.within(CREATE_TIMEOUT)));
-      if (created instanceof TableNotCreated not) {
+      if (created instanceof TableNotCreated failed) {
         joined.close();
-        throw CommandFailure.failed("the table cannot be created: " + not.failure().message());
+        throw CommandFailure.failed("the table cannot be created: " + failed.failure().message());
       }
       return joined;
     } catch (CommandFailure e) {
@@ -153,8 +153,8 @@ public final class RingoDb extends DB {
   public Status read(
       String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
     FetchResult<Map<String, byte[]>> found = await(table(table).fetch(key));
-    if (found instanceof NotFetched<Map<String, byte[]>> not) {
-      return statusOf(not.failure());
+    if (found instanceof NotFetched<Map<String, byte[]>> failed) {
+      return statusOf(failed.failure());
     }
     if (!(found instanceof Present<Map<String, byte[]>> present)) {
       return Status.NOT_FOUND;
@@ -184,8 +184,8 @@ public final class RingoDb extends DB {
       return Status.ERROR;
     }
     for (FetchResult<Map<String, byte[]>> found : all) {
-      if (found instanceof NotFetched<Map<String, byte[]>> not) {
-        return statusOf(not.failure());
+      if (found instanceof NotFetched<Map<String, byte[]>> failed) {
+        return statusOf(failed.failure());
       }
       if (found instanceof Present<Map<String, byte[]>> present && result.size() < count) {
         result.add(new HashMap<>(contents(present, fields)));
@@ -211,8 +211,8 @@ public final class RingoDb extends DB {
                       all.putAll(changed);
                       return all;
                     }));
-    if (result instanceof NotUpdated<Map<String, byte[]>> not) {
-      return statusOf(not.failure());
+    if (result instanceof NotUpdated<Map<String, byte[]>> failed) {
+      return statusOf(failed.failure());
     }
     return result instanceof Updated<Map<String, byte[]>> ? Status.OK : Status.ERROR;
   }
@@ -255,8 +255,8 @@ public final class RingoDb extends DB {
   }
 
   private static Status statusOf(WriteResult result) {
-    if (result instanceof NotWritten not) {
-      return statusOf(not.failure());
+    if (result instanceof NotWritten failed) {
+      return statusOf(failed.failure());
     }
     return result instanceof Written ? Status.OK : Status.ERROR;
   }

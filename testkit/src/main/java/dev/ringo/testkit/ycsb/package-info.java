@@ -1,2 +1,2 @@
-/** Ringo's tables as a database of YCSB, the Yahoo! Cloud Serving Benchmark. */
+/** A binding of Ringo's tables for YCSB, the Yahoo! Cloud Serving Benchmark. */
 package dev.ringo.testkit.ycsb;

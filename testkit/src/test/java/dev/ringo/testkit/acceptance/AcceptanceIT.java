@@ -27,7 +27,7 @@ final class AcceptanceIT {
   }
 
   @Test
-  void aShortScenarioEndsWell() {
+  void aShortScenarioPasses() {
     String logs = Path.of("target", "acceptance").toString();
     int exitCode = execute("--seed", "1", "--logs", logs, "--only", "add-replica");
     assertThat(exitCode).as(printed.toString()).isZero();

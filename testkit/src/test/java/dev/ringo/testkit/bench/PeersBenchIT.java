@@ -19,7 +19,7 @@ final class PeersBenchIT {
 
   @ParameterizedTest
   @EnumSource(names = {"RINGO_TABLES", "AKKA_HTTP", "HAZELCAST", "RATIS", "FILES"})
-  void eachStoreAnswersAsItShould(PeerKind kind) {
+  void eachStoreServesPutsAndGets(PeerKind kind) {
     if (kind == PeerKind.HAZELCAST || kind == PeerKind.RATIS) {
       assumeTrue(OptionalPeers.find().isPresent(), OptionalPeers.MISSING);
     }

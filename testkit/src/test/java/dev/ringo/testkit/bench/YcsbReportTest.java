@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class YcsbReportTest {
 
   @Test
-  void whatWentWellIsCounted() {
+  void successfulOperationsAreCounted() {
     YcsbReport report =
         YcsbReport.of(
             List.of(
@@ -18,8 +18,8 @@ final class YcsbReportTest {
                 "[READ], Return=OK, 60",
                 "[UPDATE], Return=OK, 40"));
     assertThat(report).isEqualTo(new YcsbReport(100, Map.of()));
-    assertThat(report.isAllOf(100)).isTrue();
-    assertThat(report.isAllOf(101)).isFalse();
+    assertThat(report.allSucceeded(100)).isTrue();
+    assertThat(report.allSucceeded(101)).isFalse();
   }
 
   @Test
@@ -27,6 +27,6 @@ final class YcsbReportTest {
     YcsbReport report =
         YcsbReport.of(List.of("[READ], Return=OK, 600", "[READ], Return=NOT_FOUND, 1"));
     assertThat(report.failed()).isEqualTo(Map.of("NOT_FOUND", 1L));
-    assertThat(report.isAllOf(600)).isFalse();
+    assertThat(report.allSucceeded(600)).isFalse();
   }
 }

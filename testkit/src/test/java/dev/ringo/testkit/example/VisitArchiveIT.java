@@ -45,15 +45,15 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The example application, also when one of its nodes ends. */
+/** Runs the example application, including through a node failure. */
 @Tag("system")
 final class VisitArchiveIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final int VISITS = 1_000;
 
   private static <T> T await(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(3 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(3 * AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static Config application(Config joining, List<String> roles) {
@@ -66,14 +66,17 @@ final class VisitArchiveIT {
 
   private static CompletionStage<Answer> archive(ActorSystem<Command> application, Visit visit) {
     return AskPattern.ask(
-        application, replyTo -> new Archive(visit, replyTo), PATIENCE, application.scheduler());
+        application,
+        replyTo -> new Archive(visit, replyTo),
+        AWAIT_TIMEOUT,
+        application.scheduler());
   }
 
   /** The numbers of answers of each kind. */
   private record Answers(AtomicInteger archived, AtomicInteger unknown) {}
 
   /** Archives a visit, and repeats this if the outcome is unknown. */
-  private static CompletionStage<Visit> archiveSurely(
+  private static CompletionStage<Visit> archiveWithRetries(
       ActorSystem<Command> application, Visit visit, Answers answers) {
     return archive(application, visit)
         .thenCompose(
@@ -84,7 +87,7 @@ final class VisitArchiveIT {
               } else if (answer == Answer.UNKNOWN) {
                 answers.unknown().incrementAndGet();
               }
-              return archiveSurely(application, visit, answers);
+              return archiveWithRetries(application, visit, answers);
             });
   }
 
@@ -97,7 +100,7 @@ final class VisitArchiveIT {
     return visits;
   }
 
-  /** Archives all visits through the members in turns, while a node ends. Then reads them. */
+  /** Archives all visits round-robin through the members while a node crashes, then reads them. */
   private static void archiveThrough(List<ActorSystem<Command>> applications, Runnable crash)
       throws Exception {
     List<Visit> visits = visits();
@@ -107,9 +110,9 @@ final class VisitArchiveIT {
     ActorSystem<Command> application = applications.get(0);
     CompletionStage<List<Visit>> all =
         Source.from(visits)
-            .mapAsync(100, visit -> archiveSurely(turns.next(), visit, answers))
+            .mapAsync(100, visit -> archiveWithRetries(turns.next(), visit, answers))
             .runWith(Sink.seq(), application);
-    Awaitility.await().atMost(PATIENCE).until(() -> answers.archived().get() > VISITS / 4);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> answers.archived().get() > VISITS / 4);
     crash.run();
     await(all);
     for (ActorSystem<Command> each : applications) {
@@ -129,7 +132,7 @@ final class VisitArchiveIT {
             AskPattern.ask(
                 application,
                 replyTo -> new VisitsOf("/page/7", replyTo),
-                PATIENCE,
+                AWAIT_TIMEOUT,
                 application.scheduler()));
     assertThat(((ValuesResult.Found<Visit>) ofPage).values())
         .hasSize(VISITS / 40)
@@ -148,7 +151,7 @@ final class VisitArchiveIT {
               AskPattern.ask(
                   application,
                   replyTo -> new SessionOf(visitor.getKey(), replyTo),
-                  PATIENCE,
+                  AWAIT_TIMEOUT,
                   application.scheduler()));
       Session session = ((ValueResult.Found<Session>) answer).value();
       List<Visit> own = visitor.getValue();
@@ -169,7 +172,7 @@ final class VisitArchiveIT {
   }
 
   @Test
-  void anApplicationWithoutReplicasArchivesThroughTheEndOfTheOwnersNode() throws Exception {
+  void aClientMemberKeepsArchivingWhenTheOwnersNodeCrashes() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       ActorSystem<Command> application =
           VisitArchive.start(application(cluster.joining(), List.of()));
@@ -185,7 +188,7 @@ final class VisitArchiveIT {
   }
 
   @Test
-  void applicationsThatHoldTheReplicasThemselvesArchiveThroughTheEndOfOne() throws Exception {
+  void membersWithReplicasKeepArchivingWhenOneCrashes() throws Exception {
     List<ActorSystem<Command>> applications = new ArrayList<>();
     try {
       String first = null;
@@ -198,7 +201,8 @@ final class VisitArchiveIT {
                     0,
                     "akka.cluster.jmx.multi-mbeans-in-same-jvm",
                     "on",
-                    // The application ends without leaving, like a killed process.
+                    // The application terminates without leaving the cluster, like a killed
+                    // process.
                     "akka.coordinated-shutdown.run-by-actor-system-terminate",
                     "off",
                     "akka.cluster.seed-nodes",
@@ -214,7 +218,7 @@ final class VisitArchiveIT {
       RingoClient client = RingoClient.get(applications.get(1));
       // The first application may have created the domain and the four partitions alone.
       Awaitility.await("three replicas of all chunks")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> await(client.health(Duration.ofSeconds(5))),
               health -> health.state() == State.OK && health.nodes() == 3 && health.chunks() >= 5);

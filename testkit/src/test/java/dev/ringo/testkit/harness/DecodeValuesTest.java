@@ -21,13 +21,13 @@ final class DecodeValuesTest {
   }
 
   @Test
-  void anAnswerThatIsNotAllIsNone() {
+  void anIncompleteResponseYieldsNoResult() {
     assertThat(decode("1 ok a0 timeout ")).isEmpty();
     assertThat(decode("1 ok a0 error ")).isEmpty();
   }
 
   @Test
-  void whatIsNotAsItShouldBeIsAValueOfNobody() {
+  void aMalformedResponseYieldsAValueThatWasNeverPut() {
     assertThat(decode("1 ok arubbish").orElseThrow())
         .containsExactly("malformed response: 1 ok arubbish");
     assertThat(decode("9 ok short").orElseThrow())

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class LiveHeapTest {
 
   @Test
-  void whatLivesInThisJvmCounts() throws IOException {
+  void liveObjectsOfThisJvmAreCounted() throws IOException {
     byte[][] large = {new byte[50_000_000]};
     assertThat(LiveHeap.bytes(ProcessHandle.current().pid())).isGreaterThan(large[0].length);
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class NamespacesIT {
 
   /** An id that no process has, as Linux uses only lower ones. */
-  private static final String NOBODYS_PID = "4194304";
+  private static final String UNUSED_PID = "4194304";
 
   @BeforeEach
   void namespacesArePossible() {
@@ -34,8 +34,8 @@ final class NamespacesIT {
   }
 
   @Test
-  void whatAKilledTestLeftIsRemoved() {
-    String leftover = "ringo-test-" + NOBODYS_PID + "-1-0";
+  void leftoversOfAKilledTestAreRemoved() {
+    String leftover = "ringo-test-" + UNUSED_PID + "-1-0";
     SystemCommand.ip("netns add " + leftover);
     new Namespaces().close();
     assertThat(namespaces()).doesNotContain(leftover);

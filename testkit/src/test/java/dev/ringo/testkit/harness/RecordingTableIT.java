@@ -48,7 +48,7 @@ final class RecordingTableIT {
   }
 
   @Test
-  void readsOfTheNearestReplicaAreFoundToBeBehindAndConfirmedOnesAreNot() {
+  void staleReadsAreDetectedAndConfirmedReadsAreLinearizable() {
     try (RingoCluster cluster = RingoCluster.start(3)) {
       List<RingoClient> nodes = IntStream.range(0, 3).mapToObj(cluster::client).toList();
       assertThat(

@@ -39,7 +39,7 @@ final class AckGapsTest {
   }
 
   @Test
-  void aDomainThatIsNeverHeardOfAgainCounts() {
+  void aDomainThatNeverRecoversIsCounted() {
     gaps.begin(List.of("a"));
     gaps.fault("STOP");
     pass(9);

@@ -42,7 +42,7 @@ final class DomainCheckerTest {
   }
 
   @Test
-  void aHistoryAsPromisedIsClean() {
+  void aValidHistoryIsClean() {
     stored("first", 0, 10);
     stored("second", 5, 30);
     unknown("third", 20);
@@ -81,7 +81,7 @@ final class DomainCheckerTest {
   }
 
   @Test
-  void whatAGetShowedMayNotVanish() {
+  void anObservedValueMayNotVanish() {
     unknown("first", 0);
     get(10, 20, "first");
     get(30, 40);
@@ -89,7 +89,7 @@ final class DomainCheckerTest {
   }
 
   @Test
-  void whatVanishedMayNotComeBackElsewhere() {
+  void aVanishedValueMayNotReappearElsewhere() {
     unknown("resurrected", 0);
     stored("second", 5, 6);
     get(10, 20, "resurrected", "second");
@@ -108,7 +108,7 @@ final class DomainCheckerTest {
   }
 
   @Test
-  void aValueMayNotBeDoubled() {
+  void aValueMayNotBeDuplicated() {
     stored("first", 0, 10);
     get(20, 30, "first", "first");
     assertThat(kinds()).containsExactly(Kind.DOUBLED);
@@ -177,7 +177,7 @@ final class DomainCheckerTest {
   }
 
   @Test
-  void aPutThatFailedForSureMayNotAppear() {
+  void aDefinitelyFailedPutMayNotAppear() {
     put("refused", Outcome.NOT_STORED, 0, 10);
     get(5, 30, "refused");
     assertThat(kinds()).containsExactly(Kind.NOT_STORED_BUT_SHOWN);

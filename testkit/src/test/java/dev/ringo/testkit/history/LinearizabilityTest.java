@@ -65,7 +65,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void oneAfterTheOther() {
+  void aSequentialHistoryIsLinearizable() {
     read(null, 0, 1);
     wrote("a", 2, 3);
     read("a", 4, 5);
@@ -121,7 +121,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void whatWasDeletedMayNotComeBack() {
+  void aDeletedValueMayNotReappear() {
     wrote("a", 0, 1);
     done(new Delete(), new Changed(versionOf("deleted")), 2, 3);
     read("a", 4, 5);
@@ -155,7 +155,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void itTakesNoEffectBeforeItIsAsked() {
+  void aWriteCannotTakeEffectBeforeItsInvocation() {
     read("early", 0, 1);
     unknown(new Write("early"), 2);
     assertThat(isLinearizable()).isFalse();
@@ -237,7 +237,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void whatHadNoEffectForSureDoesNotCount() {
+  void definitelyFailedOperationsAreIgnored() {
     RegisterHistory recorded = new RegisterHistory();
     recorded.invoke("k", new Write("a")).returned(changed(1));
     recorded.invoke("k", new Write("b")).notDone();

@@ -41,7 +41,7 @@ final class RegisterCheckerTest {
   }
 
   @Property(tries = 1_000, shrinking = ShrinkingMode.OFF)
-  void whatARightMapAnswersIsAccepted(@ForAll Random random) {
+  void historiesOfACorrectMapAreAccepted(@ForAll Random random) {
     List<Operation<Request, Answer>> history = randomExecution(random);
     Verdict<Request, Answer> verdict = verdict(history);
     assertThat(verdict.result()).isEqualTo(Result.LINEARIZABLE);
@@ -75,7 +75,7 @@ final class RegisterCheckerTest {
   /** Most histories are valid, and become invalid with one changed answer. */
   @Property(tries = 10_000, shrinking = ShrinkingMode.OFF)
   @StatisticsReport(onFailureOnly = true)
-  void almostRightHistoriesAreJudgedAsByBruteForce(@ForAll Random random) {
+  void nearlyValidHistoriesAreJudgedAsByBruteForce(@ForAll Random random) {
     List<Operation<Request, Answer>> history =
         new ArrayList<>(
             RandomExecution.history(

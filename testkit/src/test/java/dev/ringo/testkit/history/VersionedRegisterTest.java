@@ -125,7 +125,7 @@ final class VersionedRegisterTest {
   }
 
   @Test
-  void whatComesBackAfterADeleteIsFound() {
+  void aResurrectedValueIsDetected() {
     put("a", 1, 0, 1);
     delete(2, 2, 3);
     get("a", 1, 4, 5);
@@ -146,7 +146,7 @@ final class VersionedRegisterTest {
   }
 
   @Test
-  void aFailedChangeTellsAVersionThatWasThere() {
+  void aFailedChangeReportsAVersionThatExisted() {
     put("a", 1, 0, 1);
     put("b", 5, 2, 3);
     List<Operation<Request, Answer>> before = List.copyOf(history);

@@ -59,7 +59,7 @@ final class DirectoriesIT {
       Awaitility.await("the emptied node has a whole copy that counts")
           .atMost(AWAIT_TIMEOUT)
           .ignoreExceptionsInstanceOf(IOException.class)
-          .until(() -> HeldReplicas.whole(cluster, 3).contains(emptied));
+          .until(() -> HeldReplicas.completeVoters(cluster, 3).contains(emptied));
       nodes.get(2).kill();
       putAll(client);
       IntStream.range(0, KEYS).forEach(key -> assertThat(client.get("key" + key)).isPresent());
@@ -91,7 +91,7 @@ final class DirectoriesIT {
   }
 
   @Test
-  void whatIsInTheFilesCanBeReadAndCheckedWithoutTheNode() throws Exception {
+  void dataFilesCanBeReadAndVerifiedOffline() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "directories"))) {
       ProcessNode node = cluster.start(spec);

@@ -50,19 +50,19 @@ final class DiskFullIT {
       limitFiles(node, Integer.toString(LARGEST_FILE));
       int stored = 0;
       // A put that is only slow has no reply either.
-      while (fills.put("key", stored + VALUE) == Outcome.STORED || troubleOf(node).isEmpty()) {
+      while (fills.put("key", stored + VALUE) == Outcome.STORED || diskErrorOf(node).isEmpty()) {
         stored++;
         assertThat(stored).isLessThan(LARGEST_FILE / VALUE.length());
       }
       assertThat(continues.put("key", "while the other one is full")).isEqualTo(Outcome.STORED);
       assertThat(patient.get("key")).isPresent();
       assertThat(node.log()).contains("could not be written");
-      assertThat(troubleOf(node)).contains("could not be written", "data");
+      assertThat(diskErrorOf(node)).contains("could not be written", "data");
 
       limitFiles(node, "unlimited");
       assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
       assertThat(patient.get("key").orElseThrow()).contains("before", "after");
-      assertThat(troubleOf(node)).isEmpty();
+      assertThat(diskErrorOf(node)).isEmpty();
 
       node.kill();
       cluster.start(spec.withId(node.id()));
@@ -73,9 +73,9 @@ final class DiskFullIT {
     }
   }
 
-  /** The disk is a file system in memory of 200 MiB, which another file fills. */
+  /** The disk is a 200 MiB in-memory file system, filled by an unrelated file. */
   @Test
-  void aNodeWithAFullDiskStartsForReadingAndTakesValuesAgainWhenThereIsCapacity() throws Exception {
+  void aNodeWithAFullDiskStartsReadOnlyAndAcceptsWritesOnceSpaceIsFreed() throws Exception {
     String directory = data.toString();
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=200m", "ringo-test", directory),
@@ -96,17 +96,17 @@ final class DiskFullIT {
           .until(
               () ->
                   client.put("full", "x" + puts.incrementAndGet()) != Outcome.STORED
-                      && !troubleOf(node).isEmpty());
-      assertThat(troubleOf(node)).contains("ringo.store.min-free-space");
+                      && !diskErrorOf(node).isEmpty());
+      assertThat(diskErrorOf(node)).contains("ringo.store.min-free-space");
 
       node.kill();
       ProcessNode again = cluster.start(spec.withId(node.id()));
       assertThat(patient.get("key").orElseThrow()).contains("before");
-      assertThat(troubleOf(again)).contains("ringo.store.min-free-space");
+      assertThat(diskErrorOf(again)).contains("ringo.store.min-free-space");
 
       Files.delete(filler);
       assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> troubleOf(again).isEmpty());
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> diskErrorOf(again).isEmpty());
     } finally {
       assertThat(run("umount", "-l", directory)).isTrue();
     }
@@ -116,7 +116,7 @@ final class DiskFullIT {
     return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
   }
 
-  private static String troubleOf(ProcessNode node) throws Exception {
+  private static String diskErrorOf(ProcessNode node) throws Exception {
     return node.get("/mon/ring/nodes?detail").get(0).get("disk_error").asText();
   }
 

@@ -53,7 +53,7 @@ final class ErasureIT {
   private final Random random = new Random();
 
   @Test
-  void noFileOfAnyNodeHasAnythingOfAnErasedKey() throws Exception {
+  void anErasedKeyLeavesNoTraceOnAnyNode() throws Exception {
     NodeSpec spec =
         NodeSpec.SMALL.withData(directory).withSettings("ringo.domain.chunk-size=200KiB");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "erasure"))) {

@@ -58,7 +58,7 @@ final class FilesIT {
       StoredFiles stored = new StoredFiles(gateways(nodes));
       stored.create();
       long began = System.nanoTime();
-      List<Path> taken = those(files, stored::put);
+      List<Path> taken = filesMatching(files, stored::put);
       double seconds = (System.nanoTime() - began) / 1e9;
       NavigableMap<Path, Long> refused = new TreeMap<>(files);
       refused.keySet().removeAll(taken);
@@ -69,8 +69,8 @@ final class FilesIT {
       StoredFiles read = new StoredFiles(gateways(nodes));
       NavigableMap<Path, Long> kept = new TreeMap<>(files);
       kept.keySet().retainAll(taken);
-      assertThat(those(kept, read::isSame)).isEqualTo(taken);
-      assertThat(those(refused, read::isSame)).isEmpty();
+      assertThat(filesMatching(kept, read::isSame)).isEqualTo(taken);
+      assertThat(filesMatching(refused, read::isSame)).isEmpty();
       assertThat(taken).isNotEmpty();
       // Only the size decides.
       assertThat(refused.values()).allMatch(size -> size > largest(kept));
@@ -103,7 +103,8 @@ final class FilesIT {
   }
 
   /** Returns the files for which an operation returns true, in order. */
-  private static List<Path> those(NavigableMap<Path, Long> files, Work work) throws Exception {
+  private static List<Path> filesMatching(NavigableMap<Path, Long> files, Work work)
+      throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
     try {
       List<Path> paths = List.copyOf(files.keySet());

@@ -30,14 +30,16 @@ final class HeldReplicas {
   /**
    * Returns the nodes with complete replicas that vote, beginning with the owner's.
    *
-   * @param wanted number of replicas in the list that each of them must have
+   * @param replicaSetSize the replica set size that each of them must report
    */
-  static List<ProcessNode> whole(ProcessHarness cluster, int wanted) throws IOException {
+  static List<ProcessNode> completeVoters(ProcessHarness cluster, int replicaSetSize)
+      throws IOException {
     List<ProcessNode> holders = new ArrayList<>();
     in(cluster)
         .forEach(
             (node, replica) -> {
-              if (replica.path("voter").asBoolean() && replica.path("replicas").asInt() == wanted) {
+              if (replica.path("voter").asBoolean()
+                  && replica.path("replicas").asInt() == replicaSetSize) {
                 holders.add(replica.path("owner").asBoolean() ? 0 : holders.size(), node);
               }
             });

@@ -114,7 +114,7 @@ final class LargeValuesIT {
           .atMost(AWAIT_TIMEOUT)
           // The node renames files while they are counted.
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-          .until(() -> wholeValuesOf(back) == CONNECTIONS);
+          .until(() -> completeBlobsOf(back) == CONNECTIONS);
       assertThat(chunksOf(back)).as("chunks, by the lengths of their values").isGreaterThan(3);
       // A new replica has its values before it votes.
       cluster.awaitHealthy();
@@ -145,7 +145,7 @@ final class LargeValuesIT {
         CONNECTIONS * (LENGTH / 1e6) / seconds);
   }
 
-  private long wholeValuesOf(ProcessNode node) throws IOException {
+  private long completeBlobsOf(ProcessNode node) throws IOException {
     try (Stream<Path> files = Files.walk(directory.resolve(node.id().toString()))) {
       return files
           .filter(file -> file.getParent().getFileName().toString().startsWith("rdomain-"))

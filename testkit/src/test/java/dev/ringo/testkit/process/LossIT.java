@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A domain with three replicas in memory that loses all but one, at once or one by one, or gets a
- * node back without its memory. Acknowledged entries stay, and the domain serves again.
+ * A domain with three replicas in memory that loses all but one, simultaneously or one by one, or
+ * gets a node back without its memory. Acknowledged entries stay, and the domain serves again.
  */
 @Tag("system")
 final class LossIT {
@@ -39,7 +39,7 @@ final class LossIT {
   private int put;
 
   @Test
-  void whatWasAcknowledgedStaysAsLongAsOneReplicaIsLeft() throws Exception {
+  void acknowledgedWritesSurviveWhileOneReplicaRemains() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "loss"))) {
       cluster.start(5, NodeSpec.SMALL);
       GatewayClient client = GatewayClient.of(cluster, DOMAIN, history, AWAIT_TIMEOUT);
@@ -107,7 +107,7 @@ final class LossIT {
     return Awaitility.await("three complete replicas")
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> HeldReplicas.whole(cluster, 3), holders -> holders.size() == 3);
+        .until(() -> HeldReplicas.completeVoters(cluster, 3), holders -> holders.size() == 3);
   }
 
   private ProcessNode owner(ProcessHarness cluster) {

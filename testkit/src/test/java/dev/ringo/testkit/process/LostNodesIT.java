@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The loss of at least half of the nodes at once. The others behave as the README describes in
+ * Simultaneous loss of at least half of the nodes. The others behave as the README describes in
  * "When nodes are lost".
  */
 @Tag("system")
@@ -163,7 +163,7 @@ final class LostNodesIT {
     }
   }
 
-  /** Waits until a client sees a number of nodes, and these of them or besides them as missing. */
+  /** Waits until a client reports the given node count and missing nodes. */
   private static void awaitMissing(RingoClient client, int nodes, String... missing) {
     Awaitility.await("missing nodes")
         .atMost(LIMIT)

@@ -34,13 +34,13 @@ import org.junit.jupiter.api.Test;
  * values are put through each node. After each partition, they become one cluster again by
  * themselves. In the end, every gateway returns each acknowledged value once.
  *
- * <p>The system property {@code ringo.test.cut-seconds} sets the duration of the partitions.
+ * <p>The system property {@code ringo.test.partition-seconds} sets the duration of the partitions.
  */
 @Tag("system")
 final class NetworkPartitionIT {
 
-  private static final Duration CUT =
-      Duration.ofSeconds(Integer.getInteger("ringo.test.cut-seconds", 15));
+  private static final Duration PARTITION_DURATION =
+      Duration.ofSeconds(Integer.getInteger("ringo.test.partition-seconds", 15));
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
@@ -117,7 +117,7 @@ final class NetworkPartitionIT {
   private final AtomicBoolean isOver = new AtomicBoolean();
 
   @Test
-  void theNodesBecomeOneClusterAgainWithAllThatWasAcknowledged() throws Exception {
+  void theClusterReunitesWithAllAcknowledgedWrites() throws Exception {
     ExecutorService writers = Executors.newFixedThreadPool(NODES);
     try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "cuts"))) {
       assumeTrue(harness.canPartition(), "support for network partitions");
@@ -162,7 +162,7 @@ final class NetworkPartitionIT {
     int before = stored.size();
     Awaitility.await("all to take values").atMost(LIMIT).until(() -> stored.size() > before + 50);
     cut.begin(harness, nodes);
-    TimeUnit.MILLISECONDS.sleep(CUT.toMillis());
+    TimeUnit.MILLISECONDS.sleep(PARTITION_DURATION.toMillis());
     int meanwhile = stored.size();
     harness.heal();
     long healed = System.nanoTime();
@@ -171,7 +171,10 @@ final class NetworkPartitionIT {
         .until(() -> nodes.stream().allMatch(this::reachesAll));
     System.out.printf(
         "%s for %d s: %d values acknowledged meanwhile; one cluster %.1f s after it%n",
-        cut, CUT.toSeconds(), meanwhile - before, (System.nanoTime() - healed) / 1e9);
+        cut,
+        PARTITION_DURATION.toSeconds(),
+        meanwhile - before,
+        (System.nanoTime() - healed) / 1e9);
   }
 
   private Void write(int writer, URI gateway) throws InterruptedException {

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real Prometheus with the configuration and the alerts in {@code docs/prometheus}. It notices
- * the death of a node and its return. Needs Debian's package {@code prometheus}.
+ * A real Prometheus with the configuration and the alerts in {@code docs/prometheus}. It notices a
+ * node's failure and its recovery. Needs Debian's package {@code prometheus}.
  */
 @Tag("system")
 final class PrometheusIT {
@@ -49,7 +49,7 @@ final class PrometheusIT {
   private URI prometheus;
 
   @Test
-  void theDeathOfANodeRaisesAnAlertThatItsReturnClears() throws Exception {
+  void aNodeFailureRaisesAnAlertThatClearsOnRecovery() throws Exception {
     Programs.assumeInstalled("prometheus");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "prometheus"))) {
       NodeSpec spec = NodeSpec.SMALL.withData(directory.resolve("data"));

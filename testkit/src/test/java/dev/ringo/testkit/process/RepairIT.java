@@ -53,7 +53,7 @@ final class RepairIT {
   private final Random random = new Random(1);
 
   @Test
-  void getsStayRightAndAScrubRepairsAll() throws Exception {
+  void getsStayCorrectAndAScrubRepairsAllDamage() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "mend"))) {
       List<ProcessNode> nodes = cluster.start(3, spec);

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes on disk with small chunks, which are all killed at once under load and restarted.
- * {@code -Dringo.restart.rounds=20} sets the number of rounds.
+ * Three nodes on disk with small chunks, which are all killed simultaneously under load and
+ * restarted. {@code -Dringo.restart.rounds=20} sets the number of rounds.
  */
 @Tag("system")
 final class RestartIT {
@@ -40,7 +40,7 @@ final class RestartIT {
   private volatile boolean stopped;
 
   @Test
-  void whatWasAcknowledgedIsThereAfterAllNodesWereKilledSimultaneously() throws Exception {
+  void acknowledgedWritesSurviveKillingAllNodes() throws Exception {
     NodeSpec spec =
         NodeSpec.SMALL.withData(directory).withSettings("ringo.domain.chunk-size=10KiB");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "restart"))) {

@@ -12,12 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A careful HTTP client, which repeats a put through other gateways until one answers "ok". */
+/** An HTTP client that retries a put through other gateways until one replies "ok". */
 final class RetryingWriter {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  private static final long PAUSE_MILLIS = 50;
+  private static final long BACKOFF_MILLIS = 50;
 
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -52,8 +52,8 @@ final class RetryingWriter {
       } catch (IOException e) {
         last = e.toString();
       }
-      // Waits, as a gateway that is starting refuses at once.
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      // Backs off, because a gateway that is starting refuses connections immediately.
+      TimeUnit.MILLISECONDS.sleep(BACKOFF_MILLIS);
     }
     throw new AssertionError("not stored within " + LIMIT + ": " + path + ", last answer " + last);
   }

@@ -37,7 +37,7 @@ final class UpgradeIT {
   private static final int KEYS = 50;
   private static final int PUTS_BETWEEN = 100;
 
-  /** Pause between puts, which leaves most of the processor time to the starting nodes. */
+  /** Pause between puts, which leaves most of the CPU time to the starting nodes. */
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final Duration GENEROUS = Duration.ofMinutes(6);
@@ -65,13 +65,13 @@ final class UpgradeIT {
       writers.forEach(Thread::start);
       for (NodeSpec release : List.of(current, last)) {
         for (ProcessNode node : List.copyOf(cluster.nodes())) {
-          awaitOrder(cluster);
+          awaitHealthyAndProgressing(cluster);
           assertThat(node.terminate()).isZero();
           cluster.start(release.withId(node.id()));
           useTable(cluster);
         }
       }
-      awaitOrder(cluster);
+      awaitHealthyAndProgressing(cluster);
       stopped = true;
       for (Thread writer : writers) {
         writer.join(GENEROUS.toMillis());
@@ -107,7 +107,7 @@ final class UpgradeIT {
   }
 
   /** Waits until every node reports complete replicas, and some more values are stored. */
-  private void awaitOrder(ProcessHarness cluster) {
+  private void awaitHealthyAndProgressing(ProcessHarness cluster) {
     int before = puts.get();
     cluster.awaitHealthy();
     Awaitility.await("some more values")

@@ -250,7 +250,7 @@ final class DomainReaderIT {
   }
 
   @Test
-  void whatNoReplicaHasIsReportedAsMissing() throws IOException {
+  void dataAbsentFromAllReplicasIsReportedAsMissing() throws IOException {
     copyFiles();
     for (Path replica : replicas(0)) {
       damage(replica, "value 3 ");
@@ -273,7 +273,7 @@ final class DomainReaderIT {
   }
 
   @Test
-  void onlyChunksOfTheWantedTimeAreRead() throws IOException {
+  void onlyChunksInTheTimeRangeAreRead() throws IOException {
     DomainReader all = DomainReader.open("events", written);
     Instant last = all.entries().map(Entry::time).max(Instant::compareTo).orElseThrow();
     assertThat(all.between(Instant.MIN, Instant.MAX).entries()).hasSize(KEYS + 1);
@@ -286,7 +286,7 @@ final class DomainReaderIT {
   }
 
   @Test
-  void theNewestBackupHasTheSame() throws IOException {
+  void theNewestBackupYieldsTheSameEntries() throws IOException {
     assertThat(keys(backups)).isEqualTo(expectedKeys());
     assertThat(missing).isEmpty();
     assertThatThrownBy(() -> DomainReader.open("deleted", backups))

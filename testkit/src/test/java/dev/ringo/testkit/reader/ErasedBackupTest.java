@@ -25,7 +25,7 @@ final class ErasedBackupTest {
 
   /** An incremental backup uses objects that were written before the erasure. */
   @Test
-  void valuesThatWereErasedBeforeTheBackupDoNotCome() throws IOException {
+  void valuesErasedBeforeTheBackupAreNotReturned() throws IOException {
     ByteArrayOutputStream object = new ByteArrayOutputStream();
     for (String key : new String[] {"a", "b"}) {
       for (long second : new long[] {1, 3}) {

@@ -50,7 +50,7 @@ final class BackupIT {
   private volatile boolean stopped;
 
   @Test
-  void whatWasAcknowledgedBeforeABackupOutlivesAllNodes() throws Exception {
+  void writesAcknowledgedBeforeABackupSurviveTheLossOfAllNodes() throws Exception {
     String longValue = "0123456789".repeat(60_000);
     Path proof = directory.resolve("proof");
     int[] before;
@@ -71,7 +71,7 @@ final class BackupIT {
         interrupted.awaitExit();
       }
       assertThat(files("backups")).isEmpty();
-      List<Path> kept = notedObjects();
+      List<Path> kept = recordedObjects();
       assertThat(kept).isNotEmpty();
       awaitPuts(2 * PUTS);
       before = IntStream.range(0, WRITERS).map(acknowledged::get).toArray();
@@ -145,9 +145,10 @@ final class BackupIT {
   }
 
   /**
-   * Returns the objects that a backup has noted. A kill can come between an object and its note.
+   * Returns the objects that a backup has recorded. A kill can occur between writing an object and
+   * recording it.
    */
-  private List<Path> notedObjects() throws IOException {
+  private List<Path> recordedObjects() throws IOException {
     StringBuilder notes = new StringBuilder();
     for (Path note : files("loose")) {
       notes.append(Files.readString(note));

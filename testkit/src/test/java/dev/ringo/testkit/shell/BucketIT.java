@@ -130,7 +130,7 @@ final class BucketIT {
   }
 
   @Test
-  void aBucketTakesBackupsAndGivesThemBack() throws Exception {
+  void aBackupToABucketCanBeRestored() throws Exception {
     try (RingoCluster cluster = RingoCluster.start(1)) {
       environment.put("RINGO_URL", cluster.node(0).gateway().toString());
       run("create", "archive");

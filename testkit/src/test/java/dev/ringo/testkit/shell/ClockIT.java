@@ -120,7 +120,7 @@ final class ClockIT {
   }
 
   @Test
-  void aRepeatedPutIsKnownAndNewOnesAreTakenWhereverTheClockGoes() throws Exception {
+  void retriesAreDeduplicatedAndNewPutsAcceptedAcrossClockSteps() throws Exception {
     Programs.assumeInstalled("cc");
     shiftClock(0);
     String keys = "ringo.domain.idempotency-keys=50";

@@ -143,7 +143,7 @@ final class DocumentedCommandsIT {
           .filter(file -> file.toString().endsWith(".md"))
           .filter(file -> !file.startsWith(ROOT.resolve("docs/site")))
           .filter(file -> !examplesOf(file).isEmpty())
-          .sorted(Comparator.comparing(DocumentedCommandsIT::turn))
+          .sorted(Comparator.comparing(DocumentedCommandsIT::runOrder))
           .map(file -> ROOT.relativize(file).toString())
           .filter(page -> PAGES.matcher(page).find())
           .toList();
@@ -151,10 +151,10 @@ final class DocumentedCommandsIT {
   }
 
   /**
-   * Returns the place of a page in an order that starts the fewest nodes. Pages that leave the
+   * Returns the position of a page in an order that starts the fewest nodes. Pages that leave the
    * shared nodes unchanged come first.
    */
-  private static int turn(Path page) {
+  private static int runOrder(Path page) {
     List<PageExample> examples = examplesOf(page);
     boolean takesNew = hasCommand(examples, OF_NEW_NODES);
     if (hasCommand(examples, LASTING_CHANGE)) {
@@ -187,7 +187,7 @@ final class DocumentedCommandsIT {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void theCommandsOfAPagePrintWhatItReports(String page) throws Exception {
+  void documentedCommandsPrintTheDocumentedOutput(String page) throws Exception {
     List<PageExample> examples = examplesOf(ROOT.resolve(page));
     Optional<Cluster> cluster = Optional.empty();
     boolean isLasting = hasCommand(examples, LASTING_CHANGE);

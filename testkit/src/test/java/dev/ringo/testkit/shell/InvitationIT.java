@@ -128,7 +128,7 @@ final class InvitationIT {
   }
 
   @Test
-  void aNodeWithoutCertificatesJoinsNobodyThatHasSome() throws Exception {
+  void aNodeWithoutCertificatesCannotJoinATlsCluster() throws Exception {
     assertThat(failure(data, "start", "--join=127.0.0.1:1", "--tls=tls", "--port=0"))
         .contains("has no certificates")
         .contains("ringo invite");

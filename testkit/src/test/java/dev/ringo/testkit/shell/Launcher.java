@@ -87,7 +87,7 @@ final class Launcher implements AutoCloseable {
     }
   }
 
-  /** Waits until standard output has a text. Fails if the process ends before. */
+  /** Waits until standard output contains a string. Fails if the process exits first. */
   void awaitOut(String text) {
     Awaitility.await().atMost(LIMIT).until(() -> out().contains(text) || !process.isAlive());
     if (!out().contains(text)) {

@@ -64,7 +64,7 @@ final class LauncherIT {
   }
 
   @Test
-  void aNodeRemembersItsHostAndNamesTheWayOutIfTheOthersHaveMoved() throws Exception {
+  void aNodeRemembersItsHostAndSuggestsAFixIfItsPeersHaveMoved() throws Exception {
     try (Launcher creation = Launcher.start(directory, "create-node", "data")) {
       assertThat(creation.awaitExit()).as(creation.err()).isZero();
     }
@@ -89,7 +89,7 @@ final class LauncherIT {
   }
 
   @Test
-  void aPortInUseEndsTheStartWithOneLine() throws Exception {
+  void aPortInUseFailsStartupWithOneLine() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(taken.getLocalPort());
       try (Launcher node = Launcher.start(directory, "start", "--port", port)) {
@@ -114,7 +114,7 @@ final class LauncherIT {
   }
 
   @Test
-  void aClusterThatCannotBeReachedEndsTheStart() throws Exception {
+  void anUnreachableClusterFailsStartup() throws Exception {
     try (Launcher node = start("--join", "127.0.0.1:1", "--set", "ringo.node.join-timeout=2s")) {
       assertThat(node.awaitExit()).isEqualTo(1);
       assertThat(node.err()).contains("no node of --join 127.0.0.1:1 accepted this one within 2 s");
@@ -124,7 +124,7 @@ final class LauncherIT {
 
   /** An example is the port of the gateway, or that of a node with other certificates. */
   @Test
-  void anOpenPortWithoutAClusterEndsTheStart() throws Exception {
+  void anOpenPortWithoutAClusterFailsStartup() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Launcher node =
             start(
@@ -135,11 +135,14 @@ final class LauncherIT {
   }
 
   @Test
-  void wrongUsageEndsWithTwo() throws Exception {
+  void aUsageErrorExitsWithTwo() throws Exception {
     try (Launcher node = start("--set", "ringo.no-such-setting=1")) {
       assertThat(node.awaitExit()).isEqualTo(2);
       // The first start after a build prints this line.
-      assertThat(node.err().lines().filter(line -> !line.startsWith("ringo: creating the CDS archive")))
+      assertThat(
+              node.err()
+                  .lines()
+                  .filter(line -> !line.startsWith("ringo: creating the CDS archive")))
           .singleElement(as(STRING))
           .contains("there is no such setting");
     }

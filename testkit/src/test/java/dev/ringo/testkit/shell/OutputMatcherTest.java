@@ -18,7 +18,7 @@ final class OutputMatcherTest {
   }
 
   @Test
-  void whatDiffersFromRunToRunIsAlike() {
+  void runSpecificValuesAreIgnored() {
     assertThat(
             isAlike(List.of("[\"ok\",\"" + ID + "\"]"), List.of("[\"ok\",\"" + OTHER_ID + "\"]")))
         .isTrue();
@@ -27,9 +27,10 @@ final class OutputMatcherTest {
   }
 
   @Test
-  void aShortenedLineIsComparedBesideWhatIsLeftOut() {
+  void elidedPartsOfALineAreIgnored() {
     List<String> documented = List.of("[{\"replicas\":3,\"left\":3},…]");
-    assertThat(isAlike(List.of("[{\"replicas\":3,\"left\":0},{\"replicas\":2}]"), documented)).isTrue();
+    assertThat(isAlike(List.of("[{\"replicas\":3,\"left\":0},{\"replicas\":2}]"), documented))
+        .isTrue();
     assertThat(isAlike(List.of("[{\"replicas\":2,\"left\":3},{\"replicas\":2}]"), documented))
         .isFalse();
     assertThat(isAlike(List.of("[{\"replicas\":3,\"left\":3},{"), documented)).isFalse();
@@ -46,13 +47,13 @@ final class OutputMatcherTest {
   }
 
   @Test
-  void aLineTooManyIsNotAlike() {
+  void anExtraLineIsAMismatch() {
     assertThat(isAlike(List.of("first", "second"), List.of("first"))).isFalse();
     assertThat(isAlike(List.of("first"), List.of("first", "second"))).isFalse();
   }
 
   @Test
-  void anEntryThatChangesItsIdIsAFault() {
+  void aChangedEntryIdIsAnError() {
     likeness.learn(List.of(ID), List.of("6B029A0000000001"));
     likeness.learn(List.of(ID), List.of("6B029A0000000001"));
     assertThat(likeness.translate("\"" + ID + "\"")).isEqualTo("\"6B029A0000000001\"");

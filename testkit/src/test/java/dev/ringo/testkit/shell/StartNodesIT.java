@@ -86,7 +86,7 @@ final class StartNodesIT {
   }
 
   @Test
-  void nodesAreMadeOnceAndStartedAgain() throws Exception {
+  void nodesAreCreatedOnceAndReused() throws Exception {
     Set<String> first = idsOf("--nodes=1");
     assertThat(first).hasSize(1).isEqualTo(idsOf("--nodes=1"));
     assertThat(idsOf("--nodes=2")).hasSize(2).containsAll(first);
@@ -110,7 +110,7 @@ final class StartNodesIT {
   }
 
   @Test
-  void itEndsWhenNoNodeIsLeft() throws Exception {
+  void theCommandExitsWhenNoNodeIsLeft() throws Exception {
     try (Launcher fleet = start(1)) {
       fleet.awaitOut("pid");
       nodesIn(fleet.out()).get(0).destroyForcibly();

@@ -111,7 +111,7 @@ enum BrokenRules implements Rules {
     public ReplicaLog replicaLog() {
       return new ReplicaLog() {
         @Override
-        public Optional<Event> closing() {
+        public Optional<Event> closeEvent() {
           return !isClosed() && end().isSealed()
               ? Optional.of(new Closed(end()))
               : Optional.empty();
@@ -167,7 +167,7 @@ enum BrokenRules implements Rules {
         private final Set<ReplicaId> answered = new HashSet<>();
 
         @Override
-        public void confirmed(ReplicaId replica, Epoch promised) {
+        public void onConfirmed(ReplicaId replica, Epoch promised) {
           answered.add(replica);
         }
 
@@ -199,9 +199,9 @@ enum BrokenRules implements Rules {
   }
 
   /**
-   * Returns the first seed of the search for a broken world. For rare mistakes, it is a little
-   * below a known one, which saves thousands of worlds. After a change of the protocol, the search
-   * finds another one.
+   * Returns the first seed of the search for a broken world. For rare bugs, it is a little below a
+   * known one, which saves thousands of worlds. After a change of the protocol, the search finds
+   * another one.
    */
   long firstSeed() {
     return firstSeed;

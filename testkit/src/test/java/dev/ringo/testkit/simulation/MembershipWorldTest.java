@@ -43,7 +43,7 @@ final class MembershipWorldTest {
                       public List<Outgoing> propose(
                           Change wanted, Set<Voter> needed, Set<Voter> lost) {
                         return roster().isDecidedBy(wanted.voters(), lost)
-                            ? decided(wanted)
+                            ? decide(wanted)
                             : List.of();
                       }
                     }))

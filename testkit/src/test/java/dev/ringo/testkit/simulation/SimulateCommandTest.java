@@ -19,7 +19,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void itSaysHowManyWorldsHeld() {
+  void itReportsHowManySeedsPassed() {
     assertThat(run("--seeds", "20", "--seed", "100")).isZero();
     assertThat(out.toString())
         .contains("20 seeds from 100, 0 broken", "takeovers", "crashes", "seeds/s");

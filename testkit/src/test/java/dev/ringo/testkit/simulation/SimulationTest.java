@@ -15,7 +15,7 @@ class SimulationTest {
 
   private static final long SEEDS = 2_000;
 
-  /** The rarest mistake takes some hundreds of seeds. */
+  /** The rarest injected bug takes a few hundred seeds to find. */
   private static final long SEEDS_UNTIL_FOUND = 8_000;
 
   @Test
@@ -42,7 +42,10 @@ class SimulationTest {
         .isPresent();
   }
 
-  /** Makes a node more likely to restart between two messages of a creation, for one mistake. */
+  /**
+   * Makes a node more likely to restart between two messages of a creation, to expose one of the
+   * injected bugs.
+   */
   private static Scenario where(BrokenRules rules, Scenario world) {
     return rules == BrokenRules.THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN ? raceToCreate(world) : world;
   }
@@ -90,7 +93,7 @@ class SimulationTest {
   }
 
   @Test
-  void aFailureSaysHowToSeeIt() {
+  void aFailureReportsHowToReproduceIt() {
     BrokenRules rules = BrokenRules.ONE_REPLICA_IS_ENOUGH_TO_COMMIT;
     SimulationReport broken =
         firstBroken(rules, seed -> Simulation.run(seed, rules, Trace.off())).orElseThrow();

@@ -127,7 +127,7 @@ final class Bodies {
   }
 
   /** Returns a valid batch. */
-  static String rightBatch(String target) {
+  static String validBatch(String target) {
     return post(target, LINES + "Content-Length: " + 20 * ITEM.length() + "\r\n", ITEM.repeat(20));
   }
 }

@@ -20,8 +20,8 @@ final class Exchange {
   static final String CLOSED = "closed";
   static final String LEFT = "left";
 
-  private static final int PATIENCE_MILLIS = 20_000;
-  private static final int MAX_OF_A_REPLY = 256 * 1024;
+  private static final int TIMEOUT_MILLIS = 20_000;
+  private static final int MAX_REPLY_BYTES = 256 * 1024;
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** The status of a reply, or {@link #CLOSED} or {@link #LEFT}, and the received body. */
@@ -54,8 +54,8 @@ final class Exchange {
 
   Outcome send(Malformed request) throws IOException {
     try (Socket socket = new Socket()) {
-      socket.connect(gateway, PATIENCE_MILLIS);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.connect(gateway, TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       boolean isTaken = write(socket, request);
       switch (request.ending()) {
         case LEAVE -> {
@@ -109,16 +109,16 @@ final class Exchange {
         isChunked |= lower.equals("transfer-encoding: chunked");
       }
       if (!isChunked) {
-        body.write(in.readNBytes(Math.min(length, MAX_OF_A_REPLY)));
+        body.write(in.readNBytes(Math.min(length, MAX_REPLY_BYTES)));
       }
-      while (isChunked && body.size() < MAX_OF_A_REPLY) {
+      while (isChunked && body.size() < MAX_REPLY_BYTES) {
         int size = Integer.parseInt(line(in), 16);
         body.write(in.readNBytes(size));
         line(in);
         isChunked = size > 0;
       }
     } catch (SocketTimeoutException e) {
-      status = "no end of the reply in " + PATIENCE_MILLIS + " ms, after " + status;
+      status = "no end of the reply in " + TIMEOUT_MILLIS + " ms, after " + status;
     } catch (IOException e) {
       // The connection was closed, before the reply or in the middle of it.
     }

@@ -310,13 +310,13 @@ final class Fuzzer {
     return new Malformed("noise", List.of(first, bytes), Ending.HALF_CLOSE, Allowed.REFUSAL);
   }
 
-  /** Returns a request whose sender ends before the reply, or in the middle of it. */
+  /** Returns a request whose sender disconnects before or during the response. */
   private static Malformed leaver(SplittableRandom random) {
     String whole =
         switch (random.nextInt(4)) {
           case 0 -> get(DATA + "?follow&from=0:1");
           case 1 -> post(DATA + "/k?", length(5), "hello");
-          case 2 -> Bodies.rightBatch(DATA + "?batch");
+          case 2 -> Bodies.validBatch(DATA + "?batch");
           default -> get(one(random, PATHS));
         };
     byte[] bytes = latin1(whole);

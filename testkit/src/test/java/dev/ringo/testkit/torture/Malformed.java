@@ -6,12 +6,12 @@ import java.util.List;
 /**
  * A malformed request, byte by byte.
  *
- * @param what the mistake, for people
+ * @param description a description of the defect
  * @param pieces sent one by one, with pauses between them
  * @param ending the sender's action after the last piece
- * @param allowed the replies that are right
+ * @param allowed the acceptable responses
  */
-record Malformed(String what, List<byte[]> pieces, Ending ending, Allowed allowed) {
+record Malformed(String description, List<byte[]> pieces, Ending ending, Allowed allowed) {
 
   /** The action of a sender after the last piece. */
   enum Ending {
@@ -25,7 +25,7 @@ record Malformed(String what, List<byte[]> pieces, Ending ending, Allowed allowe
     RESET
   }
 
-  /** The replies that are right. A closed connection is always right. */
+  /** The acceptable responses. Closing the connection is always acceptable. */
   enum Allowed {
     /** A status 4xx. */
     REFUSAL,
@@ -35,8 +35,8 @@ record Malformed(String what, List<byte[]> pieces, Ending ending, Allowed allowe
     ANSWER
   }
 
-  static Malformed of(String what, String request) {
-    return new Malformed(what, List.of(latin1(request)), Ending.STAY, Allowed.REFUSAL);
+  static Malformed of(String description, String request) {
+    return new Malformed(description, List.of(latin1(request)), Ending.STAY, Allowed.REFUSAL);
   }
 
   static byte[] latin1(String text) {
@@ -44,11 +44,11 @@ record Malformed(String what, List<byte[]> pieces, Ending ending, Allowed allowe
   }
 
   Malformed allowing(Allowed other) {
-    return new Malformed(what, pieces, ending, other);
+    return new Malformed(description, pieces, ending, other);
   }
 
   Malformed then(Ending other) {
-    return new Malformed(what, pieces, other, allowed);
+    return new Malformed(description, pieces, other, allowed);
   }
 
   /** Returns the mistake, and the beginning of the request. */
@@ -57,6 +57,6 @@ record Malformed(String what, List<byte[]> pieces, Ending ending, Allowed allowe
     String first = new String(pieces.get(0), StandardCharsets.ISO_8859_1);
     String begin = first.substring(0, Math.min(200, first.length()));
     String quoted = begin.replace("\r", "\\r").replace("\n", "\\n");
-    return what + " (" + ending + ", " + allowed + "): " + quoted;
+    return description + " (" + ending + ", " + allowed + "): " + quoted;
   }
 }

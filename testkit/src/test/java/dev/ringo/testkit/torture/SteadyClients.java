@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
-/** Clients that put and get values at a steady pace. Each request has to succeed at once. */
+/**
+ * Clients that put and get values at a steady pace. Each request has to succeed on the first
+ * attempt.
+ */
 final class SteadyClients {
 
   static final String DOMAIN = "calm";

@@ -13,7 +13,7 @@ import java.util.Optional;
 abstract class BatchBody {
 
   private final long drainLimit;
-  private ByteString rest = ByteString.emptyByteString();
+  private ByteString remaining = ByteString.emptyByteString();
   private boolean isFinished;
   private long dropped;
 
@@ -32,13 +32,13 @@ abstract class BatchBody {
       dropped += part.size();
       return items;
     }
-    rest = rest.concat(part);
+    remaining = remaining.concat(part);
     Optional<BatchItem> item = tryNext();
     while (item.isPresent()) {
       items.add(item.get());
       item = isFinished ? Optional.empty() : tryNext();
     }
-    rest = rest.compact();
+    remaining = remaining.compact();
     return items;
   }
 
@@ -46,29 +46,29 @@ abstract class BatchBody {
     Optional<BatchItem> item = next();
     if (item.filter(found -> found instanceof Malformed).isPresent()) {
       isFinished = true;
-      rest = ByteString.emptyByteString();
+      remaining = ByteString.emptyByteString();
     }
     return item;
   }
 
   /** Returns the item that the end of the body completes, if there is one. */
   final List<BatchItem> end() {
-    return isFinished || rest.isEmpty() ? List.of() : last().map(List::of).orElseGet(List::of);
+    return isFinished || remaining.isEmpty() ? List.of() : last().map(List::of).orElseGet(List::of);
   }
 
   /** Aborts the body with a malformed item that carries the reason. */
-  final List<BatchItem> abort(Refusal why) {
-    List<BatchItem> last = isFinished ? List.of() : List.of(new Malformed(why));
+  final List<BatchItem> abort(Refusal reason) {
+    List<BatchItem> last = isFinished ? List.of() : List.of(new Malformed(reason));
     isFinished = true;
     return last;
   }
 
-  final ByteString rest() {
-    return rest;
+  final ByteString remaining() {
+    return remaining;
   }
 
-  final void take(int bytes) {
-    rest = rest.drop(bytes);
+  final void consume(int bytes) {
+    remaining = remaining.drop(bytes);
   }
 
   /** Returns the next item if it is complete, or already known to be malformed. */

@@ -8,7 +8,7 @@ sealed interface BatchItem {
 
   /** An item to put. A restored item carries its original entry id. */
   record Valid(
-      byte[] key, byte[] value, Optional<String> idempotencyKey, Optional<EntryId> restored)
+      byte[] key, byte[] value, Optional<String> idempotencyKey, Optional<EntryId> restoredId)
       implements BatchItem {
 
     Valid(byte[] key, byte[] value, Optional<String> idempotencyKey) {
@@ -21,5 +21,5 @@ sealed interface BatchItem {
   }
 
   /** A malformed item, which ends the batch. */
-  record Malformed(Refusal why) implements BatchItem {}
+  record Malformed(Refusal reason) implements BatchItem {}
 }

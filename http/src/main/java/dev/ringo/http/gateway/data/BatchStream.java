@@ -44,8 +44,9 @@ final class BatchStream {
       return new ItemResult(Replies.stored(stored), Optional.empty());
     }
 
-    static ItemResult refused(Refusal why) {
-      return new ItemResult(List.of("error", why.code().code(), why.message()), Optional.of(why));
+    static ItemResult refused(Refusal reason) {
+      return new ItemResult(
+          List.of("error", reason.code().code(), reason.message()), Optional.of(reason));
     }
   }
 
@@ -65,7 +66,7 @@ final class BatchStream {
   private long lines;
 
   private long stored;
-  private boolean isBroken;
+  private boolean isAborted;
   private Optional<Refusal> worst = Optional.empty();
 
   BatchStream(StreamedBody body, BatchBody items, int inline, boolean stopOnFailure, Put put) {
@@ -86,20 +87,23 @@ final class BatchStream {
         .<BatchItem>mapConcat(some -> some)
         .zipWithIndex()
         .mapAsync(1, item -> inFlight.acquireAsync(bytesOf(item.first())).thenApply(done -> item))
-        .mapAsync(PUTS_IN_FLIGHT, item -> answer(item.first(), item.second()))
+        .mapAsync(PUTS_IN_FLIGHT, item -> itemResult(item.first(), item.second()))
         .map(this::line)
         .concatLazy(Source.lazySource(() -> Source.single(Replies.line(end()))));
   }
 
-  /** Returns a reply with only the counts, or with the worst error or the one that ended it. */
+  /**
+   * Returns a reply with only the counts, plus the most severe error or the one that aborted the
+   * batch.
+   */
   HttpResponse summary() {
     return worst
-        .map(why -> why.replyToBatch(end()))
+        .map(reason -> reason.replyToBatch(end()))
         .orElseGet(() -> Replies.lines(Stream.of(end())));
   }
 
   private List<BatchItem> atEnd() {
-    return body.broken(null).map(items::abort).orElseGet(items::end);
+    return body.readError(null).map(items::abort).orElseGet(items::end);
   }
 
   /**
@@ -107,16 +111,16 @@ final class BatchStream {
    * can overtake it.
    */
   private long bytesOf(BatchItem item) {
-    if (!(item instanceof Valid wanted)) {
+    if (!(item instanceof Valid valid)) {
       return 0;
     }
-    return wanted.value().length > inline ? BYTES_IN_FLIGHT : wanted.bytes();
+    return valid.value().length > inline ? BYTES_IN_FLIGHT : valid.bytes();
   }
 
-  private CompletionStage<ItemResult> answer(BatchItem item, long number) {
+  private CompletionStage<ItemResult> itemResult(BatchItem item, long number) {
     if (item instanceof Malformed malformed) {
-      isBroken = true;
-      return CompletableFuture.completedFuture(ItemResult.refused(malformed.why()));
+      isAborted = true;
+      return CompletableFuture.completedFuture(ItemResult.refused(malformed.reason()));
     }
     if (stopOnFailure && failure.isPresent()) {
       inFlight.release(bytesOf(item));
@@ -125,16 +129,16 @@ final class BatchStream {
     return put.put((Valid) item, number)
         .handle(
             (result, bug) -> {
-              ItemResult answer = bug == null ? answer(result) : bug(bug);
-              if (answer.refusal().isPresent()) {
-                failure = answer.refusal();
+              ItemResult itemResult = bug == null ? itemResult(result) : bug(bug);
+              if (itemResult.refusal().isPresent()) {
+                failure = itemResult.refusal();
               }
               inFlight.release(bytesOf(item));
-              return answer;
+              return itemResult;
             });
   }
 
-  private static ItemResult answer(PutResult result) {
+  private static ItemResult itemResult(PutResult result) {
     if (result instanceof Stored stored) {
       return ItemResult.stored(stored);
     } else if (result instanceof NotStored not) {
@@ -152,18 +156,19 @@ final class BatchStream {
     return ItemResult.refused(new Refusal(code, message));
   }
 
-  private ByteString line(ItemResult answer) {
+  private ByteString line(ItemResult itemResult) {
     lines++;
-    stored += answer.refusal().isEmpty() ? 1 : 0;
+    stored += itemResult.refusal().isEmpty() ? 1 : 0;
     worst =
-        answer
+        itemResult
             .refusal()
-            .filter(why -> worst.isEmpty() || (!stopOnFailure && why.isWorseThan(worst.get())))
+            .filter(
+                reason -> worst.isEmpty() || (!stopOnFailure && reason.isWorseThan(worst.get())))
             .or(() -> worst);
-    return Replies.line(answer.line());
+    return Replies.line(itemResult.line());
   }
 
   private Map<String, Object> end() {
-    return Replies.object("end", !isBroken, "items", lines, "stored", stored);
+    return Replies.object("end", !isAborted, "items", lines, "stored", stored);
   }
 }

@@ -65,12 +65,12 @@ record Batches(GatewayContext context, Uploads uploads) {
         summaryOnly,
         false,
         (item, number) -> {
-          PutOptions once =
+          PutOptions itemOptions =
               item.idempotencyKey()
                   .or(() -> idempotencyKey.map(key -> key + "/" + number))
                   .map(options::withIdempotencyKey)
                   .orElse(options);
-          return context.client().put(domain, item.key(), item.value(), once);
+          return context.client().put(domain, item.key(), item.value(), itemOptions);
         });
   }
 
@@ -87,8 +87,8 @@ record Batches(GatewayContext context, Uploads uploads) {
         true,
         true,
         (item, number) -> {
-          PutOptions same = item.restored().map(inOrder::withId).orElse(inOrder);
-          return context.client().put(domain, item.key(), item.value(), same);
+          PutOptions itemOptions = item.restoredId().map(inOrder::withId).orElse(inOrder);
+          return context.client().put(domain, item.key(), item.value(), itemOptions);
         });
   }
 
@@ -153,7 +153,7 @@ record Batches(GatewayContext context, Uploads uploads) {
 
   /** Returns how long the next part may take: it may have to wait for earlier puts. */
   private Duration idleTimeout() {
-    return context.bodies().timeout().plus(context.timeouts().longest());
+    return context.bodies().timeout().plus(context.timeouts().max());
   }
 
   private static HttpResponse failedToStart(Throwable failure, Charge charge) {

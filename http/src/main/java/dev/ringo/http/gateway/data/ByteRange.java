@@ -11,7 +11,10 @@ record ByteRange(long from, long to) {
 
   private static final Pattern ONE = Pattern.compile("bytes *= *(\\d{0,18})-(\\d{0,18}) *");
 
-  /** Parses the range. Empty if the reply has the whole value, as it has for several ranges. */
+  /**
+   * Parses the range. Returns empty if the entire value is to be sent, as for a multi-range
+   * request.
+   */
   static Optional<ByteRange> of(Call call, String tag, long length) {
     Matcher one = ONE.matcher(call.header("Range").orElse(""));
     if (!call.is(HttpMethods.GET)

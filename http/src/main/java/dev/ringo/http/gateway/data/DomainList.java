@@ -79,7 +79,7 @@ record DomainList(RingoClient client, Caller caller, boolean withSizes, Duration
     Map<String, Object> line =
         Replies.object(
             "domain", domain.domain().toString(),
-            "path", PercentEncoding.encode(domain.domain().given().bytes()),
+            "path", PercentEncoding.encode(domain.domain().baseName().bytes()),
             "id", ChunkId.of(0, domain.domain()).toString(),
             "creation", Long.toHexString(domain.creation()));
     line.putAll(TableReplies.replicas(domain.replicationFactor()));

@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DomainRead {
 
-  /** Size of a page of short entries in bytes, as received and as written. */
+  /** Size of a page of small entries in bytes, as received and as written. */
   private static final long PAGE = 512 * 1024;
 
   /** Number of copies of a value in memory: as received, and as pieces of base64. */
@@ -84,8 +84,8 @@ final class DomainRead {
     return PAGE + (long) COPIES * limits.inline();
   }
 
-  CompletionStage<HttpResponse> answer() {
-    return ask(query.scan(), query.limit())
+  CompletionStage<HttpResponse> respond() {
+    return fetch(query.scan(), query.limit())
         .thenApply(
             first ->
                 first instanceof ScanFailed failed
@@ -93,7 +93,7 @@ final class DomainRead {
                     : reply(first));
   }
 
-  private CompletionStage<ScanResult> ask(Scan scan, long max) {
+  private CompletionStage<ScanResult> fetch(Scan scan, long max) {
     int inOnePage = (int) Math.min(Integer.MAX_VALUE, max);
     return client.entries(query.domain(), scan, inOnePage, query.options());
   }
@@ -163,7 +163,7 @@ final class DomainRead {
         encode(entries, includesPosition ? positionFields(now) : Map.of()),
         Optional.of(
             () -> {
-              // The client has taken this page.
+              // The client has consumed this page.
               charge.add(-bytes);
               return next(nextPage, now);
             }));
@@ -173,9 +173,9 @@ final class DomainRead {
   private CompletableFuture<ScanResult> prefetch(ScanResult.Page page, long max) {
     CompletionStage<ScanResult> nextPage =
         page.more().isPresent()
-            ? ask(page.more().get(), max)
+            ? fetch(page.more().get(), max)
             : CompletableFuture.supplyAsync(
-                    () -> ask(page.later(), max),
+                    () -> fetch(page.later(), max),
                     CompletableFuture.delayedExecutor(
                         POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))
                 .thenCompose(asked -> asked);
@@ -199,11 +199,13 @@ final class DomainRead {
             TimeUnit.NANOSECONDS)
         .thenApply(
             result ->
-                result.map(there -> page(there, now)).orElseGet(() -> heartbeat(nextPage, now)));
+                result
+                    .map(fetched -> page(fetched, now))
+                    .orElseGet(() -> heartbeat(nextPage, now)));
   }
 
-  private Page heartbeat(CompletableFuture<ScanResult> nextPage, Position at) {
-    Position now = new Position(at.sent(), at.next(), System.nanoTime());
+  private Page heartbeat(CompletableFuture<ScanResult> nextPage, Position position) {
+    Position now = new Position(position.sent(), position.next(), System.nanoTime());
     return new Page(encode(List.of(), positionFields(now)), Optional.of(() -> next(nextPage, now)));
   }
 
@@ -211,9 +213,9 @@ final class DomainRead {
     return Map.of("next", position.next().toString());
   }
 
-  private Page failed(Failure failure, Position at) {
+  private Page failed(Failure failure, Position position) {
     Map<String, Object> end = Failures.end(failure);
-    end.putAll(positionFields(at));
+    end.putAll(positionFields(position));
     return Page.last(encode(List.of(), end));
   }
 

@@ -87,7 +87,7 @@ public final class DomainRequests {
       return read(call, domain.get());
     }
     if (call.parameters().flag(Call.RESTORE)) {
-      PutOptions options = PutOptions.within(call.timeout(Timeouts::longest));
+      PutOptions options = PutOptions.within(call.timeout(Timeouts::max));
       return (Operation.OnBody) () -> batches.restore(call.request(), domain.get(), options);
     }
     return call.isBatch() ? batch(call, domain.get()) : create(call, domain.get());
@@ -139,9 +139,10 @@ public final class DomainRequests {
     if (result instanceof Created created) {
       List<String> where = List.of(created.owner().toString(), created.chunk().toString());
       HttpResponse reply = Replies.ok(List.of("ok", where));
-      return created.replicas() < created.wanted()
+      return created.replicas() < created.targetReplicas()
           ? reply.addHeader(
-              RawHeader.create("Ringo-Replicas", created.replicas() + " of " + created.wanted()))
+              RawHeader.create(
+                  "Ringo-Replicas", created.replicas() + " of " + created.targetReplicas()))
           : reply;
     } else if (result instanceof CreateFailed failed) {
       HttpResponse reply = Failures.reply(failed.failure());
@@ -152,7 +153,7 @@ public final class DomainRequests {
 
   private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
     PutOptions fresh = PutOptions.within(call.timeout(Timeouts::put));
-    PutOptions options = call.parameters().restored().map(fresh::withId).orElse(fresh);
+    PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
     return () ->
         uploads.receive(
@@ -171,11 +172,11 @@ public final class DomainRequests {
 
   /** Adds time for a blob, unless the client sets a timeout. */
   private PutOptions optionsFor(Call call, PutOptions options, long length) {
-    Duration longest = context.timeouts().longest();
+    Duration maxTimeout = context.timeouts().max();
     Duration requested = options.timeout().plus(context.bodies().extraTime(length));
     return call.parameters().flag("timeout")
         ? options
-        : options.withTimeout(requested.compareTo(longest) < 0 ? requested : longest);
+        : options.withTimeout(requested.compareTo(maxTimeout) < 0 ? requested : maxTimeout);
   }
 
   private static HttpResponse stored(PutResult result) {
@@ -189,16 +190,18 @@ public final class DomainRequests {
     return Replies.unknown(Replies.REQUEST_TIMEOUT);
   }
 
-  /** Reads the idempotency key of a write, which must be short enough to append some bytes. */
-  private static Optional<String> idempotencyKey(Call call, int added) {
+  /**
+   * Reads the idempotency key of a write, which must leave space for a suffix of the given length.
+   */
+  private static Optional<String> idempotencyKey(Call call, int suffixBytes) {
     Optional<String> key = call.header(IDEMPOTENCY_KEY);
-    if (key.filter(once -> !isIdempotencyKey(once, added)).isPresent()) {
+    if (key.filter(once -> !isIdempotencyKey(once, suffixBytes)).isPresent()) {
       call.parameters()
           .refuse(
               ErrorCode.BAD_IDEMPOTENCY_KEY,
               IDEMPOTENCY_KEY
                   + " must be 1 to "
-                  + (PutOptions.MAX_IDEMPOTENCY_KEY_BYTES - added)
+                  + (PutOptions.MAX_IDEMPOTENCY_KEY_BYTES - suffixBytes)
                   + " bytes, not "
                   + key.get().getBytes(StandardCharsets.UTF_8).length
                   + ".");
@@ -207,8 +210,8 @@ public final class DomainRequests {
     return key;
   }
 
-  private static boolean isIdempotencyKey(String key, int added) {
-    return !key.isEmpty() && PutOptions.isIdempotencyKey(key + "0".repeat(added));
+  private static boolean isIdempotencyKey(String key, int suffixBytes) {
+    return !key.isEmpty() && PutOptions.isIdempotencyKey(key + "0".repeat(suffixBytes));
   }
 
   private Operation.OnBody batch(Call call, DomainName domain) {
@@ -246,6 +249,6 @@ public final class DomainRequests {
     }
     DomainRead.Query requested =
         new DomainRead.Query(domain, format, scan, limit, follow, call.getOptions());
-    return () -> new DomainRead(requested, context).answer();
+    return () -> new DomainRead(requested, context).respond();
   }
 }

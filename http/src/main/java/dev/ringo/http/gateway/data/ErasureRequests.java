@@ -46,7 +46,7 @@ public record ErasureRequests(RingoClient client) {
     return Replies.object(
         "id", report.id(),
         "domain", report.domain().toString(),
-        "path", PercentEncoding.encode(report.domain().given().bytes()),
+        "path", PercentEncoding.encode(report.domain().baseName().bytes()),
         "time", report.time().toString(),
         "up_to", report.upTo().toString(),
         "done", report.done(),

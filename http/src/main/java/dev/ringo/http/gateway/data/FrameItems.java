@@ -24,16 +24,16 @@ final class FrameItems extends BatchBody {
 
   @Override
   Optional<BatchItem> next() {
-    while (rest().size() >= required) {
+    while (remaining().size() >= required) {
       FrameDecoder.Result result =
-          FrameDecoder.decode(rest().take(required).toArray(), 0, required);
+          FrameDecoder.decode(remaining().take(required).toArray(), 0, required);
       if (result instanceof Incomplete more) {
         if (more.required() > Frame.OVERHEAD + Frame.MAX_KEY_BYTES + (long) maxValue) {
           return Optional.of(tooLarge(maxValue));
         }
         required = (int) more.required();
       } else if (result instanceof Intact intact) {
-        take(required);
+        consume(required);
         required = 0;
         Optional<BatchItem> item = parse(intact.frame());
         if (item.isPresent()) {
@@ -65,8 +65,8 @@ final class FrameItems extends BatchBody {
             : new Valid(key, value, Optional.empty(), Optional.of(frame.id())));
   }
 
-  private static BatchItem invalid(String how) {
-    return malformed(ErrorCode.BAD_ITEM, "An entry " + how + ".");
+  private static BatchItem invalid(String problem) {
+    return malformed(ErrorCode.BAD_ITEM, "An entry " + problem + ".");
   }
 
   @Override

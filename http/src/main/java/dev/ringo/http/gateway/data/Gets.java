@@ -185,7 +185,7 @@ final class Gets {
   }
 
   /** Whether all values fit into one piece. */
-  private static boolean isShort(Found<Value> found) {
+  private static boolean fitsInOnePiece(Found<Value> found) {
     List<Value> values = found.values();
     return found.more().isEmpty()
         && values.stream().allMatch(Value::isInline)
@@ -194,7 +194,7 @@ final class Gets {
 
   /** Writes the length, "ok" and the value for each value: {@code 3 ok abc}. */
   private HttpResponse framed(Found<Value> first) {
-    if (isShort(first)) {
+    if (fitsInOnePiece(first)) {
       return SingleChunkReplies.reply(
           Replies.BYTES, frames.join(frames(first), ByteString.emptyByteString()));
     }
@@ -202,10 +202,11 @@ final class Gets {
       return Refusal.TOO_MANY_REPLIES.reply();
     }
     return StreamedReply.chunked(
-        Replies.BYTES, page(first).andRest().takeWhile(piece -> !isUnreadable(piece), true));
+        Replies.BYTES,
+        page(first).withFollowingPages().takeWhile(piece -> !isUnreadable(piece), true));
   }
 
-  /** Whether a piece is the object that ends the reply, and not a value with the same bytes. */
+  /** Whether a piece is the error sentinel itself, rather than a value with the same bytes. */
   @SuppressWarnings("ReferenceEquality")
   private static boolean isUnreadable(ByteString piece) {
     return piece == UNREADABLE;
@@ -265,14 +266,14 @@ final class Gets {
 
   /** Writes each value as a line of JSON, and a last line with their number. */
   private HttpResponse lines(Found<Value> first) {
-    if (isShort(first)) {
+    if (fitsInOnePiece(first)) {
       return SingleChunkReplies.reply(
           Replies.JSON_LINES, json.join(lineItems(first), end(first.values().size())));
     }
     long charge = DomainRead.chargeOf(client.limits());
     return replies.hasCapacity(Math.max(charge, bytesOf(first.values())))
         ? StreamedReply.chunked(
-            Replies.JSON_LINES, replies.holdDuring(lines(first, 0).andRest(), charge))
+            Replies.JSON_LINES, replies.holdDuring(lines(first, 0).withFollowingPages(), charge))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 

@@ -61,7 +61,7 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
     } catch (IOException e) {
       throw new IllegalArgumentException(NO_OBJECT, e);
     }
-    // The field key may be an approximation of the path.
+    // The "key" field may be a lossy rendering of "path".
     byte[] key = fields.getOrDefault("path", fields.get("key"));
     byte[] value = fields.getOrDefault("value", fields.get("text"));
     require(
@@ -73,9 +73,9 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
         key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode));
   }
 
-  private static void require(boolean isValid, String otherwise) {
+  private static void require(boolean isValid, String message) {
     if (!isValid) {
-      throw new IllegalArgumentException(otherwise);
+      throw new IllegalArgumentException(message);
     }
   }
 

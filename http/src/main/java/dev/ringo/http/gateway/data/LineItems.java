@@ -30,16 +30,16 @@ final class LineItems extends BatchBody {
   @Override
   Optional<BatchItem> next() {
     while (true) {
-      int end = rest().indexOf('\n', scanned);
-      int length = end < 0 ? rest().size() : end;
+      int end = remaining().indexOf('\n', scanned);
+      int length = end < 0 ? remaining().size() : end;
       if (length > maxLine) {
         return Optional.of(tooLong());
       } else if (end < 0) {
-        scanned = rest().size();
+        scanned = remaining().size();
         return Optional.empty();
       }
-      ByteString line = rest().take(end);
-      take(end + 1);
+      ByteString line = remaining().take(end);
+      consume(end + 1);
       scanned = 0;
       Optional<BatchItem> item = parse(line);
       if (item.isPresent()) {
@@ -50,7 +50,7 @@ final class LineItems extends BatchBody {
 
   @Override
   Optional<BatchItem> last() {
-    return parse(rest());
+    return parse(remaining());
   }
 
   /** Parses a line; returns empty if it is blank. */

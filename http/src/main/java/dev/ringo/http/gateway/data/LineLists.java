@@ -47,7 +47,7 @@ record LineLists(
     return reply(keys.map(key -> Replies.line(Replies.keyOf(key))), "keys");
   }
 
-  /** Returns the reply with all lines, and their number under a name at the end. */
+  /** Returns a reply with all lines, followed by their count in a field of the given name. */
   CompletionStage<HttpResponse> reply(Source<ByteString, NotUsed> lines, String name) {
     ByteBudget replies = context.budgets().replies();
     long charge = DomainRead.chargeOf(context.client().limits());
@@ -69,11 +69,11 @@ record LineLists(
         .exceptionally(failed -> refusal.apply(reason(failed.getCause())));
   }
 
-  /** Adds a last line that says whether the list is complete, and joins lines to pieces. */
+  /** Appends a trailer that says whether the list is complete, and batches lines into pieces. */
   static Source<ByteString, NotUsed> withCount(
       Source<ByteString, NotUsed> lines,
       String name,
-      Function<Failure, Map<String, Object>> brokenEnd) {
+      Function<Failure, Map<String, Object>> errorTrailer) {
     AtomicLong count = new AtomicLong();
     return lines
         .map(
@@ -86,17 +86,17 @@ record LineLists(
                 () -> Source.single(Replies.line(Replies.object("end", true, name, count.get())))))
         .recover(
             new PFBuilder<Throwable, ByteString>()
-                .matchAny(failed -> Replies.line(brokenEnd.apply(reason(failed))))
+                .matchAny(failed -> Replies.line(errorTrailer.apply(reason(failed))))
                 .build())
         .groupedWeighted(StreamedReply.PIECE, line -> (long) line.size())
         .map(some -> some.stream().reduce(ByteString.emptyByteString(), ByteString::concat));
   }
 
-  static Failure reason(Throwable broken) {
-    if (broken instanceof ReadException known) {
+  static Failure reason(Throwable cause) {
+    if (cause instanceof ReadException known) {
       return known.failure();
     }
-    LOG.error("The next part of a reply cannot be read", broken);
+    LOG.error("The next part of a reply cannot be read", cause);
     return new Failure(Failure.Reason.UNDECODABLE, "internal error; see the node's log");
   }
 }

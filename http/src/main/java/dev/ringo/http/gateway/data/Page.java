@@ -17,7 +17,7 @@ public record Page(
     return new Page(pieces, Optional.empty());
   }
 
-  Source<ByteString, NotUsed> andRest() {
+  Source<ByteString, NotUsed> withFollowingPages() {
     return next.map(rest -> pieces.concatLazy(from(rest))).orElse(pieces);
   }
 
@@ -25,12 +25,12 @@ public record Page(
    * Returns the pieces of all pages. Requests a page once the client has consumed the previous one.
    */
   public static Source<ByteString, NotUsed> from(Supplier<CompletionStage<Page>> first) {
-    return Paged.all(ask(first)).flatMapConcat(pieces -> pieces);
+    return Paged.all(request(first)).flatMapConcat(pieces -> pieces);
   }
 
-  private static PageRequest<Source<ByteString, NotUsed>> ask(
+  private static PageRequest<Source<ByteString, NotUsed>> request(
       Supplier<CompletionStage<Page>> page) {
     return () ->
-        page.get().thenApply(found -> new Paged<>(found.pieces, found.next.map(Page::ask)));
+        page.get().thenApply(found -> new Paged<>(found.pieces, found.next.map(Page::request)));
   }
 }

@@ -21,23 +21,23 @@ final class PrefixedItems extends BatchBody {
 
   @Override
   Optional<BatchItem> next() {
-    if (rest().size() < LENGTHS) {
+    if (remaining().size() < LENGTHS) {
       return Optional.empty();
     }
-    var lengths = rest().iterator();
+    var lengths = remaining().iterator();
     long keyLength = Integer.toUnsignedLong(lengths.getInt(ByteOrder.LITTLE_ENDIAN));
     long valueLength = Integer.toUnsignedLong(lengths.getInt(ByteOrder.LITTLE_ENDIAN));
     if (keyLength < 1 || keyLength > Frame.MAX_KEY_BYTES) {
       return Optional.of(invalidKey(keyLength));
     } else if (valueLength > maxValue) {
       return Optional.of(tooLarge(maxValue));
-    } else if (rest().size() < LENGTHS + keyLength + valueLength) {
+    } else if (remaining().size() < LENGTHS + keyLength + valueLength) {
       return Optional.empty();
     }
-    ByteString body = rest().drop(LENGTHS);
+    ByteString body = remaining().drop(LENGTHS);
     byte[] key = body.take((int) keyLength).toArray();
     byte[] value = body.slice((int) keyLength, (int) (keyLength + valueLength)).toArray();
-    take(LENGTHS + key.length + value.length);
+    consume(LENGTHS + key.length + value.length);
     return Optional.of(new Valid(key, value, Optional.empty()));
   }
 

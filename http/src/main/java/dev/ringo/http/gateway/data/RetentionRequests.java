@@ -34,14 +34,14 @@ import java.util.function.Function;
 /** Handles requests that read and change the retention policy of a domain. */
 public record RetentionRequests(RingoClient client) {
 
-  /** The value of a parameter that removes the rule. */
+  /** The parameter value that disables a setting. */
   private static final String OFF = "off";
 
   private static final String DATE = "a date like 2030-12-31, in UTC";
 
   public Operation of(Call call) {
     Optional<DomainName> domain =
-        call.name("domain", call.path().substring(Call.RULES.length() + 1));
+        call.name("domain", call.path().substring(Call.RETENTION.length() + 1));
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
     }
@@ -122,20 +122,20 @@ public record RetentionRequests(RingoClient client) {
       return not.failure().reason() == Reason.TIMEOUT ? Replies.unknown(reply) : reply;
     }
     PolicyResult.Found found = (PolicyResult.Found) result;
-    RetentionPolicy rules = found.policy();
+    RetentionPolicy policy = found.policy();
     Map<String, Object> fields =
         Replies.object(
-            "keep", rules.retentionTime().map(Age::text).orElse(null),
+            "keep", policy.retentionTime().map(Age::text).orElse(null),
             "keep-size",
-                rules.retentionBytes().isPresent() ? rules.retentionBytes().getAsLong() : null,
-            "lock", ifInFuture(rules.lockEnd(), found),
-            "compliance", ifInFuture(rules.complianceEnd(), found));
+                policy.retentionBytes().isPresent() ? policy.retentionBytes().getAsLong() : null,
+            "lock", ifInFuture(policy.lockEnd(), found),
+            "compliance", ifInFuture(policy.complianceEnd(), found));
     fields.values().removeIf(Objects::isNull);
-    fields.put("holds", rules.holds().stream().map(PercentEncoding::encode).toList());
-    fields.put("expired", rules.first());
-    rules
-        .reasonOf(rules.checkRemoval(Optional.empty(), found.now()), Optional.empty())
-        .ifPresent(why -> fields.put("deletion", "refused: " + why));
+    fields.put("holds", policy.holds().stream().map(PercentEncoding::encode).toList());
+    fields.put("expired", policy.first());
+    policy
+        .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
+        .ifPresent(reason -> fields.put("deletion", "refused: " + reason));
     return Replies.ok(fields);
   }
 

@@ -51,7 +51,9 @@ final class TableEvents {
     return event(id, "delete", deleted);
   }
 
-  /** Returns the event after all earlier changes. Browsers would ignore it without data. */
+  /**
+   * Returns the caught-up event. It has an empty payload, as browsers ignore events without data.
+   */
   static ByteString caughtUp(String id) {
     return event(id, "caught-up", Map.of());
   }

@@ -128,8 +128,8 @@ public final class TableRequests {
   }
 
   /**
-   * Returns the refusal to delete a system table; empty if the table cannot be read, and no missing
-   * node can change that.
+   * Returns the error that prevents deleting a system table. Empty if the table is unreadable and
+   * no missing node could make it readable again.
    */
   static Optional<HttpResponse> refusal(SizeResult size, ClusterHealth health) {
     if (!(size instanceof SizeResult.NotCounted failed)) {
@@ -237,7 +237,7 @@ public final class TableRequests {
         isJson ? ContentTypes.APPLICATION_JSON : Replies.BYTES, body, body.size(), replies);
   }
 
-  /** Sets a key to the request's body, which has to be short enough for one message. */
+  /** Sets a key to the request's body, which must fit into one message. */
   private Operation.OnBody set(Call call, Supplier<Table<byte[], byte[]>> table, byte[] key) {
     OptionalLong version = EntityTag.condition(call, true);
     int inline = client.limits().inline();

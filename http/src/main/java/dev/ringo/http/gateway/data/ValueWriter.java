@@ -92,11 +92,11 @@ record ValueWriter(
   private Source<ByteString, NotUsed> encodeStream(Source<ByteString, NotUsed> value) {
     return value.statefulMap(
         ByteString::emptyByteString,
-        (rest, bytes) -> {
-          ByteString all = rest.concat(bytes);
+        (remainder, bytes) -> {
+          ByteString all = remainder.concat(bytes);
           int length = all.size() - all.size() % BASE64_GROUP;
           return Pair.create(all.drop(length), encode(all.take(length)));
         },
-        rest -> Optional.of(encode(rest)));
+        remainder -> Optional.of(encode(remainder)));
   }
 }

@@ -72,7 +72,7 @@ final class BatchBodyTest {
   }
 
   @Property(tries = 300)
-  void linesAreCutRight(
+  void linesAreSplitCorrectly(
       @ForAll @Size(max = 8) List<@Size(min = 1, max = 20) byte[]> keys,
       @ForAll @Size(max = 8) List<@Size(max = 40) byte[]> values,
       @ForAll @IntRange(min = 1, max = 30) int part)

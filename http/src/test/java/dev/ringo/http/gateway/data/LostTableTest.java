@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /** The deletion of a system table. */
 final class LostTableTest {
 
-  private static final SizeResult SILENT = new NotCounted(new Failure(Reason.TIMEOUT, "silent"));
+  private static final SizeResult UNRESPONSIVE =
+      new NotCounted(new Failure(Reason.TIMEOUT, "silent"));
 
   private static ClusterHealth health(int unavailable, MissingNode... missing) {
     Report disk = new Report(Optional.empty(), 1, 1, 0, 0, 0, 0);
@@ -52,7 +53,7 @@ final class LostTableTest {
 
   @Test
   void anIntactTableIsNotDeletedBecauseItIsBusyOrSlow() {
-    assertThat(TableRequests.refusal(SILENT, health(0))).isPresent();
+    assertThat(TableRequests.refusal(UNRESPONSIVE, health(0))).isPresent();
     SizeResult busy = new NotCounted(Failure.busy("table"));
     assertThat(TableRequests.refusal(busy, health(1))).isPresent();
     assertThat(TableRequests.refusal(new SizeResult.Size(0), health(1))).isPresent();
@@ -61,7 +62,7 @@ final class LostTableTest {
   @Test
   void aTableWithoutMostOfItsReplicasIsDeletedOnceNoNodeIsMissing() {
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
-    assertThat(TableRequests.refusal(SILENT, health(1, missing))).isPresent();
-    assertThat(TableRequests.refusal(SILENT, health(1))).isEmpty();
+    assertThat(TableRequests.refusal(UNRESPONSIVE, health(1, missing))).isPresent();
+    assertThat(TableRequests.refusal(UNRESPONSIVE, health(1))).isEmpty();
   }
 }

@@ -40,7 +40,7 @@ final class TableRepliesTest {
   }
 
   @Test
-  void aWriteThatMayBeDoneIsNotToldAsFailed() {
+  void anUnknownOutcomeIsNotReportedAsAFailure() {
     is(TableReplies.set(new UnknownWrite("lost")), 504, "outcome-unknown", "unknown");
     is(TableReplies.deleted(new UnknownWrite("lost")), 504, "outcome-unknown", "unknown");
     Failure late = new Failure(Reason.TIMEOUT, "late");
@@ -52,7 +52,7 @@ final class TableRepliesTest {
   }
 
   @Test
-  void aWriteThatIsNotDoneSaysWhy() {
+  void aFailedWriteReportsTheReason() {
     is(TableReplies.set(not(Reason.BUSY)), 503, "busy", "not-stored");
     is(TableReplies.set(not(Reason.FULL)), 507, "full", "not-stored");
     is(TableReplies.set(not(Reason.TIMEOUT)), 408, "timeout", "not-stored");

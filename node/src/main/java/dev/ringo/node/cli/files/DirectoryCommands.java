@@ -112,7 +112,7 @@ public final class DirectoryCommands {
       ChunkFile chunk = ChunkFile.read(replica, bytes -> {});
       long entries = 0;
       long damaged = DerivedFiles.damage(chunk).size();
-      try (EntryReader reader = EntryReader.of(chunk, what -> {})) {
+      try (EntryReader reader = EntryReader.of(chunk, message -> {})) {
         while (reader.next()) {
           entries++;
         }

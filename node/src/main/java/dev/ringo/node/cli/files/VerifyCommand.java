@@ -48,7 +48,7 @@ public final class VerifyCommand implements Callable<Integer> {
     NodeDirectory.read(directory);
     List<Path> files = filesOfEvents();
     verify(files);
-    damage.forEach(what -> json.report(what, Json.object("damage", what)));
+    damage.forEach(message -> json.report(message, Json.object("damage", message)));
     json.report(
         String.format(
             Locale.ROOT, "%,d files, %,d entries, %,d bytes", files.size(), entries, bytes),
@@ -109,18 +109,18 @@ public final class VerifyCommand implements Callable<Integer> {
       }
     }
     for (StoredBlob value : values) {
-      value.damage().ifPresent(what -> damage.add(events.getFileName() + ": " + what));
+      value.damage().ifPresent(message -> damage.add(events.getFileName() + ": " + message));
       bytes += value.length();
     }
-    return chunk.unfinished();
+    return chunk.trailingBytes();
   }
 
   private long verifyOther(Path events) throws IOException {
     try (EventReader file = EventReader.open(events)) {
       while (file.nextEvent()) {
-        file.damage().ifPresent(what -> damage.add(events.getFileName() + ": " + what));
+        file.damage().ifPresent(message -> damage.add(events.getFileName() + ": " + message));
       }
-      return file.unfinished();
+      return file.trailingBytes();
     }
   }
 }

@@ -62,7 +62,7 @@ public final class CheckProofCommand implements Callable<Integer> {
       paramLabel = "FILE",
       defaultValue = "${env:RINGO_CA}",
       description = "The CA certificate (ca.crt) that the signing node must chain to (RINGO_CA).")
-  private Optional<Path> authorities = Optional.empty();
+  private Optional<Path> caFile = Optional.empty();
 
   @Mixin private JsonOption json;
 
@@ -90,8 +90,8 @@ public final class CheckProofCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private static CommandFailure notProven(String why) {
-    return CommandFailure.failed("not proven: " + why);
+  private static CommandFailure notProven(String reason) {
+    return CommandFailure.failed("not proven: " + reason);
   }
 
   private void checkValue(List<ValuesProof> proofs) throws IOException {
@@ -178,10 +178,10 @@ public final class CheckProofCommand implements Callable<Integer> {
     }
   }
 
-  /** Checks the signature of a state. Returns a sentence with the signer for people. */
+  /** Verifies the signature of a state. Returns a human-readable description of the signer. */
   private String signer(SignedState signed) throws IOException {
     if (!signed.isSigned()) {
-      if (!signed.hasDigest() || authorities.isPresent()) {
+      if (!signed.hasDigest() || caFile.isPresent()) {
         throw notProven(
             signed.hasDigest() ? "no node has signed it" : "the state in the proof was changed");
       }
@@ -194,12 +194,12 @@ public final class CheckProofCommand implements Callable<Integer> {
         throw notProven("the signature belongs to another state");
       }
       String name = node.getSubjectX500Principal().getName();
-      if (authorities.isEmpty()) {
+      if (caFile.isEmpty()) {
         return "Signed by " + name + ". Use --ca ca.crt to verify that this is one of your nodes.";
       }
-      List<X509Certificate> trusted = Pem.certificates(Files.readString(authorities.get()));
+      List<X509Certificate> trusted = Pem.certificates(Files.readString(caFile.get()));
       Signatures.checkIssuer(chain, trusted, Instant.parse(signed.state().time()));
-      return "Signed by " + name + ", a node certified by the CA in " + authorities.get() + ".";
+      return "Signed by " + name + ", a node certified by the CA in " + caFile.get() + ".";
     } catch (GeneralSecurityException e) {
       throw notProven("the signature cannot be trusted: " + e.getMessage());
     }

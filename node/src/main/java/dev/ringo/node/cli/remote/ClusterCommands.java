@@ -25,7 +25,7 @@ public final class ClusterCommands {
   private static final String SCRUB = "/mon/ring/scrub";
   private static final String LEAVE = "/mon/ring/leave";
   private static final String COMMAND = "Ringo-Command";
-  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(4);
 
   private ClusterCommands() {}
@@ -65,7 +65,7 @@ public final class ClusterCommands {
   }
 
   private static void printNodes(List<Map<?, ?>> nodes, List<String> missing) {
-    long answering = nodes.stream().filter(node -> Reply.is(node, "ok")).count();
+    long responding = nodes.stream().filter(node -> Reply.is(node, "ok")).count();
     List<String> unresponsive =
         Stream.concat(
                 nodes.stream()
@@ -76,8 +76,8 @@ public final class ClusterCommands {
             .toList();
     System.out.printf(
         "nodes: %d of %d answer%s%n",
-        answering,
-        answering + unresponsive.size(),
+        responding,
+        responding + unresponsive.size(),
         unresponsive.isEmpty() ? "" : ", not " + String.join(", ", unresponsive));
   }
 
@@ -96,11 +96,11 @@ public final class ClusterCommands {
           }
         });
     if (health.get("moving") instanceof List<?> moving) {
-      moving.forEach(item -> System.out.println("moving: " + words(Reply.map(item))));
+      moving.forEach(item -> System.out.println("moving: " + formatFields(Reply.map(item))));
     }
   }
 
-  private static String words(Map<?, ?> fields) {
+  private static String formatFields(Map<?, ?> fields) {
     return fields.entrySet().stream()
         .map(field -> field.getKey() + " " + field.getValue())
         .collect(Collectors.joining(", "));
@@ -196,7 +196,7 @@ public final class ClusterCommands {
     long deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
     String lastError = "";
     while (System.nanoTime() - deadline < 0) {
-      Thread.sleep(POLL.toMillis());
+      Thread.sleep(POLL_INTERVAL.toMillis());
       Request status = gateway.get(LEAVE);
       try {
         replicas = reportLeaving(status.map(), json);
@@ -254,11 +254,13 @@ public final class ClusterCommands {
           List<String> nodes,
       @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
     Map<?, ?> health = gateway.get(Paths.HEALTH).map();
-    List<String> away = missing(health);
+    List<String> missingNodes = missing(health);
     for (String node : nodes) {
-      if (!away.contains(node)) {
+      if (!missingNodes.contains(node)) {
         throw CommandFailure.failed(
-            node + " is not missing. Missing nodes: " + (away.isEmpty() ? "none" : away));
+            node
+                + " is not missing. Missing nodes: "
+                + (missingNodes.isEmpty() ? "none" : missingNodes));
       }
     }
     System.out.println("Without " + String.join(", ", nodes) + ":");
@@ -312,8 +314,10 @@ public final class ClusterCommands {
         : "nothing is lost";
   }
 
-  private static Optional<String> loss(Map<?, ?> health, String field, String what) {
+  private static Optional<String> loss(Map<?, ?> health, String field, String consequence) {
     long chunks = Reply.number(health, field);
-    return chunks == 0 ? Optional.empty() : Optional.of("chunks that " + what + ": " + chunks);
+    return chunks == 0
+        ? Optional.empty()
+        : Optional.of("chunks that " + consequence + ": " + chunks);
   }
 }

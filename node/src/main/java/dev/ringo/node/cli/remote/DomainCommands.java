@@ -48,7 +48,7 @@ public final class DomainCommands {
               names = "--noindex",
               description = "Omits the index of keys: 'get' finds nothing, 'cat' prints all.")
           boolean noindex,
-      @Mixin RetentionCommands.RetentionOptions keep,
+      @Mixin RetentionCommands.RetentionOptions retention,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     Request request =
@@ -59,7 +59,7 @@ public final class DomainCommands {
                 + (keycache ? "&keycache" : "")
                 + (noindex ? "&noindex" : ""));
     List<?> created = Reply.list(Reply.ok(request.text()).get(0));
-    keep.apply(domain, gateway);
+    retention.apply(domain, gateway);
     String replicaHeader = request.header("Ringo-Replicas");
     json.report(
         "created: chunk %s, owner %s%s"
@@ -102,7 +102,7 @@ public final class DomainCommands {
       throw CommandFailure.notFound(name + " is a " + kind + " deletes it");
     }
     if (!isTable) {
-      Object refusal = gateway.get(Paths.RULES + name).map().get("deletion");
+      Object refusal = gateway.get(Paths.RETENTION + name).map().get("deletion");
       if (refusal != null) {
         throw CommandFailure.failed("the deletion would be " + refusal);
       }
@@ -130,13 +130,13 @@ public final class DomainCommands {
   public static String creationOf(String name, GatewayClient gateway) {
     return new Retries()
         .retry(() -> find(Paths.encode("name", name), "", gateway))
-        // The creation of a table is made of its options, and its id changes with each deletion.
+        // A table's creation is derived from its options, but its id changes with each deletion.
         .map(found -> String.valueOf(found.get(found.containsKey("table") ? "id" : "creation")))
         .orElse("");
   }
 
   /** Whether two known creations are not the same. */
-  public static boolean isOther(Object creation, String now) {
+  public static boolean isRecreated(Object creation, String now) {
     return creation != null && !creation.equals("") && !now.isEmpty() && !creation.equals(now);
   }
 
@@ -159,10 +159,10 @@ public final class DomainCommands {
               description =
                   "1 to 128 bytes that identify the put for ten minutes, so that retries are"
                       + " deduplicated.")
-          String named,
+          String givenKey,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
-    String idempotencyKey = named == null ? UUID.randomUUID().toString() : named;
+    String idempotencyKey = givenKey == null ? UUID.randomUUID().toString() : givenKey;
     Request request =
         gateway
             .post(Paths.item(domain, key))
@@ -299,7 +299,7 @@ public final class DomainCommands {
     }
   }
 
-  /** Returns a line of a list: JSON for programs, or only the name for people. */
+  /** Formats a list item as JSON, or as just its name. */
   private static String display(Map<?, ?> line, String name, JsonOption json) {
     return json.isEnabled()
         ? Json.text(line)

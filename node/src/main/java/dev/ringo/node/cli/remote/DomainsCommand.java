@@ -68,8 +68,8 @@ public final class DomainsCommand {
     }
 
     String state(Set<Object> tables) {
-      String whole = tables.contains(domain) ? "table" : isOpen ? "open" : "sealed";
-      return replicas.isEmpty() ? "unavailable" : whole;
+      String state = tables.contains(domain) ? "table" : isOpen ? "open" : "sealed";
+      return replicas.isEmpty() ? "unavailable" : state;
     }
   }
 
@@ -85,7 +85,7 @@ public final class DomainsCommand {
     long owners = 0;
     for (Map<?, ?> node : gateway.get(Paths.NODES).rows()) {
       if (node.get("owners") == null) {
-        // The node does not answer, so that its replicas cannot be listed.
+        // The node is unresponsive, so its replicas cannot be listed.
         continue;
       }
       owners += Reply.number(node, "owners");
@@ -129,9 +129,10 @@ public final class DomainsCommand {
     }
     long healthy = chunks.values().stream().filter(Chunk::isHealthy).count();
     System.out.println("healthy: " + healthy + " of " + chunks.size());
-    long away = owners - chunks.values().stream().filter(Chunk::isOwned).count();
-    if (away > 0) {
-      System.out.println(away + " owners are on nodes without a replica of their chunks");
+    long ownersWithoutReplica = owners - chunks.values().stream().filter(Chunk::isOwned).count();
+    if (ownersWithoutReplica > 0) {
+      System.out.println(
+          ownersWithoutReplica + " owners are on nodes without a replica of their chunks");
     }
   }
 

@@ -45,7 +45,7 @@ public final class ErasureCommands {
     Map<Object, Object> fields = new LinkedHashMap<>(erased);
     try {
       List<Map<String, Object>> backups = olderThan(erased, KnownBackups.all(gateway));
-      backups.forEach(some -> text.append("\nmay be in backups: ").append(shown(some)));
+      backups.forEach(some -> text.append("\nmay be in backups: ").append(describe(some)));
       fields.put("backups", backups);
     } catch (CommandFailure e) {
       text.append("\nmay be in backups, which are unknown: ").append(e.getMessage());
@@ -69,12 +69,12 @@ public final class ErasureCommands {
               description =
                   "Stops listing the backups in this directory or bucket, after you have removed"
                       + " it.")
-          String gone,
+          String removedTarget,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    if (gone != null) {
-      KnownBackups.forget(gone, gateway);
+    if (removedTarget != null) {
+      KnownBackups.forget(removedTarget, gateway);
     }
     List<Map<?, ?>> erasures = gateway.get("/mon/erasures").list("erasures");
     List<KnownBackups> known = erasures.isEmpty() ? List.of() : KnownBackups.all(gateway);
@@ -95,7 +95,7 @@ public final class ErasureCommands {
           Reply.list(erasure.get("away")).size(),
           backups.isEmpty()
               ? "none"
-              : backups.stream().map(ErasureCommands::shown).collect(Collectors.joining("; ")));
+              : backups.stream().map(ErasureCommands::describe).collect(Collectors.joining("; ")));
     }
     json.print(table, rows);
   }
@@ -115,7 +115,7 @@ public final class ErasureCommands {
         .toList();
   }
 
-  private static String shown(Map<String, Object> backups) {
+  private static String describe(Map<String, Object> backups) {
     boolean isOne = backups.get("first").equals(backups.get("last"));
     return backups.get("target")
         + ": "

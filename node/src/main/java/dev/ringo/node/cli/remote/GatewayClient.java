@@ -68,13 +68,13 @@ public final class GatewayClient {
     return request("POST", path);
   }
 
-  /** Creates a request. Reading its answer sends it. */
+  /** Creates a request, which is sent when its response is first read. */
   public Request request(String method, String path) {
     GatewaySelector gateways = selector();
     URI base = gateways.reachable(PROBE_TIMEOUT);
     Request request = new Request(transportFor(base), method, base, path);
     token().ifPresent(token -> request.with("Authorization", "Bearer " + token));
-    return request.whenBroken(() -> gateways.reportFailure(base));
+    return request.onConnectionFailure(() -> gateways.reportFailure(base));
   }
 
   private synchronized GatewaySelector selector() {
@@ -137,9 +137,7 @@ public final class GatewayClient {
     }
   }
 
-  /**
-   * Reads a file again, as it may be replaced while a command runs. A pipe has its text only once.
-   */
+  /** Rereads a file, as it may be rotated while a command runs. A pipe can be read only once. */
   private synchronized String textOf(Path file) throws IOException {
     if (!texts.containsKey(file) || Files.isRegularFile(file)) {
       texts.put(file, Files.readString(file));

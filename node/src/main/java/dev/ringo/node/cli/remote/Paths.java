@@ -15,9 +15,9 @@ public final class Paths {
 
   public static final String TABLES = "/mon/table/";
 
-  public static final String RULES = "/mon/rules/";
+  public static final String RETENTION = "/mon/rules/";
 
-  private static final char NOT_A_CHARACTER = '\uFFFD';
+  private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
   private Paths() {}
 
@@ -34,8 +34,8 @@ public final class Paths {
     return proof(domain) + "/" + encode("key", key);
   }
 
-  static String rules(String domain) {
-    return RULES + encode("domain name", domain);
+  static String retention(String domain) {
+    return RETENTION + encode("domain name", domain);
   }
 
   public static String item(String domain, String key) {
@@ -63,10 +63,10 @@ public final class Paths {
     return cursor;
   }
 
-  /** Returns a name or key for people: as text if it is printable, or else percent-encoded. */
+  /** Returns a name or key for display: as text if it is printable, or else percent-encoded. */
   public static String display(String text, String path) {
     boolean printable =
-        text.codePoints().noneMatch(c -> c == NOT_A_CHARACTER || Character.isISOControl(c));
+        text.codePoints().noneMatch(c -> c == REPLACEMENT_CHARACTER || Character.isISOControl(c));
     return printable ? text : path;
   }
 
@@ -74,13 +74,13 @@ public final class Paths {
     return "/mon/domains/node?name=" + encode("node", node);
   }
 
-  static String encode(String what, String text) {
+  static String encode(String label, String text) {
     if (text.isEmpty()) {
-      throw CommandFailure.usage("the " + what + " is empty");
+      throw CommandFailure.usage("the " + label + " is empty");
     }
-    if (text.indexOf(NOT_A_CHARACTER) >= 0) {
+    if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
       throw CommandFailure.usage(
-          "the " + what + " is not UTF-8; over HTTP, percent-encoded, it may have any bytes");
+          "the " + label + " is not UTF-8; over HTTP, percent-encoded, it may have any bytes");
     }
     return PercentEncoding.encode(text);
   }

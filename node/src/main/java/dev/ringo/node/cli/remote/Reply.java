@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /** A reader of the gateway's JSON. Fails if a reply has an unexpected shape. */
 public final class Reply {
 
-  /** The beginning of the error codes for "not found". */
+  /** The prefix of "not found" error codes. */
   static final String NO_SUCH = "no-such-";
 
   private Reply() {}
@@ -74,13 +74,13 @@ public final class Reply {
   }
 
   /** Returns the fields of a list's last line. Fails unless they mark the list as complete. */
-  public static Map<?, ?> requireEnd(String what, String line) {
+  public static Map<?, ?> requireEnd(String label, String line) {
     Map<?, ?> end = line.isEmpty() ? Map.of() : map(line);
     if (!is(end, "end")) {
       Object next = end.get("next");
-      String why = end.isEmpty() ? "" : end.get("message") + (next == null ? ": " : " ");
+      String reason = end.isEmpty() ? "" : end.get("message") + (next == null ? ": " : " ");
       String hint = next == null ? "try again" : "Resume with --from " + next;
-      throw CommandFailure.temporary("the " + what + " ended prematurely: " + why + hint);
+      throw CommandFailure.temporary("the " + label + " ended prematurely: " + reason + hint);
     }
     return end;
   }
@@ -103,7 +103,7 @@ public final class Reply {
     return map(parse(json));
   }
 
-  /** Returns a whole number. Fails if the field is missing or has another type. */
+  /** Returns an integer field. Fails if the field is missing or has another type. */
   public static long number(Map<?, ?> fields, String name) {
     if (fields.get(name) instanceof Number number) {
       return number.longValue();

@@ -68,7 +68,7 @@ public final class Request {
   }
 
   /** Sets a function to call when the connection fails. */
-  Request whenBroken(Runnable report) {
+  Request onConnectionFailure(Runnable report) {
     onBroken = report;
     return this;
   }
@@ -189,27 +189,27 @@ public final class Request {
   }
 
   /**
-   * Reads a list with a JSON object a line, and returns the last line. Fails unless this marks the
-   * list as complete.
+   * Reads a list of JSON lines and returns its trailer. Fails unless the trailer marks the list as
+   * complete.
    */
-  public Map<?, ?> list(String what, Line each) throws IOException {
+  public Map<?, ?> list(String label, Line each) throws IOException {
     try (BufferedReader lines = lines()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         Map<?, ?> fields = Reply.map(line);
         if (!fields.containsKey("end")) {
           each.read(fields);
         } else {
-          return Reply.requireEnd("list of " + what, line);
+          return Reply.requireEnd("list of " + label, line);
         }
       }
     }
-    return Reply.requireEnd("list of " + what, "");
+    return Reply.requireEnd("list of " + label, "");
   }
 
-  public List<Map<?, ?>> list(String what) {
+  public List<Map<?, ?>> list(String label) {
     List<Map<?, ?>> lines = new ArrayList<>();
     try {
-      list(what, lines::add);
+      list(label, lines::add);
     } catch (IOException e) {
       throw explain(e);
     }
@@ -224,7 +224,7 @@ public final class Request {
     return Reply.rows(text());
   }
 
-  /** Returns a header of the answer, or null if it is missing. */
+  /** Returns a response header, or null if it is missing. */
   public String header(String name) {
     return response().header(name).orElse(null);
   }
@@ -262,8 +262,8 @@ public final class Request {
     }
     String result = String.valueOf(header("Ringo-Result"));
     String code = result.startsWith(Reply.NO_SUCH) ? result : Reply.code(text);
-    String words = Reply.message(text);
-    String message = words.isEmpty() ? "the gateway answered with status " + status : words;
+    String detail = Reply.message(text);
+    String message = detail.isEmpty() ? "the gateway answered with status " + status : detail;
     return Reply.failure(code, message, status == 408 || status == 503);
   }
 

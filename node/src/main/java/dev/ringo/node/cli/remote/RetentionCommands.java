@@ -102,7 +102,7 @@ public final class RetentionCommands {
     parameters.put("keep", keep.age);
     parameters.put("keep-size", keep.size);
     parameters.values().removeIf(Objects::isNull);
-    return Paths.rules(domain)
+    return Paths.retention(domain)
         + "?"
         + parameters.entrySet().stream()
             .map(RetentionCommands::text)

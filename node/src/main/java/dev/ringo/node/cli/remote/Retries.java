@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The retries after temporary failures, until a minute has passed without progress. */
+/** Retries transient failures until a minute has passed without progress. */
 public final class Retries {
 
   public static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration BACKOFF = Duration.ofMillis(500);
 
-  /** Time after which the user learns why the command waits. */
+  /** Delay before the user is notified of the retries. */
   private static final Duration NOTICE_DELAY = Duration.ofSeconds(10);
 
   private final Duration limit;
@@ -39,7 +39,10 @@ public final class Retries {
     this.busyLimit = busyLimit;
   }
 
-  /** Returns retries for one of several parallel requests, of which only one says why it waits. */
+  /**
+   * Returns the retry state for one of several parallel requests. Only one of them notifies the
+   * user.
+   */
   public Retries inParallel() {
     Retries own = new Retries(limit, busyLimit, noticeDelay, notices);
     own.hasNotified = hasNotified;
@@ -71,7 +74,10 @@ public final class Retries {
     failingSince = Optional.empty();
   }
 
-  /** Waits before the next attempt. Throws the failure if another attempt is of no use. */
+  /**
+   * Waits before the next attempt. Throws the failure if it is permanent or the time limit has
+   * passed.
+   */
   public void backOff(CommandFailure failure) {
     long now = System.nanoTime();
     long since = failingSince.orElse(now);
@@ -84,11 +90,11 @@ public final class Retries {
       notices.printf("ringo: retrying for up to %d s: %s%n", max.toSeconds(), failure.getMessage());
     }
     failingSince = Optional.of(since);
-    pause(BACKOFF.toNanos());
+    sleep(BACKOFF.toNanos());
   }
 
   /** Sleeps. Fails if the command is interrupted. */
-  public static void pause(long nanos) {
+  public static void sleep(long nanos) {
     try {
       TimeUnit.NANOSECONDS.sleep(nanos);
     } catch (InterruptedException e) {

@@ -113,14 +113,14 @@ public final class TokenCommand {
       @Mixin JsonOption json) {
     String query =
         permissions.query()
-            + more("expires", expires)
-            + more("requests", requests)
-            + more("bytes", bytes);
+            + parameter("expires", expires)
+            + parameter("requests", requests)
+            + parameter("bytes", bytes);
     Map<?, ?> created = gateway.post(path(name) + "?" + query).map();
     json.report(String.valueOf(created.get("token")), created);
   }
 
-  private static String more(String name, Object value) {
+  private static String parameter(String name, Object value) {
     return value == null ? "" : "&" + name + "=" + PercentEncoding.encode(value.toString());
   }
 

@@ -74,17 +74,18 @@ public final class TableCommand {
       @ArgGroup ReplicaOptions replication,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
-    String of =
+    String replicasQuery =
         replication == null
             ? ""
             : replication.allNodes ? "&replicas=all" : "&replicas=" + replication.replicas;
-    String over = partitions == null ? "" : "&partitions=" + partitions;
-    Map<?, ?> created = gateway.post(Paths.table(table) + "?create" + over + of).map();
-    String each =
+    String partitionsQuery = partitions == null ? "" : "&partitions=" + partitions;
+    Map<?, ?> created =
+        gateway.post(Paths.table(table) + "?create" + partitionsQuery + replicasQuery).map();
+    String replicasText =
         "all".equals(created.get("replicas"))
             ? "a replica on every node"
             : "replicas " + Reply.number(created, "replicas");
-    json.report("created: partitions " + created.get("partitions") + ", " + each, created);
+    json.report("created: partitions " + created.get("partitions") + ", " + replicasText, created);
   }
 
   @Command(

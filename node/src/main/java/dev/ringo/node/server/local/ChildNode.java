@@ -72,7 +72,7 @@ public record ChildNode(String address, Process process) {
     }
   }
 
-  /** Copies the node's further output until the node ends. */
+  /** Copies the node's further output until the node exits. */
   void relay(PrintStream out) {
     Thread relay =
         new Thread(
@@ -90,7 +90,7 @@ public record ChildNode(String address, Process process) {
     try {
       process.getOutputStream().close();
     } catch (IOException e) {
-      // The process has ended already.
+      // The process has already exited.
     }
   }
 

@@ -118,23 +118,27 @@ final class Fleet {
 
   private CompletableFuture<?>[] exits(Consumer<ChildNode> listener) {
     return nodes.stream()
-        .map(node -> node.process().onExit().thenAccept(ended -> listener.accept(node)))
+        .map(node -> node.process().onExit().thenAccept(exitMessage -> listener.accept(node)))
         .toArray(CompletableFuture<?>[]::new);
   }
 
   private void watch(PrintStream err) {
-    AtomicInteger left = new AtomicInteger(count);
-    CompletableFuture.allOf(exits(node -> report(node, left, err))).join();
+    AtomicInteger remaining = new AtomicInteger(count);
+    CompletableFuture.allOf(exits(node -> report(node, remaining, err))).join();
   }
 
-  private void report(ChildNode node, AtomicInteger left, PrintStream err) {
+  private void report(ChildNode node, AtomicInteger remaining, PrintStream err) {
     if (!stopping) {
-      Process ended = node.process();
+      Process exitMessage = node.process();
       // The nodes log to the same file, and printf would write the line in pieces.
       err.println(
           "ringo start-nodes: node %s, process %d, exited with %d; %d of %d still running"
               .formatted(
-                  node.address(), ended.pid(), ended.exitValue(), left.decrementAndGet(), count));
+                  node.address(),
+                  exitMessage.pid(),
+                  exitMessage.exitValue(),
+                  remaining.decrementAndGet(),
+                  count));
     }
   }
 

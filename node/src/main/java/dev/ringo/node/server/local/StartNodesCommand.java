@@ -65,7 +65,7 @@ public final class StartNodesCommand implements Callable<Integer> {
         names = "--nodes",
         paramLabel = "N",
         description = "Creates new nodes first, until DATA_DIR has N.")
-    private Optional<Integer> wanted = Optional.empty();
+    private Optional<Integer> targetCount = Optional.empty();
   }
 
   @Mixin private AddressOptions addresses;
@@ -94,14 +94,14 @@ public final class StartNodesCommand implements Callable<Integer> {
 
   private static List<Path> directories(OnDisk onDisk) throws IOException {
     Path parent = onDisk.dataDirectory;
-    if (onDisk.wanted.isPresent()) {
-      int wanted = onDisk.wanted.get();
-      if (wanted < 1 || wanted > MAX_NODES) {
+    if (onDisk.targetCount.isPresent()) {
+      int targetCount = onDisk.targetCount.get();
+      if (targetCount < 1 || targetCount > MAX_NODES) {
         throw CommandFailure.usage(
-            "--nodes %d: must be 1 to %d nodes".formatted(wanted, MAX_NODES));
+            "--nodes %d: must be 1 to %d nodes".formatted(targetCount, MAX_NODES));
       }
       Files.createDirectories(parent);
-      for (int count = directoriesIn(parent).size(); count < wanted; count++) {
+      for (int count = directoriesIn(parent).size(); count < targetCount; count++) {
         NodeDirectory.create(parent, NodeId.random());
       }
     }

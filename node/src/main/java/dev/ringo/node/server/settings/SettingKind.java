@@ -55,7 +55,7 @@ enum SettingKind {
   }
 
   /** Whether a setting of this type may have a value. Optionally allows Akka's keywords. */
-  boolean allows(ConfigValue value, boolean words) {
+  boolean allows(ConfigValue value, boolean allowKeywords) {
     ConfigValueType type = value.valueType();
     if (type == ConfigValueType.OBJECT || type == ConfigValueType.NULL) {
       return false;
@@ -63,7 +63,7 @@ enum SettingKind {
     String text = String.valueOf(value.unwrapped());
     return type == ConfigValueType.LIST
         ? this == LIST
-        : (words && KEYWORDS.contains(text)) || parses(text);
+        : (allowKeywords && KEYWORDS.contains(text)) || parses(text);
   }
 
   private boolean parses(String value) {

@@ -28,7 +28,7 @@ final class SimilarKeys {
 
   /** Returns the key of a setting whose names are spelt almost like these. */
   static Optional<String> corrected(List<String> names, Config settings) {
-    List<String> right = new ArrayList<>();
+    List<String> corrected = new ArrayList<>();
     ConfigValue value = settings.root();
     for (String name : names) {
       if (!(value instanceof ConfigObject group)) {
@@ -36,12 +36,12 @@ final class SimilarKeys {
       }
       Optional<String> nearest =
           group.keySet().stream().filter(known -> isSpellingOf(name, known)).min(nearestTo(name));
-      nearest.ifPresent(right::add);
+      nearest.ifPresent(corrected::add);
       value = nearest.map(group::get).orElse(null);
     }
     return value == null || value instanceof ConfigObject
         ? Optional.empty()
-        : Optional.of(ConfigUtil.joinPath(right));
+        : Optional.of(ConfigUtil.joinPath(corrected));
   }
 
   static boolean isSpellingOf(String name, String known) {

@@ -49,7 +49,7 @@ public final class OwnCertificates {
   private static final Duration VALIDITY = Duration.ofDays(365);
 
   /** Remaining validity at which a certificate is renewed. */
-  private static final Duration RENEWED_BEFORE = VALIDITY.dividedBy(3);
+  private static final Duration RENEW_BEFORE = VALIDITY.dividedBy(3);
 
   /** Time by which certificates are backdated, to allow for clock skew. */
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
@@ -97,7 +97,7 @@ public final class OwnCertificates {
       if (Files.exists(file)) {
         X509Certificate last = Pem.certificates(Files.readString(file)).get(0);
         if (!last.getSubjectX500Principal().getName().equals(SUBJECT)
-            || isGood(last, issuer, names)) {
+            || isCurrent(last, issuer, names)) {
           return;
         }
         key = last.getPublicKey();
@@ -120,12 +120,14 @@ public final class OwnCertificates {
   /** Renames a key that has no certificate, as it may be an operator's. */
   private static void moveOrphanedKey(Path key) throws IOException {
     if (Files.exists(key)) {
-      Path aside = Files.move(key, key.resolveSibling("tls.key.old-" + System.currentTimeMillis()));
-      LOG.warn("{} had no tls.crt: it is now {}, and the node generates a new key", key, aside);
+      Path renamed =
+          Files.move(key, key.resolveSibling("tls.key.old-" + System.currentTimeMillis()));
+      LOG.warn("{} had no tls.crt: it is now {}, and the node generates a new key", key, renamed);
     }
   }
 
-  private static boolean isGood(X509Certificate last, X509Certificate issuer, Set<String> names) {
+  private static boolean isCurrent(
+      X509Certificate last, X509Certificate issuer, Set<String> names) {
     try {
       // The clock may have been fast when the certificate was made.
       last.checkValidity();
@@ -133,7 +135,7 @@ public final class OwnCertificates {
       Collection<List<?>> named = last.getSubjectAlternativeNames();
       return named != null
           && named.stream().map(name -> name.get(1)).toList().containsAll(names)
-          && Instant.now().plus(RENEWED_BEFORE).isBefore(last.getNotAfter().toInstant());
+          && Instant.now().plus(RENEW_BEFORE).isBefore(last.getNotAfter().toInstant());
     } catch (GeneralSecurityException e) {
       return false;
     }

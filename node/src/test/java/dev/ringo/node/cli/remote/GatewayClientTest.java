@@ -13,7 +13,7 @@ import picocli.CommandLine;
 final class GatewayClientTest {
 
   @Test
-  void requestsThatFailTogetherLeaveTheirGatewayOnce() {
+  void concurrentFailuresCauseOneFailover() {
     try (FakeGateway broken = new FakeGateway();
         FakeGateway good = new FakeGateway().on("GET /a", 200, "well")) {
       broken.on("GET /a", exchange -> {});

@@ -9,7 +9,7 @@ import dev.ringo.node.cli.ExitCode;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The commands that print lists, for people and for programs. */
+/** The commands that print lists, as text and as JSON. */
 final class ListingCommandsTest {
 
   private static final String NODES =
@@ -26,10 +26,10 @@ final class ListingCommandsTest {
 
   /** If the first one is down, another node would leave. */
   @Test
-  void noNodeIsToldToLeaveByAListOfGateways() {
+  void leaveRejectsMultipleGateways() {
     CommandRun run = CommandRun.of("leave", "--url", "http://127.0.0.1:1," + gateway.url());
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(gateway.asked()).isEmpty();
+    assertThat(gateway.requests()).isEmpty();
   }
 
   /** Runs {@code leave} on a node that has one replica at first, and fails to answer once. */
@@ -40,7 +40,7 @@ final class ListingCommandsTest {
     gateway.on(
         "GET /mon/ring/leave",
         exchange -> {
-          switch (gateway.asked().size()) {
+          switch (gateway.requests().size()) {
             case 2 -> FakeGateway.answer(exchange, 503, "\"Empty ring\"".getBytes(UTF_8));
             case 3 -> FakeGateway.answer(exchange, 200, status.getBytes(UTF_8));
             default -> gateway.close();
@@ -103,7 +103,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void aDomainThatIsMadeWithoutItsRetentionIsAFailureThatSaysSo() {
+  void createReportsAFailureToSetRetention() {
     gateway.on("POST /mon/data/d?create", 200, "[\"ok\",[\"node\",\"AA\"]]");
     gateway.on(
         "POST /mon/rules/d?keep=90", 400, "{\"code\":\"bad-parameter\",\"message\":\"Like 90d.\"}");
@@ -146,7 +146,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void valuesOfATimeAreAskedFor() {
+  void aTimeRangeIsPassedToTheGateway() {
     gateway.on("GET /mon/data/d/k?since=2026-12-01T08%3A00%3A00Z&until=9", 200, "2 ok hi");
     assertThat(run("get d k --since 2026-12-01T08:00:00Z --until 9").out()).isEqualTo("hi\n");
   }
@@ -209,7 +209,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void headTellsAboutAValueWithoutIt() {
+  void headPrintsOnlyMetadata() {
     gateway.on(
         "HEAD /mon/data/d/k?single",
         exchange -> {
@@ -238,7 +238,7 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void statusEndsWithWhetherAllIsWell() {
+  void theExitCodeOfStatusReflectsHealth() {
     gateway.on("GET /mon/ring/nodes?detail", 200, NODES);
     gateway.on(
         "GET /mon/ring/health",

@@ -63,7 +63,7 @@ final class PutCommandTest {
   }
 
   @Test
-  void forProgramsItSaysWhatIsStoredAsAnObject() {
+  void jsonOutputDescribesTheStoredEntry() {
     gateway.on(
         PUT,
         exchange -> {
@@ -101,14 +101,14 @@ final class PutCommandTest {
   }
 
   @Test
-  void aFileThatIsNotTextIsCalledSo(@TempDir Path directory) throws Exception {
+  void aFileThatIsNotTextIsReported(@TempDir Path directory) throws Exception {
     String file = Files.write(directory.resolve("token"), new byte[] {-1}).toString();
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--token-file", file);
     assertThat(put.err()).isEqualTo("ringo put: --token-file the file is not valid UTF-8\n");
   }
 
   @Test
-  void aMissingDomainHasTheExitCodeOfAllThatIsMissing() {
+  void aMissingDomainExitsWithNotFound() {
     gateway.on(PUT, 200, "[\"error\",\"Domain doesn't exist\"]");
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--url", gateway.url());
     assertThat(put.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -116,7 +116,7 @@ final class PutCommandTest {
   }
 
   @Test
-  void aPutThatIsNotStoredTellsNoSuchThing() {
+  void aRejectedPutPrintsNoRetryHint() {
     gateway.on(PUT, 507, "{\"code\":\"full\",\"message\":\"The nodes are full.\"}");
     CommandRun put = CommandRun.of("put", "d", "k", "v", "--url", gateway.url());
     assertThat(put.err()).isEqualTo("ringo put: The nodes are full.\n");

@@ -33,21 +33,21 @@ final class RequestTest {
   }
 
   @Test
-  void aBusyClusterIsToldFromOneThatIsAway() {
+  void aBusyClusterIsDistinguishedFromAnUnavailableOne() {
     assertThat(failure("busy").isBusy()).isTrue();
-    assertThat(failure("busy").of("line 1").withHint("").isBusy()).isTrue();
+    assertThat(failure("busy").withSubject("line 1").withHint("").isBusy()).isTrue();
     assertThat(failure("busy").isTemporary()).isTrue();
     assertThat(failure("no-nodes").isBusy()).isFalse();
     assertThat(failure("no-nodes").isTemporary()).isTrue();
   }
 
   @Test
-  void aGatewayThatTakesNoMoreOfABodyIsLeft() {
+  void aStalledUploadTimesOut() {
     leaves(Optional.empty());
   }
 
   @Test
-  void anEncryptedGatewayThatTakesNoMoreOfABodyIsLeft(@TempDir Path directory) throws Exception {
+  void aStalledTlsUploadTimesOut(@TempDir Path directory) throws Exception {
     CertificateAuthority authority = OwnCertificates.newAuthority();
     authority.write(directory);
     OwnCertificates.renew(directory, authority, "127.0.0.1");

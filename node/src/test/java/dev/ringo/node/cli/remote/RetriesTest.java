@@ -27,7 +27,7 @@ final class RetriesTest {
   }
 
   @Test
-  void aLastingFailureEndsTheCommandImmediately() {
+  void aPermanentFailureIsNotRetried() {
     CommandFailure failure = CommandFailure.notFound("no such domain");
     assertThatThrownBy(() -> retries.backOff(failure)).isSameAs(failure);
     assertThat(notices.size()).isZero();

@@ -148,7 +148,7 @@ final class TokenCommandTest {
   }
 
   @Test
-  void requestsShareAnEncryptedConnectionUntilTheCasChange() throws IOException {
+  void requestsShareATlsConnectionUntilTheCaFileChanges() throws IOException {
     try (FakeGateway encrypted = encrypted()) {
       encrypted.on(
           "GET /port",

@@ -49,7 +49,7 @@ final class TableCommandsTest {
   }
 
   @Test
-  void aCreateTellsWhatWasMade() {
+  void aCreatePrintsTheTableOptions() {
     gateway.on(
         "POST /mon/table/t?create&partitions=4&replicas=2",
         201,
@@ -102,7 +102,7 @@ final class TableCommandsTest {
     CommandRun delete = run("delete", "t", "k/1");
     assertThat(delete.code()).isEqualTo(ExitCode.FAILED);
     assertThat(delete.err()).contains("it may have been applied: read the key");
-    assertThat(gateway.asked()).hasSize(1);
+    assertThat(gateway.requests()).hasSize(1);
   }
 
   @Test
@@ -228,7 +228,7 @@ final class TableCommandsTest {
   }
 
   @Test
-  void aDeletionPromisesNothingOfTheOtherKind() {
+  void aDryRunDeletionRejectsTheWrongKind() {
     gateway.on(
         "GET /mon/data?size",
         200,

@@ -34,7 +34,7 @@ final class KnownSettingsTest {
   }
 
   @Test
-  void aValueOfTheSameKindIsTaken() {
+  void aValueOfTheSameKindIsAccepted() {
     Config changed =
         parse(
             "ringo.pause=500ms",
@@ -69,7 +69,7 @@ final class KnownSettingsTest {
   }
 
   @Test
-  void akkaHasWordsForSomeNumbers() {
+  void akkaKeywordsAreAcceptedForNumbers() {
     assertThat(parse("akka.pause=off").getString("akka.pause")).isEqualTo("off");
   }
 

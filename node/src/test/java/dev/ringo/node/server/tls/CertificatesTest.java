@@ -73,7 +73,7 @@ class CertificatesTest {
   }
 
   @Test
-  void aNewCertificateIsTakenAndABrokenOneIsNot() throws Exception {
+  void aNewCertificateIsLoadedAndABrokenOneIsIgnored() throws Exception {
     fill(directory);
     Certificates certificates = Certificates.in(directory);
     X509Certificate first = certificates.certificate();
@@ -167,7 +167,7 @@ class CertificatesTest {
   }
 
   @Test
-  void aPassIsValidForItsCaUntilItExpires() throws Exception {
+  void aJoinTokenIsValidForItsCaUntilItExpires() throws Exception {
     CertificateAuthority authority = fill(directory);
     String pass = Invitation.issue(authority, "h", 1, 2).joinToken();
     assertThat(authority.admits(pass)).isTrue();

@@ -23,8 +23,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The cleaning deletes unused values, and no others. */
-final class UnusedValueCleanerTest extends NodesWithBlobs {
+/** The cleaner deletes orphaned blobs, and no others. */
+final class OrphanBlobCleanerTest extends NodesWithBlobs {
 
   private static void makeOld(Path file, Instant now) throws IOException {
     Files.setLastModifiedTime(
@@ -71,7 +71,7 @@ final class UnusedValueCleanerTest extends NodesWithBlobs {
   }
 
   @Test
-  void aCleaningThatTakesLongIsTheOnlyOne() throws Exception {
+  void cleanupsDoNotOverlap() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch mayEnd = new CountDownLatch(1);
     OrphanBlobCleaner slow =
@@ -85,7 +85,7 @@ final class UnusedValueCleanerTest extends NodesWithBlobs {
     BlobFiles files = start(1, new FileAccess(), slow);
     Path file = leftover(files, CHUNK, Instant.now());
     assertThat(begun.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    // Other tasks still get threads, although more cleanings are due.
+    // Other tasks still get threads, although more cleanups are due.
     BlobRef value = receive(files, random(10)).value();
     for (int i = 0; i < 500; i++) {
       assertThat(pull(1, value)).isEqualTo(Outcome.COMPLETE);
@@ -134,14 +134,14 @@ final class UnusedValueCleanerTest extends NodesWithBlobs {
     leftover(files, CHUNK, now);
     OrphanBlobCleaner leftovers = new OrphanBlobCleaner(directory -> Set.of());
     leftovers.clean(files, now);
-    assertThat(leftovers.remembered()).isEqualTo(1);
+    assertThat(leftovers.trackedDirectoryCount()).isEqualTo(1);
     Files.delete(files.directoryOf(CHUNK));
     leftovers.clean(files, now);
-    assertThat(leftovers.remembered()).isZero();
+    assertThat(leftovers.trackedDirectoryCount()).isZero();
   }
 
   @Test
-  void aCleaningReadsSomeReplicasAndTheNextOneContinues() throws IOException {
+  void aCleanupResumesWhereTheLastOneStopped() throws IOException {
     BlobFiles files = new BlobFiles(root);
     files.clearIncoming();
     Instant now = Instant.now();

@@ -21,50 +21,50 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class DomainRulesTest {
+final class RetentionPolicyTest {
 
   private static final DomainName NAME = DomainName.of("letters");
   private static final byte[] KEY = "k".getBytes(StandardCharsets.UTF_8);
   private final Instant soon = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1000);
 
-  private static RetentionPolicy rules(PolicyChange... changes) {
+  private static RetentionPolicy policy(PolicyChange... changes) {
     return RetentionPolicy.NONE.with(List.of(changes));
   }
 
   @Test
-  void theLastChangeCountsAndNobodyShortensALockForCompliance() {
-    RetentionPolicy rules =
-        rules(
+  void theLastChangeWinsButAComplianceLockCannotBeShortened() {
+    RetentionPolicy policy =
+        policy(
             PolicyChange.retentionTime(Duration.ofDays(9)),
             PolicyChange.lock(soon),
             PolicyChange.complianceLock(soon));
-    assertThat(rules.retentionTime()).contains(Duration.ofDays(9));
-    RetentionPolicy later = rules.with(List.of(PolicyChange.retentionTime(Duration.ZERO)));
+    assertThat(policy.retentionTime()).contains(Duration.ofDays(9));
+    RetentionPolicy later = policy.with(List.of(PolicyChange.retentionTime(Duration.ZERO)));
     assertThat(later.retentionTime()).isEmpty();
-    assertThat(rules.merge(later)).isEqualTo(later);
-    assertThat(later.merge(rules)).isEqualTo(later);
+    assertThat(policy.merge(later)).isEqualTo(later);
+    assertThat(later.merge(policy)).isEqualTo(later);
 
     List<PolicyChange> shorter = List.of(PolicyChange.complianceLock(soon.minusSeconds(1)));
-    assertThat(rules.check(shorter)).isEqualTo(Decision.LOCKED);
-    assertThat(rules.with(shorter).complianceEnd()).isEqualTo(soon);
-    assertThat(rules.with(List.of(PolicyChange.lock(Instant.EPOCH))).lockEnd()).isEqualTo(soon);
-    assertThat(rules(PolicyChange.lock(Instant.EPOCH)).lockEnd()).isEqualTo(Instant.EPOCH);
+    assertThat(policy.check(shorter)).isEqualTo(Decision.LOCKED);
+    assertThat(policy.with(shorter).complianceEnd()).isEqualTo(soon);
+    assertThat(policy.with(List.of(PolicyChange.lock(Instant.EPOCH))).lockEnd()).isEqualTo(soon);
+    assertThat(policy(PolicyChange.lock(Instant.EPOCH)).lockEnd()).isEqualTo(Instant.EPOCH);
   }
 
   @Test
   void anExpiredChunkStaysWhileItHasAHeldKey() {
-    RetentionPolicy rules = RetentionPolicy.NONE;
+    RetentionPolicy policy = RetentionPolicy.NONE;
     for (long chunk = 0; chunk < 4; chunk++) {
-      rules = rules.with(rules.expire(chunk, chunk == 1, soon));
+      policy = policy.with(policy.expire(chunk, chunk == 1, soon));
     }
-    assertThat(rules.first()).isEqualTo(4);
-    assertThat(rules.live(0, 7)).containsExactly(1L, 4L, 5L, 6L);
-    assertThat(rules.live(2, 7)).containsExactly(4L, 5L, 6L);
-    assertThat(rules.expire(1, true, soon)).isEmpty();
+    assertThat(policy.first()).isEqualTo(4);
+    assertThat(policy.live(0, 7)).containsExactly(1L, 4L, 5L, 6L);
+    assertThat(policy.live(2, 7)).containsExactly(4L, 5L, 6L);
+    assertThat(policy.expire(1, true, soon)).isEmpty();
 
-    RetentionPolicy released = rules.with(rules.expire(1, false, soon));
+    RetentionPolicy released = policy.with(policy.expire(1, false, soon));
     assertThat(released.live(0, 5)).containsExactly(4L);
-    assertThat(rules.merge(released)).isEqualTo(released);
+    assertThat(policy.merge(released)).isEqualTo(released);
     RetentionPolicy heldAgain = released.with(released.expire(1, true, soon));
     assertThat(heldAgain.merge(released).live(0, 5)).containsExactly(1L, 4L);
   }
@@ -72,8 +72,8 @@ final class DomainRulesTest {
   @Test
   void unlimitedRetentionProtectsOnlyUnexpiredChunks() {
     RetentionPolicy ended =
-        rules(PolicyChange.first(3)).with(List.of(PolicyChange.retentionTime(Duration.ZERO)));
-    RetentionPolicy merged = ended.merge(rules(PolicyChange.first(5)));
+        policy(PolicyChange.first(3)).with(List.of(PolicyChange.retentionTime(Duration.ZERO)));
+    RetentionPolicy merged = ended.merge(policy(PolicyChange.first(5)));
     assertThat(merged.protects(2, soon, soon)).isFalse();
     assertThat(merged.protects(3, soon, soon)).isTrue();
   }
@@ -82,20 +82,20 @@ final class DomainRulesTest {
   void aDomainThatIsTooLargeKeepsEntriesThatAreNewerThanAllExpiredOnes() {
     Instant fresh = soon.plusSeconds(1);
     Instant now = soon.plusSeconds(100);
-    RetentionPolicy rules = rules(PolicyChange.retentionBytes(1));
-    rules = rules.with(rules.expire(0, false, soon));
+    RetentionPolicy policy = policy(PolicyChange.retentionBytes(1));
+    policy = policy.with(policy.expire(0, false, soon));
     // The next chunk has restored entries.
-    rules = rules.with(rules.expire(1, false, soon.minusSeconds(1000)));
-    assertThat(rules.protects(0, soon, now)).isFalse();
-    assertThat(rules.protects(0, fresh, now)).isTrue();
-    assertThat(rules.protects(0, now.plusSeconds(1), now)).as("from the future").isFalse();
+    policy = policy.with(policy.expire(1, false, soon.minusSeconds(1000)));
+    assertThat(policy.protects(0, soon, now)).isFalse();
+    assertThat(policy.protects(0, fresh, now)).isTrue();
+    assertThat(policy.protects(0, now.plusSeconds(1), now)).as("from the future").isFalse();
     List<PolicyChange> minute = List.of(PolicyChange.retentionTime(Duration.ofMinutes(1)));
-    assertThat(rules.with(minute).protects(0, fresh, now)).as("too old").isFalse();
-    assertThat(rules.with(List.of(PolicyChange.retentionBytes(0))).protects(0, fresh, now))
+    assertThat(policy.with(minute).protects(0, fresh, now)).as("too old").isFalse();
+    assertThat(policy.with(List.of(PolicyChange.retentionBytes(0))).protects(0, fresh, now))
         .isFalse();
-    RetentionPolicy fromOlderDirectory = rules.with(List.of(PolicyChange.first(3)));
+    RetentionPolicy fromOlderDirectory = policy.with(List.of(PolicyChange.first(3)));
     assertThat(fromOlderDirectory.protects(2, fresh, now)).isFalse();
-    assertThat(rules.with(rules.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
+    assertThat(policy.with(policy.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
   }
 
   @Test
@@ -104,28 +104,28 @@ final class DomainRulesTest {
     for (PolicyChange rule :
         List.of(
             PolicyChange.retentionBytes(1), PolicyChange.retentionTime(Duration.ofSeconds(60)))) {
-      RetentionPolicy rules = rules(rule);
-      rules = rules.with(rules.expire(0, false, soon));
-      assertThat(rules.protects(0, soon, now)).isFalse();
-      rules = rules.with(rules.expire(0, true, now));
-      assertThat(rules.protects(0, soon, now)).isTrue();
-      assertThat(rules.with(rules.expire(1, false, now)).protects(0, soon, now.plusSeconds(60)))
+      RetentionPolicy policy = policy(rule);
+      policy = policy.with(policy.expire(0, false, soon));
+      assertThat(policy.protects(0, soon, now)).isFalse();
+      policy = policy.with(policy.expire(0, true, now));
+      assertThat(policy.protects(0, soon, now)).isTrue();
+      assertThat(policy.with(policy.expire(1, false, now)).protects(0, soon, now.plusSeconds(60)))
           .isFalse();
     }
   }
 
   /** Returns which of the chunks 2 to 5 are protected, if their newest entries are an hour old. */
-  private List<Long> protectedBy(RetentionPolicy rules) {
+  private List<Long> protectedBy(RetentionPolicy policy) {
     Instant now = soon.minusSeconds(100);
     return Stream.of(2L, 3L, 4L, 5L)
-        .filter(chunk -> rules.protects(chunk, now.minusSeconds(3600), now))
+        .filter(chunk -> policy.protects(chunk, now.minusSeconds(3600), now))
         .toList();
   }
 
   @Test
-  void aStricterRuleProtectsOnlyTheChunksThatHadNotExpired() {
+  void aStricterPolicyProtectsOnlyUnexpiredChunks() {
     PolicyChange minute = PolicyChange.retentionTime(Duration.ofMinutes(1));
-    RetentionPolicy before = rules(minute, PolicyChange.first(3));
+    RetentionPolicy before = policy(minute, PolicyChange.first(3));
     RetentionPolicy alone = before.with(List.of(PolicyChange.first(5)));
     for (LongFunction<PolicyChange> rule :
         List.<LongFunction<PolicyChange>>of(
@@ -149,7 +149,7 @@ final class DomainRulesTest {
     RetentionPolicy lifted = before.with(lock).with(List.of(PolicyChange.lock(Instant.EPOCH)));
     assertThat(protectedBy(lifted.merge(alone).with(lock))).containsExactly(5L);
     RetentionPolicy small =
-        rules(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.retentionBytes(1));
+        policy(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.retentionBytes(1));
     assertThat(
             protectedBy(
                 small
@@ -159,20 +159,20 @@ final class DomainRulesTest {
   }
 
   @Test
-  void holdsAreOfAnyBytesAndLimited() {
+  void heldKeysAreBinaryAndLimitedInSize() {
     byte[] bytes = {0, -1, ' ', 'x'};
-    RetentionPolicy rules = rules(PolicyChange.hold(bytes, true), PolicyChange.hold(KEY, true));
-    assertThat(rules.holds(bytes)).isTrue();
-    assertThat(rules.holds()).containsExactly(bytes, KEY);
-    assertThat(rules.with(List.of(PolicyChange.hold(KEY, false))).holds()).containsExactly(bytes);
-    assertThat(rules.check(List.of(PolicyChange.hold(new byte[65_536], true))))
+    RetentionPolicy policy = policy(PolicyChange.hold(bytes, true), PolicyChange.hold(KEY, true));
+    assertThat(policy.holds(bytes)).isTrue();
+    assertThat(policy.holds()).containsExactly(bytes, KEY);
+    assertThat(policy.with(List.of(PolicyChange.hold(KEY, false))).holds()).containsExactly(bytes);
+    assertThat(policy.check(List.of(PolicyChange.hold(new byte[65_536], true))))
         .isEqualTo(Decision.TOO_MANY_HOLDS);
   }
 
   /** Otherwise the held values could never be removed. */
   @Test
   void theLimitForHeldKeysForbidsOnlyMoreOfThem() {
-    RetentionPolicy full = rules(PolicyChange.hold(new byte[65_536], true));
+    RetentionPolicy full = policy(PolicyChange.hold(new byte[65_536], true));
     for (long chunk = 0; chunk < 9; chunk++) {
       full = full.with(full.expire(chunk, true, soon));
     }
@@ -185,12 +185,12 @@ final class DomainRulesTest {
   }
 
   @Test
-  void chunksThatStayLeaveCapacityForHeldKeys() {
-    RetentionPolicy rules = rules(PolicyChange.hold(new byte[65_400], true));
+  void retainedChunksLeaveCapacityForHeldKeys() {
+    RetentionPolicy policy = policy(PolicyChange.hold(new byte[65_400], true));
     for (long chunk = 0; chunk < 30; chunk++) {
-      rules = rules.with(rules.expire(chunk, true, soon));
+      policy = policy.with(policy.expire(chunk, true, soon));
     }
-    assertThat(rules.check(List.of(PolicyChange.hold(KEY, true)))).isEqualTo(Decision.DONE);
+    assertThat(policy.check(List.of(PolicyChange.hold(KEY, true)))).isEqualTo(Decision.DONE);
   }
 
   /** Each node makes some changes, and receives those of the others in a different order. */
@@ -222,16 +222,16 @@ final class DomainRulesTest {
 
   @Test
   void thePolicyIsPersisted() throws Exception {
-    PolicySet rules =
+    PolicySet policy =
         PolicySet.EMPTY.with(
             NAME, List.of(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.first(3)));
     ObjectMapper json = new ObjectMapper();
-    String text = json.writeValueAsString(rules);
+    String text = json.writeValueAsString(policy);
     assertThat(text)
         .isEqualTo(
             "{\"letters\":{\"registers\":{\"first\":{\"version\":3,\"value\":3},"
                 + "\"keep\":{\"version\":1,\"value\":86400},"
                 + "\"keep from 0\":{\"version\":1,\"value\":86400}}}}");
-    assertThat(json.readValue(text, PolicySet.class)).isEqualTo(rules);
+    assertThat(json.readValue(text, PolicySet.class)).isEqualTo(policy);
   }
 }

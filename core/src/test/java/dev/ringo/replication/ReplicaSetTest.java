@@ -17,7 +17,7 @@ import net.jqwik.api.constraints.Size;
 import net.jqwik.api.constraints.UniqueElements;
 import org.junit.jupiter.api.Test;
 
-class ReplicaRequestsTest {
+class ReplicaSetTest {
 
   private static ReplicaSet replicas(List<Integer> numbers) {
     return new ReplicaSet(numbers.stream().map(Scripts::replica).toList());
@@ -59,7 +59,7 @@ class ReplicaRequestsTest {
   }
 
   @Property
-  void majoritiesOfReplicaSetsOneStepApartMeet(
+  void majoritiesOfReplicaSetsOneStepApartOverlap(
       @ForAll @Size(min = 1, max = 5) @UniqueElements List<@IntRange(min = 1, max = 6) Integer> one,
       @ForAll @Size(min = 1, max = 5) @UniqueElements
           List<@IntRange(min = 1, max = 6) Integer> other,
