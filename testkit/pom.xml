@@ -78,6 +78,17 @@
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Gets no more security fixes; at.yawk.lz4 carries on the same classes. -->
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-stream_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>

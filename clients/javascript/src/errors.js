@@ -28,7 +28,7 @@ export class RingoError extends Error {
   }
 
   /** Whether the same request may succeed a little later. */
-  get isRetriable() {
+  get isRetryable() {
     return TRANSIENT.has(this.code);
   }
 }

@@ -49,13 +49,13 @@ export class Gateways {
           throw error;
         }
         const wait = Math.max((error.retryAfter ?? 0) * 1000, backoff * (0.5 + Math.random() / 2));
-        const isRetriable = error.code === 'redirected' ? this.#follow(error.address) : error.isRetriable;
+        const isRetryable = error.code === 'redirected' ? this.#follow(error.address) : error.isRetryable;
         // Fail over even if this call is not retried, unless a concurrent call already has.
-        const isNodeFailure = error.isRetriable || error.code === 'outcome-unknown';
+        const isNodeFailure = error.isRetryable || error.code === 'outcome-unknown';
         if (isNodeFailure && this.#addresses[this.#current] === address) {
           this.#current = (this.#current + 1) % this.#addresses.length;
         }
-        if (!isRetriable || !canRetry(error) || wait + backoff >= end - Date.now()) {
+        if (!isRetryable || !canRetry(error) || wait + backoff >= end - Date.now()) {
           throw error;
         }
         await new Promise((resolve) => setTimeout(resolve, wait));

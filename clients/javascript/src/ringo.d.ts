@@ -229,5 +229,5 @@ export class RingoError extends Error {
   /** The cursor from which a scan or watch can resume. */
   readonly next?: string;
   /** Whether the same request may succeed a little later. */
-  get isRetriable(): boolean;
+  get isRetryable(): boolean;
 }

@@ -125,7 +125,7 @@ export class Ringo {
         }
         return;
       } catch (error) {
-        if (!error.isRetriable || offset === begin || !tag) {
+        if (!error.isRetryable || offset === begin || !tag) {
           throw error;
         }
       }
@@ -207,7 +207,7 @@ export class Ringo {
         return;
       } catch (error) {
         failingSince ??= Date.now();
-        if (!error.isRetriable || Date.now() - failingSince > retryWindow) {
+        if (!error.isRetryable || Date.now() - failingSince > retryWindow) {
           throw Object.assign(error, { next: error.next ?? query.from });
         }
         await new Promise((resolve) => setTimeout(resolve, RESUME_BACKOFF_MS));

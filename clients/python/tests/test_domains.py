@@ -44,9 +44,9 @@ class DomainsTest(unittest.TestCase):
         self.assertEqual(entries[500:503], rest)
 
     def test_a_domain_has_a_retention_policy(self) -> None:
-        rules = self.ringo.rules(self.domain, keep="90d", hold=b"a/b")
-        self.assertEqual(("90d", ["a%2Fb"]), (rules["keep"], rules["holds"]))
-        self.assertEqual(rules, self.ringo.rules(self.domain))
+        policy = self.ringo.retention(self.domain, keep="90d", hold=b"a/b")
+        self.assertEqual(("90d", ["a%2Fb"]), (policy["keep"], policy["holds"]))
+        self.assertEqual(policy, self.ringo.retention(self.domain))
         with self.assertRaises(Refused) as refused:
             self.ringo.delete(self.domain)
         self.assertEqual("locked", refused.exception.code)
@@ -94,7 +94,7 @@ class DomainsTest(unittest.TestCase):
         health = self.ringo.health()
         self.assertIn(health["state"], ("ok", "under-replicated"))
         self.assertTrue(health["summary"])
-        self.assertEqual((1, [], 0), (health["nodes"], health["away"], health["unavailable"]))
+        self.assertEqual((1, [], 0), (health["nodes"], health["unreachable"], health["unavailable"]))
 
     def test_a_chunk_by_its_id(self) -> None:
         self.ringo.put_many(self.domain, ITEMS[:3])

@@ -158,7 +158,7 @@ def key_path(domain: Name, key: Name) -> str:
 
 
 def rules_path(domain: Name) -> str:
-    return "/mon/rules/" + path_segment(domain, "domain")
+    return "/mon/retention/" + path_segment(domain, "domain")
 
 
 def with_query(path: str, *flags: str, **parameters: object) -> str:

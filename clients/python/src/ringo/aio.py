@@ -149,7 +149,7 @@ class AsyncRingo(_AsyncAdapter):
 
     create = _as_coroutine(Ringo.create)
     delete = _as_coroutine(Ringo.delete)
-    rules = _as_coroutine(Ringo.rules)
+    retention = _as_coroutine(Ringo.retention)
     put = _as_coroutine(Ringo.put)
     put_many = _as_coroutine(Ringo.put_many)
     get = _as_coroutine(_get)

@@ -121,7 +121,7 @@ class Ringo:
         """
         self._transport.write("DELETE", domain_path(domain), timeout, fresh=True)
 
-    def rules(
+    def retention(
         self,
         domain: Name,
         *,
@@ -497,7 +497,7 @@ class Ringo:
         """Irreversibly erases all values of a key from the files of all nodes.
 
         :return: the number of ``values``, and the nodes that have finished (``done``), are still erasing (``working``),
-            or will erase when they are reachable again (``away``)
+            or will erase when they are reachable again (``unreachable``)
         :raises NotFound: the domain does not exist
         """
         deadline = self._transport.deadline(timeout, READ_TIMEOUT)

@@ -138,7 +138,7 @@ paths:
             application/json: {}
         default:
           $ref: '#/components/responses/Error'
-  /mon/rules/{domain}:
+  /mon/retention/{domain}:
     get:
       summary: Returns the retention policy of a domain
       parameters:

@@ -77,7 +77,7 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
       buffer.putLong(member.node().position().high());
       buffer.putLong(member.node().position().low());
       buffer.putLong(member.store());
-      buffer.putLong(member.copy());
+      buffer.putLong(member.number());
     }
     byte[] frame = Frame.control(flag, buffer.array());
     LogPosition at = replicaSet.position();

@@ -8,15 +8,14 @@ import java.util.Comparator;
  * that lost its contents gets a new id, and a dropped replica never comes back under its number. So
  * a replica that forgot its epoch grants is never mistaken for the one that made them.
  *
- * @param copy a random number, chosen by the owner that created the replica. The component's name
- *     is part of the stored format
+ * @param number a random number, chosen by the owner that created the replica.
  */
-public record ReplicaId(NodeId node, long store, long copy) implements Comparable<ReplicaId> {
+public record ReplicaId(NodeId node, long store, long number) implements Comparable<ReplicaId> {
 
   private static final Comparator<ReplicaId> ORDER =
       Comparator.comparing(ReplicaId::node)
           .thenComparingLong(ReplicaId::store)
-          .thenComparingLong(ReplicaId::copy);
+          .thenComparingLong(ReplicaId::number);
 
   @Override
   public int compareTo(ReplicaId other) {
@@ -25,6 +24,6 @@ public record ReplicaId(NodeId node, long store, long copy) implements Comparabl
 
   @Override
   public String toString() {
-    return node + "/" + Long.toHexString(store) + "/" + Long.toHexString(copy);
+    return node + "/" + Long.toHexString(store) + "/" + Long.toHexString(number);
   }
 }

@@ -29,9 +29,9 @@ class BlobRefTest {
     return digest.describe(ID);
   }
 
-  private static EntryScan scan(BlobRef value, byte[] firstNote) {
+  private static EntryScan scan(BlobRef value, byte[] firstMetadata) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(firstNote);
+    bytes.writeBytes(firstMetadata);
     bytes.writeBytes(value.metadataFrame());
     bytes.writeBytes(value.frame(ID, new byte[] {7}));
     EntryScan scan = new EntryScan(bytes.toByteArray(), 0);

@@ -22,9 +22,9 @@ final class ErasedEntryTest {
     random.nextBytes(key);
     random.nextBytes(value);
     byte[] frame = Frame.encode(EntryId.at(random.nextInt(1000)), 0, key, value);
-    byte[] note = isNoted ? IdempotencyKey.of(key).metadataFrame() : new byte[0];
-    byte[] entry = Arrays.copyOf(note, note.length + frame.length);
-    System.arraycopy(frame, 0, entry, note.length, frame.length);
+    byte[] metadata = isNoted ? IdempotencyKey.of(key).metadataFrame() : new byte[0];
+    byte[] entry = Arrays.copyOf(metadata, metadata.length + frame.length);
+    System.arraycopy(frame, 0, entry, metadata.length, frame.length);
 
     byte[] hash = ErasedEntry.hash(entry, 0, entry.length);
     byte[] left = ErasedEntry.of(hash, entry.length);

@@ -24,30 +24,30 @@ final class MaxCliqueTest {
     return IntStream.range(from, to).boxed().toList();
   }
 
-  private static Set<Integer> largest(int stores, int others, List<BrokenLink<Integer>> cuts) {
-    return MaxClique.largest(range(0, stores), range(stores, stores + others), cuts);
+  private static Set<Integer> largest(int stores, int others, List<BrokenLink<Integer>> brokenLinks) {
+    return MaxClique.largest(range(0, stores), range(stores, stores + others), brokenLinks);
   }
 
   private static List<BrokenLink<Integer>> randomBrokenLinks(int members, Random random) {
-    List<BrokenLink<Integer>> cuts = new ArrayList<>();
+    List<BrokenLink<Integer>> brokenLinks = new ArrayList<>();
     double share = random.nextDouble();
     for (int i = 0; i < members; i++) {
       for (int j = 0; j < members; j++) {
         if (i != j && random.nextDouble() < share * share) {
-          cuts.add(new BrokenLink<>(i, j));
+          brokenLinks.add(new BrokenLink<>(i, j));
         }
       }
     }
-    return cuts;
+    return brokenLinks;
   }
 
-  private static boolean allReach(Set<Integer> members, List<BrokenLink<Integer>> cuts) {
-    return cuts.stream()
-        .noneMatch(cut -> members.contains(cut.one()) && members.contains(cut.other()));
+  private static boolean allReach(Set<Integer> members, List<BrokenLink<Integer>> brokenLinks) {
+    return brokenLinks.stream()
+        .noneMatch(brokenLink -> members.contains(brokenLink.one()) && members.contains(brokenLink.other()));
   }
 
   /** Applies the rule of the class literally, to every possible set. */
-  private static Set<Integer> bestOfAll(int stores, int others, List<BrokenLink<Integer>> cuts) {
+  private static Set<Integer> bestOfAll(int stores, int others, List<BrokenLink<Integer>> brokenLinks) {
     Comparator<Set<Integer>> better =
         Comparator.<Set<Integer>>comparingLong(
                 set -> set.stream().filter(member -> member < stores).count())
@@ -56,7 +56,7 @@ final class MaxCliqueTest {
             .thenComparing(MaxCliqueTest::hasTheFirstDifference);
     return IntStream.range(0, 1 << (stores + others))
         .mapToObj(MaxCliqueTest::members)
-        .filter(set -> allReach(set, cuts))
+        .filter(set -> allReach(set, brokenLinks))
         .max(better)
         .orElseThrow();
   }
@@ -83,21 +83,21 @@ final class MaxCliqueTest {
       @ForAll @IntRange(max = 7) int stores,
       @ForAll @IntRange(max = 4) int others,
       @ForAll long seed) {
-    List<BrokenLink<Integer>> cuts = randomBrokenLinks(stores + others, new Random(seed));
-    assertThat(largest(stores, others, cuts)).isEqualTo(bestOfAll(stores, others, cuts));
+    List<BrokenLink<Integer>> brokenLinks = randomBrokenLinks(stores + others, new Random(seed));
+    assertThat(largest(stores, others, brokenLinks)).isEqualTo(bestOfAll(stores, others, brokenLinks));
   }
 
   @Property(tries = 300)
   void theOrderAndDirectionOfReportsDoNotMatter(
       @ForAll @IntRange(min = 1, max = 12) int stores, @ForAll long seed) {
     Random random = new Random(seed);
-    List<BrokenLink<Integer>> cuts = randomBrokenLinks(stores + 5, random);
+    List<BrokenLink<Integer>> brokenLinks = randomBrokenLinks(stores + 5, random);
     List<BrokenLink<Integer>> told =
         new ArrayList<>(
-            cuts.stream().map(cut -> new BrokenLink<>(cut.other(), cut.one())).toList());
-    told.addAll(cuts.subList(0, cuts.size() / 2));
+            brokenLinks.stream().map(brokenLink -> new BrokenLink<>(brokenLink.other(), brokenLink.one())).toList());
+    told.addAll(brokenLinks.subList(0, brokenLinks.size() / 2));
     Collections.shuffle(told, random);
-    assertThat(largest(stores, 5, told)).isEqualTo(largest(stores, 5, cuts));
+    assertThat(largest(stores, 5, told)).isEqualTo(largest(stores, 5, brokenLinks));
   }
 
   @Property(tries = 200)
@@ -108,16 +108,16 @@ final class MaxCliqueTest {
     Random random = new Random(seed);
     int lost = random.nextInt(stores);
     // In a large cluster, each member watches only some others.
-    List<BrokenLink<Integer>> cuts =
+    List<BrokenLink<Integer>> brokenLinks =
         range(0, stores).stream()
             .filter(store -> store != lost)
             .filter(store -> store < 2 || random.nextBoolean())
             .map(store -> new BrokenLink<>(store, lost))
             .toList();
     Set<Integer> kept = new HashSet<>(range(0, stores + others));
-    if (cuts.size() > 1) {
+    if (brokenLinks.size() > 1) {
       kept.remove(lost);
-      assertThat(largest(stores, others, cuts)).isEqualTo(kept);
+      assertThat(largest(stores, others, brokenLinks)).isEqualTo(kept);
     }
   }
 
@@ -125,32 +125,32 @@ final class MaxCliqueTest {
   @Property(tries = 10)
   void manyMembersAreDecidedToo(@ForAll long seed) {
     Random random = new Random(seed);
-    List<BrokenLink<Integer>> cuts = new ArrayList<>();
+    List<BrokenLink<Integer>> brokenLinks = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       for (int j = 1; j <= 9; j++) {
         if (random.nextBoolean()) {
-          cuts.add(new BrokenLink<>(i, (i + j) % 200));
+          brokenLinks.add(new BrokenLink<>(i, (i + j) % 200));
         }
       }
     }
-    Set<Integer> kept = largest(150, 50, cuts);
-    assertThat(allReach(kept, cuts)).isTrue();
+    Set<Integer> kept = largest(150, 50, brokenLinks);
+    assertThat(allReach(kept, brokenLinks)).isTrue();
     assertThat(range(0, 200).stream().filter(member -> !kept.contains(member)))
         .allSatisfy(
             member -> {
               Set<Integer> more = new HashSet<>(kept);
               more.add(member);
-              assertThat(allReach(more, cuts)).isFalse();
+              assertThat(allReach(more, brokenLinks)).isFalse();
             });
   }
 
   @Test
   void anEvenSplitOfAHundredMembersIsResolved() {
-    List<BrokenLink<Integer>> cuts = new ArrayList<>();
+    List<BrokenLink<Integer>> brokenLinks = new ArrayList<>();
     range(0, 100).stream()
         .filter(i -> i % 2 == 1)
-        .forEach(i -> range(0, 50).forEach(j -> cuts.add(new BrokenLink<>(i, 2 * j))));
-    assertThat(largest(100, 2, cuts))
+        .forEach(i -> range(0, 50).forEach(j -> brokenLinks.add(new BrokenLink<>(i, 2 * j))));
+    assertThat(largest(100, 2, brokenLinks))
         .hasSize(52)
         .allMatch(member -> member % 2 == 0 || member > 99);
   }

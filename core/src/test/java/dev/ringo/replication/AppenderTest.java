@@ -71,9 +71,9 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   }
 
   private static byte[] entry(int second, char value) {
-    byte[] note = KEY.metadataFrame();
+    byte[] metadata = KEY.metadataFrame();
     byte[] frame = Frame.encode(id(second), 0, new byte[] {'k'}, new byte[] {(byte) value});
-    return ByteBuffer.allocate(note.length + frame.length).put(note).put(frame).array();
+    return ByteBuffer.allocate(metadata.length + frame.length).put(metadata).put(frame).array();
   }
 
   private static Known stored(int second, char value) {

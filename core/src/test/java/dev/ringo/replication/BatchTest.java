@@ -35,13 +35,13 @@ class BatchTest {
 
   @Test
   void metadataStaysWithItsEntry() {
-    byte[] note = IdempotencyKey.of(new byte[] {7}).metadataFrame();
+    byte[] metadata = IdempotencyKey.of(new byte[] {7}).metadataFrame();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.writeBytes(frames(1, 1));
-    bytes.writeBytes(note);
+    bytes.writeBytes(metadata);
     bytes.writeBytes(frames(2, 1));
     Batch batch = new Batch(epoch(1), 1, 2, Batch.Kind.DATA, bytes.toByteArray());
-    assertThat(batch.from(2).bytes()).hasSize(note.length + frames(2, 1).length);
+    assertThat(batch.from(2).bytes()).hasSize(metadata.length + frames(2, 1).length);
     assertThat(batch.between(1, 1).bytes()).isEqualTo(frames(1, 1));
     assertThat(batch.from(1)).isSameAs(batch);
   }

@@ -116,7 +116,7 @@ final class ConcurrentLogMergesTest {
   private void call(ReplicaId replica, String seed) {
     Returned back = returned.get(replica);
     LogPosition forced = back.log().lastPosition();
-    if (!chunks.get(0).handIn.mayDrop(replica, epoch(1), back.log(), forced)) {
+    if (!chunks.get(0).merge.mayDrop(replica, epoch(1), back.log(), forced)) {
       return;
     }
     for (Batch batch : back.batches()) {
@@ -150,7 +150,7 @@ final class ConcurrentLogMergesTest {
     Ownership ownership;
     DeduplicationWindow known;
     Appender appender;
-    DivergentLogMerge handIn;
+    DivergentLogMerge merge;
 
     Chunk(int number) {
       this.number = number;
@@ -175,7 +175,7 @@ final class ConcurrentLogMergesTest {
         }
       }
       appender = new Appender(ownership, true, 600, this);
-      handIn =
+      merge =
           new DivergentLogMerge(INFO.at(number), ownership, appender, random.nextLong(), 50, this);
     }
 
@@ -211,7 +211,7 @@ final class ConcurrentLogMergesTest {
       List<Batch> all = returned.get(replica).batches();
       int upTo = (int) Math.min(to, from + random.nextInt(3));
       List<Batch> page = all.subList((int) from - 1, upTo);
-      answerLate(() -> handIn.onFetched(question, page));
+      answerLate(() -> merge.onFetched(question, page));
       return true;
     }
 
@@ -223,7 +223,7 @@ final class ConcurrentLogMergesTest {
               Chunk next = chunks.get((int) chunk);
               Appender.Outcome outcome = next.appender.put(entries, Origin.REPLICA);
               next.commit();
-              answerLate(() -> handIn.onPutReply(question, outcome.statuses()));
+              answerLate(() -> merge.onPutReply(question, outcome.statuses()));
             }
           });
     }

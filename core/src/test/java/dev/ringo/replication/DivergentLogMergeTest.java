@@ -35,11 +35,11 @@ final class DivergentLogMergeTest extends OwnershipScript
   private long step = 1;
   private long erasedUpTo = -1;
   private boolean isStored;
-  private final DivergentLogMerge handIn =
+  private final DivergentLogMerge merge =
       new DivergentLogMerge(INFO, ownership, appender, 0, TIMEOUT, this);
 
   private boolean mayBeDropped(ReplicaId replica) {
-    return handIn.mayDrop(replica, epoch(2), log(2, 2), at(2, 1));
+    return merge.mayDrop(replica, epoch(2), log(2, 2), at(2, 1));
   }
 
   private void commit(long index) {
@@ -51,7 +51,7 @@ final class DivergentLogMergeTest extends OwnershipScript
   void aReturnedReplicaIsDroppedOnceItsEntriesAreCommitted() {
     serve();
     assertThat(mayBeDropped(D)).isFalse();
-    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
+    merge.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     assertThat(asked).containsExactly("entries 1 to 2");
     assertThat(ownership.log().last()).isEqualTo(3);
     assertThat(mayBeDropped(D)).isFalse();
@@ -65,10 +65,10 @@ final class DivergentLogMergeTest extends OwnershipScript
     ownership.seal();
     commit(2);
     assertThat(mayBeDropped(D)).isFalse();
-    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
-    handIn.onPutReply(lastQuestion, new PutStatus[] {PutStatus.SEALED});
+    merge.onFetched(lastQuestion, List.of(data(2, 1, 2)));
+    merge.onPutReply(lastQuestion, new PutStatus[] {PutStatus.SEALED});
     assertThat(mayBeDropped(D)).isFalse();
-    handIn.onPutReply(lastQuestion, new PutStatus[] {PutStatus.STORED});
+    merge.onPutReply(lastQuestion, new PutStatus[] {PutStatus.STORED});
     assertThat(asked).containsExactly("entries 1 to 2", "put into 1", "put into 2");
     assertThat(mayBeDropped(D)).isTrue();
   }
@@ -79,8 +79,8 @@ final class DivergentLogMergeTest extends OwnershipScript
     serve();
     ownership.seal();
     mayBeDropped(D);
-    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
-    handIn.onPutReply(lastQuestion, new PutStatus[] {PutStatus.SEALED});
+    merge.onFetched(lastQuestion, List.of(data(2, 1, 2)));
+    merge.onPutReply(lastQuestion, new PutStatus[] {PutStatus.SEALED});
     assertThat(asked).containsExactly("entries 1 to 2", "put into 3", "put into 6");
   }
 
@@ -89,7 +89,7 @@ final class DivergentLogMergeTest extends OwnershipScript
     serve();
     mayBeDropped(D);
     erasedUpTo = Long.MAX_VALUE;
-    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
+    merge.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     assertThat(ownership.log().last()).isEqualTo(1);
     commit(1);
     assertThat(mayBeDropped(D)).isTrue();
@@ -102,7 +102,7 @@ final class DivergentLogMergeTest extends OwnershipScript
     byte[] entry = data(2, 1, 1).bytes();
     byte[] left = ErasedEntry.of(ErasedEntry.hash(entry, 0, entry.length), entry.length);
     Batch erased = new Batch(epoch(2), 1, 1, Batch.Kind.DATA, left);
-    handIn.onFetched(lastQuestion, List.of(erased));
+    merge.onFetched(lastQuestion, List.of(erased));
     assertThat(ownership.log().last()).isEqualTo(1);
   }
 
@@ -170,9 +170,9 @@ final class DivergentLogMergeTest extends OwnershipScript
     now += TIMEOUT;
     mayBeDropped(E);
     assertThat(lastQuestion).isGreaterThan(ofD);
-    handIn.onFetched(ofD, List.of(data(2, 1, 2)));
+    merge.onFetched(ofD, List.of(data(2, 1, 2)));
     assertThat(ownership.log().last()).isEqualTo(1);
-    handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
+    merge.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     assertThat(ownership.log().last()).isEqualTo(3);
   }
 
@@ -182,7 +182,7 @@ final class DivergentLogMergeTest extends OwnershipScript
     serve();
     for (ReplicaId replica : List.of(D, E)) {
       assertThat(mayBeDropped(replica)).isFalse();
-      handIn.onFetched(lastQuestion, List.of(data(2, 1, 2)));
+      merge.onFetched(lastQuestion, List.of(data(2, 1, 2)));
     }
     commit(ownership.log().last());
     assertThat(mayBeDropped(D)).isTrue();

@@ -79,9 +79,9 @@ final class DamageTest {
         byte[] damaged = whole.clone();
         boolean[] isDamaged = new boolean[EVENTS];
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-          int place = DataFile.HEADER_BYTES + random.nextInt(whole.length - DataFile.HEADER_BYTES);
-          damaged[place] ^= (byte) (1 + random.nextInt(255));
-          isDamaged[(int) ends.stream().filter(end -> end <= place).count()] = true;
+          int offset = DataFile.HEADER_BYTES + random.nextInt(whole.length - DataFile.HEADER_BYTES);
+          damaged[offset] ^= (byte) (1 + random.nextInt(255));
+          isDamaged[(int) ends.stream().filter(end -> end <= offset).count()] = true;
         }
         writeOver(data, damaged);
 

@@ -36,9 +36,9 @@ final class DataFileRepairTest {
     return Files.readAllBytes(WrittenEvents.dataIn(directory));
   }
 
-  private DataFile recovered(byte[] bytes, boolean mayCut) throws IOException {
+  private DataFile recovered(byte[] bytes, boolean mayTruncate) throws IOException {
     Files.write(WrittenEvents.dataIn(directory), bytes);
-    DataFile file = new DataFile(directory, WrittenEvents.ID, mayCut);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, mayTruncate);
     file.recover();
     return file;
   }
@@ -49,10 +49,10 @@ final class DataFileRepairTest {
     byte[] whole = written(new Random(3));
     Path data = WrittenEvents.dataIn(directory);
     List<Found> events = WrittenEvents.read(data);
-    long place = 0;
+    long offset = 0;
     long end = DataFile.HEADER_BYTES;
     for (int event = 0; event <= EVENTS; event++) {
-      for (long at = place; at < end; at += 7) {
+      for (long at = offset; at < end; at += 7) {
         byte[] damaged = whole.clone();
         damaged[(int) at] ^= 0x20;
         DataFile file = recovered(damaged, event % 2 == 0);
@@ -61,7 +61,7 @@ final class DataFileRepairTest {
       }
       if (event < EVENTS) {
         Committer.Event next = events.get(event).event();
-        place = end + next.trailer().entryBytes();
+        offset = end + next.trailer().entryBytes();
         end = events.get(event).end();
       }
     }

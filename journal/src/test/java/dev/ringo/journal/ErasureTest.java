@@ -71,11 +71,11 @@ final class ErasureTest {
       write(files);
       assertThat(isSecretInAnyFile()).isTrue();
       DataFile data = files.of(WrittenEvents.ID);
-      List<ErasedRange> places = Erasure.find(data.path(), data.end(), ErasureTest::isErased);
-      assertThat(places).hasSize(2);
+      List<ErasedRange> offsets = Erasure.find(data.path(), data.end(), ErasureTest::isErased);
+      assertThat(offsets).hasSize(2);
 
       files.committer().clearLog().join();
-      files.committer().run(() -> data.erase(data.id(), places)).join();
+      files.committer().run(() -> data.erase(data.id(), offsets)).join();
 
       assertThat(isSecretInAnyFile()).isFalse();
       assertThat(Erasure.find(data.path(), data.end(), ErasureTest::isErased)).isEmpty();
@@ -88,8 +88,8 @@ final class ErasureTest {
   @Test
   void aStartDeletesUnfinishedFilesOfTheJournalAndNoOthers() throws IOException {
     Path replica = new DataFile(directory, WrittenEvents.ID, false).path().getParent();
-    Path aside = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
-    for (Path each : List.of(replica, aside)) {
+    Path quarantined = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
+    for (Path each : List.of(replica, quarantined)) {
       Files.createFile(Files.createDirectory(each).resolve(DataFile.NAME));
       Files.writeString(each.resolve("keys.new"), SECRET);
     }
@@ -100,7 +100,7 @@ final class ErasureTest {
 
     new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER)).close();
     assertThat(isSecretInAnyFile()).isFalse();
-    assertThat(List.of(key, members, aside.resolve(DataFile.NAME))).allMatch(Files::exists);
+    assertThat(List.of(key, members, quarantined.resolve(DataFile.NAME))).allMatch(Files::exists);
   }
 
   /** Truncates the writes at different offsets. */
@@ -111,18 +111,18 @@ final class ErasureTest {
       write(files);
     }
     byte[] before = Files.readAllBytes(data);
-    List<ErasedRange> places = Erasure.find(data, before.length, ErasureTest::isErased);
+    List<ErasedRange> offsets = Erasure.find(data, before.length, ErasureTest::isErased);
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.recover();
     long id = file.id();
-    file.erase(id, places);
+    file.erase(id, offsets);
     byte[] after = Files.readAllBytes(data);
-    int first = (int) places.get(0).offset();
+    int first = (int) offsets.get(0).offset();
     for (int written = first; written < before.length; written += written < first + 100 ? 3 : 997) {
       byte[] torn = Arrays.copyOf(after, after.length);
       System.arraycopy(before, written, torn, written, before.length - written);
       Files.write(data, torn);
-      Erasure.writeIntentFile(data, id, places);
+      Erasure.writeIntentFile(data, id, offsets);
 
       new DataFile(directory, WrittenEvents.ID, false).recover();
 
@@ -139,13 +139,13 @@ final class ErasureTest {
     }
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.recover();
-    List<ErasedRange> places = Erasure.find(data, file.end(), ErasureTest::isErased);
+    List<ErasedRange> offsets = Erasure.find(data, file.end(), ErasureTest::isErased);
     byte[] torn = Files.readAllBytes(data);
-    torn[(int) places.get(0).offset()] = 0;
+    torn[(int) offsets.get(0).offset()] = 0;
     Files.write(data, torn);
-    Erasure.writeIntentFile(data, file.id(), places.subList(0, 1));
+    Erasure.writeIntentFile(data, file.id(), offsets.subList(0, 1));
 
-    file.erase(file.id(), places.subList(1, 2));
+    file.erase(file.id(), offsets.subList(1, 2));
     assertThat(isSecretInAnyFile()).isFalse();
   }
 
@@ -176,11 +176,11 @@ final class ErasureTest {
   @Test
   void anErasureIsCompletedInAFileThatWasQuarantined() throws IOException {
     Path replica = withUnfinishedErasure().path().getParent();
-    Path aside = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
-    DataFileRemoval.move(replica, aside, Set.of());
+    Path quarantined = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
+    DataFileRemoval.move(replica, quarantined, Set.of());
     assertThat(replica).doesNotExist();
 
-    FileJournal.eraseQuarantined(aside, frame -> false, places -> {});
+    FileJournal.eraseQuarantined(quarantined, frame -> false, offsets -> {});
     assertThat(isSecretInAnyFile()).isFalse();
   }
 }

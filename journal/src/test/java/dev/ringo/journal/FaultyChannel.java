@@ -20,11 +20,11 @@ final class FaultyChannel extends FileChannel {
   }
 
   @Override
-  public int read(ByteBuffer bytes, long place) throws IOException {
-    if (place <= unreadable && place + bytes.remaining() > unreadable) {
+  public int read(ByteBuffer bytes, long offset) throws IOException {
+    if (offset <= unreadable && offset + bytes.remaining() > unreadable) {
       throw new IOException("Input/output error");
     }
-    return file.read(bytes, place);
+    return file.read(bytes, offset);
   }
 
   @Override
@@ -58,7 +58,7 @@ final class FaultyChannel extends FileChannel {
   }
 
   @Override
-  public int write(ByteBuffer bytes, long place) {
+  public int write(ByteBuffer bytes, long offset) {
     throw new UnsupportedOperationException();
   }
 
@@ -68,7 +68,7 @@ final class FaultyChannel extends FileChannel {
   }
 
   @Override
-  public FileChannel position(long place) {
+  public FileChannel position(long offset) {
     throw new UnsupportedOperationException();
   }
 
@@ -83,27 +83,27 @@ final class FaultyChannel extends FileChannel {
   }
 
   @Override
-  public long transferTo(long place, long count, WritableByteChannel to) {
+  public long transferTo(long offset, long count, WritableByteChannel to) {
     throw new UnsupportedOperationException();
   }
 
   @Override
-  public long transferFrom(ReadableByteChannel from, long place, long count) {
+  public long transferFrom(ReadableByteChannel from, long offset, long count) {
     throw new UnsupportedOperationException();
   }
 
   @Override
-  public MappedByteBuffer map(MapMode mode, long place, long size) {
+  public MappedByteBuffer map(MapMode mode, long offset, long size) {
     throw new UnsupportedOperationException();
   }
 
   @Override
-  public FileLock lock(long place, long size, boolean shared) {
+  public FileLock lock(long offset, long size, boolean shared) {
     throw new UnsupportedOperationException();
   }
 
   @Override
-  public FileLock tryLock(long place, long size, boolean shared) {
+  public FileLock tryLock(long offset, long size, boolean shared) {
     throw new UnsupportedOperationException();
   }
 }

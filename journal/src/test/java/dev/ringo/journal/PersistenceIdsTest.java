@@ -53,10 +53,10 @@ final class PersistenceIdsTest {
     Path info = replica.resolve(InfoFile.NAME);
     byte[] whole = Files.readAllBytes(info);
     try (JournalFiles files = open()) {
-      for (int place = 0; place < whole.length; place++) {
+      for (int location = 0; location < whole.length; location++) {
         for (int bit = 0; bit < Byte.SIZE; bit++) {
           byte[] damaged = whole.clone();
-          damaged[place] ^= (byte) (1 << bit);
+          damaged[location] ^= (byte) (1 << bit);
           Files.write(info, damaged);
           assertThat(files.persistenceIds()).containsExactly(WrittenEvents.ID);
         }

@@ -36,9 +36,9 @@ final class RedoTest {
     return written(count, 1);
   }
 
-  private List<Committer.Event> written(int count, int atOnce) {
+  private List<Committer.Event> written(int count, int batchSize) {
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.ALWAYS))) {
-      return WrittenEvents.write(files, new Random(count), count, atOnce);
+      return WrittenEvents.write(files, new Random(count), count, batchSize);
     }
   }
 

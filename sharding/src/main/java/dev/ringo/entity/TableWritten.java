@@ -30,7 +30,7 @@ public record TableWritten(
   }
 
   /** Whether the entry at the given position in the write was already in the log. */
-  public boolean wasKnown(int item) {
+  public boolean isDuplicate(int item) {
     return Arrays.binarySearch(duplicates, item) >= 0;
   }
 }

@@ -38,7 +38,7 @@ public record Advice(String works, String todo, String command, String page) {
   static Advice moreNodes(ClusterHealth health) {
     return new Advice(
         health.nodes() == 0 ? NOTHING : ALL,
-        "Add nodes until there are " + Math.max(1, health.replicasWanted()) + ".",
+        "Add nodes until there are " + Math.max(1, health.targetReplicas()) + ".",
         start(health, "") + " --join HOST:PORT",
         "run/add-and-remove-nodes");
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The cluster's health: a state, a summary, and totals over the nodes that responded. See {@link
  * NodeHealth} for the counters.
  *
- * @param replicasWanted the highest replication factor of any chunk
+ * @param targetReplicas the highest replication factor of any chunk
  * @param nodes number of nodes on the ring
  * @param unreachable members that are unreachable or did not respond
  * @param chunks number of chunks with a reachable replica
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param badSince when each unhealthy state was first entered on any node
  */
 public record ClusterHealth(
-    int replicasWanted,
+    int targetReplicas,
     int nodes,
     List<NodeName> unreachable,
     int joining,
@@ -112,7 +112,7 @@ public record ClusterHealth(
     int joining = (int) members.stream().filter(MemberReport::joining).count();
     long forceRecovered = missingNodes.isEmpty() ? 0 : sum(reports, NodeHealth::forced);
     return new ClusterHealth(
-        reports.stream().mapToInt(NodeHealth::replicasWanted).max().orElse(0),
+        reports.stream().mapToInt(NodeHealth::targetReplicas).max().orElse(0),
         nodes,
         unreachable,
         joining,

@@ -38,7 +38,7 @@ final class HealthAggregator {
   private int incomplete;
   private int unavailable;
   private int forced;
-  private int replicasWanted;
+  private int targetReplicas;
   private int catchingUp;
   private int leaving;
   private int misplacedOwners;
@@ -123,7 +123,7 @@ final class HealthAggregator {
     int wanted = isEverywhere ? ring.nodes().size() : replica.info().replicationFactor();
     long reachable = replicas.members().stream().filter(isReachable).count();
     chunks++;
-    replicasWanted = Math.max(replicasWanted, wanted);
+    targetReplicas = Math.max(targetReplicas, wanted);
     if (reachable < wanted) {
       incomplete++;
     }
@@ -167,7 +167,7 @@ final class HealthAggregator {
         incomplete,
         unavailable,
         forced,
-        replicasWanted,
+        targetReplicas,
         catchingUp,
         leaving,
         misplacedOwners,

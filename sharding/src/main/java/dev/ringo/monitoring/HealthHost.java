@@ -178,7 +178,7 @@ public final class HealthHost {
     heldBefore = sum.held();
     heldNanos = System.nanoTime();
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
-    NodeHealth now = sum.toHealth(view.missingNodes(), disk.orTrouble(local.fullReason()));
+    NodeHealth now = sum.toHealth(view.missingNodes(), disk.orDiskError(local.fullReason()));
     return now.with(badSince.update(now.badStates(), Instant.now()), outdated(unread.size()));
   }
 

@@ -22,7 +22,7 @@ import java.util.Set;
  * @param unavailable represented chunks without a reachable majority, which reject writes
  * @param forced represented chunks that underwent forced recovery, so that a missing node may have
  *     more entries
- * @param replicasWanted the highest replication factor of the represented chunks
+ * @param targetReplicas the highest replication factor of the represented chunks
  * @param catchingUp local replicas that are catching up
  * @param leaving local replicas that the ring places elsewhere
  * @param misplacedOwners local owners that the ring places elsewhere
@@ -36,7 +36,7 @@ public record NodeHealth(
     int incomplete,
     int unavailable,
     int forced,
-    int replicasWanted,
+    int targetReplicas,
     int catchingUp,
     int leaving,
     int misplacedOwners,
@@ -73,7 +73,7 @@ public record NodeHealth(
         incomplete,
         unavailable,
         forced,
-        replicasWanted,
+        targetReplicas,
         catchingUp,
         leaving,
         misplacedOwners,

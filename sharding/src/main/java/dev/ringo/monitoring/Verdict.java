@@ -79,9 +79,9 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           unresponsive + (health.incomplete() > 0 ? "; " + underReplicated + "." : "."));
     } else if (health.incomplete() > 0) {
       String detail =
-          health.nodes() < health.replicasWanted()
+          health.nodes() < health.targetReplicas()
               ? ": %s nodes are required, and there %s."
-                  .formatted(health.replicasWanted(), are(health.nodes()))
+                  .formatted(health.targetReplicas(), are(health.nodes()))
               : health.catchingUp() > 0
                   ? "; " + count(health.catchingUp(), "is", "are") + " catching up."
                   : ".";
@@ -106,7 +106,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     if (!health.missingNodes().isEmpty()) {
       return Advice.restart(health);
     }
-    return health.nodes() < health.replicasWanted() ? Advice.moreNodes(health) : Advice.WAIT;
+    return health.nodes() < health.targetReplicas() ? Advice.moreNodes(health) : Advice.WAIT;
   }
 
   /** Describes the current activity of a healthy cluster. */

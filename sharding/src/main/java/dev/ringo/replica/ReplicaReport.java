@@ -56,7 +56,7 @@ record ReplicaReport(NodeResources node, Set<ChunkId> owned, StoreHealth health)
         node.published().size(),
         owned.size(),
         runtime.totalMemory() - runtime.freeMemory(),
-        onDisk ? disk.orTrouble(node.limit().fullReason()) : disk,
+        onDisk ? disk.orDiskError(node.limit().fullReason()) : disk,
         onDisk
             ? Optional.of(health.forecast(disk, node.limit().reservedBytes()))
             : Optional.empty());

@@ -49,7 +49,7 @@ public final class StoreHealth implements Extension {
     public static final Report NONE = new Report(Optional.empty(), 0, 0, 0, 0, 0, 0);
 
     /** Returns this report, with the given problem if it has none. */
-    public Report orTrouble(Optional<String> other) {
+    public Report orDiskError(Optional<String> other) {
       return new Report(
           diskError.or(() -> other),
           freeBytes,

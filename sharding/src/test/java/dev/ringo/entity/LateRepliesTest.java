@@ -124,7 +124,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     Frame frame = Frame.at(entry, 0);
     TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
     PutBatch put = new PutBatch(1, INFO.id(), false, Origin.WRITER, entry, replies.ref());
-    identifiesAtOnce = false;
+    identifiesImmediately = false;
     owner.tell(put);
     IdentitiesRequest before = identifies.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     loseOwnership();
@@ -136,7 +136,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
             .until(identifies::poll, ask -> ask != null && ask.upTo() > before.upTo());
 
     // The entry was in the log then, and was removed before it was committed.
-    identifiesAtOnce = true;
+    identifiesImmediately = true;
     answer(before, List.of(new Identity(3, frame.id(), frame.contentHash(), Optional.empty())));
     answer(now, List.of());
     Awaitility.await()

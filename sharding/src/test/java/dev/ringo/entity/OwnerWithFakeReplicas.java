@@ -83,7 +83,7 @@ abstract class OwnerWithFakeReplicas {
   final List<String> done = new CopyOnWriteArrayList<>();
 
   /** Whether the test replies immediately when asked which entries a replica has. */
-  volatile boolean identifiesAtOnce = true;
+  volatile boolean identifiesImmediately = true;
 
   /** Receives the action that sends each survey reply. */
   volatile Consumer<Runnable> surveyAnswers = Runnable::run;
@@ -200,8 +200,8 @@ abstract class OwnerWithFakeReplicas {
                   claimAnswers.accept(() -> ask.replyTo().tell(reply));
                 } else if (message instanceof ReplicaHost.DropReplica drop) {
                   done.add("dropped " + nameOf(drop.replica()));
-                } else if (message instanceof ReplicaHost.QuarantineReplica aside) {
-                  done.add("quarantined " + nameOf(aside.conflict().orElseThrow().replica()));
+                } else if (message instanceof ReplicaHost.QuarantineReplica deferred) {
+                  done.add("quarantined " + nameOf(deferred.conflict().orElseThrow().replica()));
                 }
                 return Behaviors.same();
               });
@@ -232,7 +232,7 @@ abstract class OwnerWithFakeReplicas {
         message -> {
           if (message instanceof Fetch fetch) {
             fetches.add(fetch);
-          } else if (message instanceof IdentitiesRequest identify && identifiesAtOnce) {
+          } else if (message instanceof IdentitiesRequest identify && identifiesImmediately) {
             answer(identify, List.of());
           } else if (message instanceof IdentitiesRequest identify) {
             identifies.add(identify);

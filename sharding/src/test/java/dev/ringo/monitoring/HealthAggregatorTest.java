@@ -59,7 +59,7 @@ final class HealthAggregatorTest {
     return new ChunkInfo(DomainName.of(domain), 0, 2, false, false, 1);
   }
 
-  private static PublishedReplica copy(
+  private static PublishedReplica replica(
       ChunkInfo info, int node, List<Integer> members, long last, long committed, boolean closed) {
     List<ReplicaId> replicas = members.stream().map(HealthAggregatorTest::replica).toList();
     return new PublishedReplica(
@@ -96,7 +96,7 @@ final class HealthAggregatorTest {
   private List<NodeHealth> ofAll(ChunkInfo info, boolean closed, int... up) {
     List<NodeHealth> sums = new ArrayList<>();
     for (int node : up) {
-      sums.add(sum(ring(3), node, copy(info, node, List.of(1, 2, 3), 10, 10, closed)));
+      sums.add(sum(ring(3), node, replica(info, node, List.of(1, 2, 3), 10, 10, closed)));
     }
     return sums;
   }
@@ -136,7 +136,7 @@ final class HealthAggregatorTest {
 
   @Test
   void aPossiblyAbandonedReplicaCountsAsUnderReplicated() {
-    PublishedReplica returned = copy(chunk("d"), 2, List.of(1, 2, 3), 10, 10, false);
+    PublishedReplica returned = replica(chunk("d"), 2, List.of(1, 2, 3), 10, 10, false);
     assertThat(sum(ring(3), 2, returned).incomplete()).isZero();
     givenUp.add(returned);
     assertThat(sum(ring(3), 2, returned).incomplete()).isEqualTo(1);
@@ -144,7 +144,7 @@ final class HealthAggregatorTest {
 
   @Test
   void aChunkThatContinuedWithoutAMajorityIsCounted() {
-    PublishedReplica before = copy(chunk("d"), 1, List.of(1, 2, 3), 10, 10, false);
+    PublishedReplica before = replica(chunk("d"), 1, List.of(1, 2, 3), 10, 10, false);
     PublishedReplica forced =
         new PublishedReplica(
             before.replica(),
@@ -166,7 +166,7 @@ final class HealthAggregatorTest {
   @Test
   void aLearnerIsCatchingUp() {
     ChunkInfo info = chunk("d");
-    NodeHealth sum = sum(ring(3), 3, copy(info, 3, List.of(1, 2), 40, 100, false));
+    NodeHealth sum = sum(ring(3), 3, replica(info, 3, List.of(1, 2), 40, 100, false));
     assertThat(sum.catchingUp()).isEqualTo(1);
     assertThat(sum.behind()).isEqualTo(60);
     assertThat(sum.moving()).containsExactly(new CatchUpProgress(info, 40, 60));
@@ -200,7 +200,7 @@ final class HealthAggregatorTest {
   /** Returns the sums of three nodes, while a chunk with one entry is copied to the third. */
   private List<NodeHealth> whileCatchingUp(ChunkInfo info) {
     return IntStream.rangeClosed(1, 3)
-        .mapToObj(node -> sum(ring(3), node, copy(info, node, List.of(1, 2), 1, 1, false)))
+        .mapToObj(node -> sum(ring(3), node, replica(info, node, List.of(1, 2), 1, 1, false)))
         .toList();
   }
 
@@ -215,7 +215,7 @@ final class HealthAggregatorTest {
   @Test
   void aChunkIsLostIfOnlyALearnerIsLeft() {
     known.add(chunk("d").id());
-    PublishedReplica filling = copy(chunk("d"), 3, List.of(1), 40, 100, false);
+    PublishedReplica filling = replica(chunk("d"), 3, List.of(1), 40, 100, false);
     assertThat(cluster(List.of(sum(ring(3), 3, filling))).missing()).isZero();
     down.add(node(1));
     assertThat(cluster(List.of(sum(ring(3), 3, filling))).missing()).isEqualTo(1);
@@ -225,7 +225,7 @@ final class HealthAggregatorTest {
   void aReplicaThatHasJustMovedAwayIsNotAbsentYet() {
     known.add(chunk("d").id());
     HealthAggregator before = emptySum(ring(3), 1);
-    before.add(copy(chunk("d"), 1, List.of(1), 1, 1, false));
+    before.add(replica(chunk("d"), 1, List.of(1), 1, 1, false));
     HealthAggregator now = emptySum(ring(3), 1);
     now.addHeldBefore(before.held());
     assertThat(now.toHealth(List.of(), StoreHealth.Report.NONE).absent())
@@ -251,7 +251,7 @@ final class HealthAggregatorTest {
       ChunkInfo info = chunk("d" + i);
       for (int node = 1; node <= 4; node++) {
         boolean wanted = ring.placement(info.id(), 3).contains(node(node));
-        NodeHealth sum = sum(ring, node, copy(info, node, List.of(1, 2, 3, 4), 10, 10, false));
+        NodeHealth sum = sum(ring, node, replica(info, node, List.of(1, 2, 3, 4), 10, 10, false));
         assertThat(sum.leaving()).isEqualTo(wanted ? 0 : 1);
         elsewhere += sum.leaving();
       }
@@ -261,7 +261,7 @@ final class HealthAggregatorTest {
 
   @Test
   void entriesInFlightAreNoMove() {
-    NodeHealth sum = sum(ring(3), 1, copy(chunk("d"), 1, List.of(1, 2, 3), 100, 120, false));
+    NodeHealth sum = sum(ring(3), 1, replica(chunk("d"), 1, List.of(1, 2, 3), 100, 120, false));
     assertThat(sum.behind()).isEqualTo(20);
     assertThat(sum.catchingUp()).isZero();
   }
@@ -270,7 +270,7 @@ final class HealthAggregatorTest {
   void theReplicasWithTheHighestLagAreListed() {
     PublishedReplica[] replicas = new PublishedReplica[50];
     for (int i = 0; i < replicas.length; i++) {
-      replicas[i] = copy(chunk("d" + i), 3, List.of(1, 2), 1, i + 1, false);
+      replicas[i] = replica(chunk("d" + i), 3, List.of(1, 2), 1, i + 1, false);
     }
     NodeHealth sum = sum(ring(3), 3, replicas);
     assertThat(sum.catchingUp()).isEqualTo(50);
@@ -283,22 +283,22 @@ final class HealthAggregatorTest {
   void aReplicaLagsIfAnEntryStaysMissingForSeconds() {
     LaggingReplicas late = new LaggingReplicas();
     ChunkInfo info = chunk("d");
-    PublishedReplica behind = copy(info, 1, List.of(1, 2, 3), 10, 12, false);
+    PublishedReplica behind = replica(info, 1, List.of(1, 2, 3), 10, 12, false);
     long second = 1_000_000_000;
     assertThat(late.isLagging(behind, 0)).isFalse();
     assertThat(late.isLagging(behind, 2 * second)).isFalse();
     assertThat(late.isLagging(behind, 4 * second)).isTrue();
     // Both the replica and its owner make progress.
-    assertThat(late.isLagging(copy(info, 1, List.of(1, 2, 3), 12, 20, false), 5 * second))
+    assertThat(late.isLagging(replica(info, 1, List.of(1, 2, 3), 12, 20, false), 5 * second))
         .isFalse();
-    assertThat(late.isLagging(copy(info, 1, List.of(1, 2, 3), 20, 20, false), 9 * second))
+    assertThat(late.isLagging(replica(info, 1, List.of(1, 2, 3), 20, 20, false), 9 * second))
         .isFalse();
   }
 
   @Test
   void aReplicaIsNotLateBecauseAnEarlierOneOfItsChunkWas() {
     LaggingReplicas late = new LaggingReplicas();
-    PublishedReplica replica = copy(chunk("d"), 1, List.of(1, 2, 3), 10, 20, false);
+    PublishedReplica replica = replica(chunk("d"), 1, List.of(1, 2, 3), 10, 20, false);
     long later = Duration.ofMinutes(1).toNanos();
     assertThat(late.isLagging(replica, 0)).isFalse();
     assertThat(late.isLagging(replica, later)).isTrue();

@@ -27,12 +27,12 @@ final class FaultyDisk extends FileAccess {
   private volatile int writers = 1;
 
   /** Makes all reads fail that include this byte of a file. */
-  void refuseToRead(long place) {
-    unreadable.add(place);
+  void refuseToRead(long offset) {
+    unreadable.add(offset);
   }
 
-  boolean isUnreadable(long place) {
-    return unreadable.contains(place);
+  boolean isUnreadable(long offset) {
+    return unreadable.contains(offset);
   }
 
   void refuseToOpen(boolean refuse) {
@@ -97,8 +97,8 @@ final class FaultyDisk extends FileAccess {
 
     @Override
     public int read(ByteBuffer bytes, long position) throws IOException {
-      for (long place : unreadable) {
-        if (place >= position && place < position + bytes.remaining()) {
+      for (long offset : unreadable) {
+        if (offset >= position && offset < position + bytes.remaining()) {
           throw new IOException("Input/output error");
         }
       }
@@ -108,7 +108,7 @@ final class FaultyDisk extends FileAccess {
     @Override
     public int write(ByteBuffer bytes, long position) throws IOException {
       int written = file.write(bytes, position);
-      unreadable.removeIf(place -> place >= position && place < position + written);
+      unreadable.removeIf(offset -> offset >= position && offset < position + written);
       usable.addAndGet(-(long) written * writers);
       return written;
     }

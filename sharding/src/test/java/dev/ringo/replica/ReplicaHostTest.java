@@ -61,7 +61,7 @@ final class ReplicaHostTest {
     return new ChunkInfo(DomainName.of("d" + number), 0, 2, false, false, 1);
   }
 
-  private static ReplicaId copy(long number) {
+  private static ReplicaId replica(long number) {
     return new ReplicaId(NODE, 1, number);
   }
 
@@ -70,15 +70,15 @@ final class ReplicaHostTest {
   }
 
   private ClaimReply claim(ChunkInfo chunk, long replica, long epoch) {
-    ReplicaSet replicas = new ReplicaSet(List.of(copy(replica)));
+    ReplicaSet replicas = new ReplicaSet(List.of(replica(replica)));
     Claim claim =
-        new Claim(copy(replica), epoch(epoch), chunk, ReplicaSetAt.first(epoch(epoch), replicas));
+        new Claim(replica(replica), epoch(epoch), chunk, ReplicaSetAt.first(epoch(epoch), replicas));
     host.tell(new ClaimReplica(claim, replies.ref()));
     return replies.receiveMessage(LIMIT);
   }
 
   private void drop(ChunkInfo chunk, long replica, long epoch) {
-    host.tell(new DropReplica(copy(replica), chunk.id(), epoch(epoch)));
+    host.tell(new DropReplica(replica(replica), chunk.id(), epoch(epoch)));
   }
 
   /**
@@ -94,8 +94,8 @@ final class ReplicaHostTest {
 
     for (ChunkInfo chunk : chunks) {
       TestProbe<ClaimReply> probe = testkit.createTestProbe();
-      ReplicaSet replicas = new ReplicaSet(List.of(copy(2)));
-      Claim claim = new Claim(copy(2), epoch(2), chunk, ReplicaSetAt.first(epoch(2), replicas));
+      ReplicaSet replicas = new ReplicaSet(List.of(replica(2)));
+      Claim claim = new Claim(replica(2), epoch(2), chunk, ReplicaSetAt.first(epoch(2), replicas));
       // A claim gets no reply while the old replica is being deleted.
       Awaitility.await()
           .atMost(LIMIT)
@@ -104,7 +104,7 @@ final class ReplicaHostTest {
                 host.tell(new ClaimReplica(claim, probe.ref()));
                 return published.containsKey(chunk.id());
               });
-      assertThat(published.get(chunk.id()).replica()).isEqualTo(copy(2));
+      assertThat(published.get(chunk.id()).replica()).isEqualTo(replica(2));
       assertThat(published.get(chunk.id()).log().last()).isZero();
       assertThat(claim(chunk, 1, 3).reply()).isInstanceOf(ReplicaGone.class);
     }
@@ -134,13 +134,13 @@ final class ReplicaHostTest {
   @Test
   void aChunkCanBeCreatedAfterItsNodeStoppedWhileItMadeTheFirstReplica() {
     ChunkInfo chunk = chunk(300);
-    NodeMemory.get(testkit.system()).promises().apply(new Promises.Made(chunk.id(), copy(0)));
+    NodeMemory.get(testkit.system()).promises().apply(new Promises.Made(chunk.id(), replica(0)));
     TestProbe<ReplicaHost.FindReplicaReply> answers = testkit.createTestProbe();
     // The node finds at the first request that the replica is lost, and answers the second one.
     host.tell(new ReplicaHost.FindReplica(chunk.id(), 1, Optional.of(epoch(1)), answers.ref()));
     host.tell(new ReplicaHost.FindReplica(chunk.id(), 2, Optional.of(epoch(2)), answers.ref()));
     ReplicaId offered = answers.receiveMessage(LIMIT).answer().replica();
-    assertThat(claim(chunk, offered.copy(), 2).reply()).isInstanceOf(Granted.class);
+    assertThat(claim(chunk, offered.number(), 2).reply()).isInstanceOf(Granted.class);
     assertThat(claim(chunk, 0, 3).reply()).isInstanceOf(ReplicaGone.class);
   }
 
@@ -148,10 +148,10 @@ final class ReplicaHostTest {
   void anUnexpectedReplicaIsMarkedSuspect() {
     ChunkInfo chunk = chunk(100);
     claim(chunk, 1, 1);
-    ReplicaSet replicas = new ReplicaSet(List.of(copy(2)));
-    Claim claim = new Claim(copy(2), epoch(2), chunk, ReplicaSetAt.first(epoch(2), replicas));
+    ReplicaSet replicas = new ReplicaSet(List.of(replica(2)));
+    Claim claim = new Claim(replica(2), epoch(2), chunk, ReplicaSetAt.first(epoch(2), replicas));
     host.tell(new ClaimReplica(claim, replies.ref()));
     Awaitility.await().atMost(LIMIT).until(() -> doubted.contains(chunk.id()));
-    assertThat(published.get(chunk.id()).replica()).isEqualTo(copy(1));
+    assertThat(published.get(chunk.id()).replica()).isEqualTo(replica(1));
   }
 }

@@ -154,9 +154,9 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     restart();
     assertThat(claim(REPLICA, later).reply()).isInstanceOf(ReplicaGone.class);
     assertThat(((Granted) claim(next, later).reply()).log().last()).isZero();
-    Path aside =
+    Path quarantined =
         directory.toFile().listFiles((in, name) -> name.startsWith("damaged."))[0].toPath();
-    assertThat(aside.resolve("data"))
+    assertThat(quarantined.resolve("data"))
         .content(StandardCharsets.ISO_8859_1)
         .contains("of the other part");
   }

@@ -21,7 +21,7 @@ final class TableWatcher {
   private final int pause;
   private final Map<String, String> values = new HashMap<>();
   private final Map<String, Long> versions = new HashMap<>();
-  private WatchPosition place = WatchPosition.START;
+  private WatchPosition position = WatchPosition.START;
 
   /**
    * The highest commit index of a reply so far. The watcher may have missed values that were
@@ -63,30 +63,30 @@ final class TableWatcher {
    */
   long ask(TableLog log, EpochRuns runs, long committed, int maxBytes, int max) {
     long end = Math.max(committed, log.settled());
-    if (!place.isBefore(end)) {
+    if (!position.isBefore(end)) {
       return 0;
     }
     TableChanges changes =
         only.map(
                 key ->
-                    TableChanges.ofKey(log, runs, committed, place, key.getBytes(UTF_8), maxBytes))
-            .orElseGet(() -> TableChanges.of(log, runs, committed, place, maxBytes));
+                    TableChanges.ofKey(log, runs, committed, position, key.getBytes(UTF_8), maxBytes))
+            .orElseGet(() -> TableChanges.of(log, runs, committed, position, maxBytes));
     if (changes.isReset()) {
-      again += place.equals(WatchPosition.START) ? 0 : 1;
+      again += position.equals(WatchPosition.START) ? 0 : 1;
       values.clear();
       versions.clear();
     } else {
-      assertThat(changes.position().next()).isGreaterThan(place.next());
+      assertThat(changes.position().next()).isGreaterThan(position.next());
     }
     newest = Math.max(newest, end);
     if (max < changes.changes().size()) {
       changes.changes().subList(0, max).forEach(this::take);
-      place = positionAfter(changes, changes.changes().get(max - 1));
+      position = positionAfter(changes, changes.changes().get(max - 1));
       return 0;
     }
     changes.changes().forEach(this::take);
-    place = changes.position();
-    return place.next() > end && end == newest ? end : 0;
+    position = changes.position();
+    return position.next() > end && end == newest ? end : 0;
   }
 
   private WatchPosition positionAfter(TableChanges changes, TableEntry change) {
@@ -98,7 +98,7 @@ final class TableWatcher {
             List.of(),
             changes.position(),
             changes.isCaughtUp());
-    return news.positionAfter(place, new TableValue(change.version(), change.frames()));
+    return news.positionAfter(position, new TableValue(change.version(), change.frames()));
   }
 
   private void take(TableEntry change) {

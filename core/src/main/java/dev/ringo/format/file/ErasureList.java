@@ -20,7 +20,7 @@ public class ErasureList {
     private final Map<String, Erasure> byKey = new ConcurrentHashMap<>();
     private volatile long newest;
 
-    public synchronized boolean add(Erasure erasure) {
+    synchronized boolean add(Erasure erasure) {
       Erasure known = byKey.get(erasure.key());
       byKey.merge(erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
       newest = Math.max(newest, erasure.upTo());

@@ -124,9 +124,9 @@ final class EncryptionTest {
   void aChangedOrMissingByteOrBlockIsNoticed(boolean isLegacy) throws Exception {
     byte[] bytes = new byte[2 * BLOCK + 5];
     byte[] file = isLegacy ? legacyEncrypted(bytes) : encrypted(bytes);
-    for (int place : new int[] {10, 50, BLOCK + 100, file.length - 1}) {
+    for (int offset : new int[] {10, 50, BLOCK + 100, file.length - 1}) {
       byte[] changed = file.clone();
-      changed[place] ^= 1;
+      changed[offset] ^= 1;
       assertThatThrownBy(() -> decrypted(encryption, changed)).isInstanceOf(IOException.class);
     }
     for (int missing : new int[] {1, 5 + TAG, 5 + TAG + BLOCK + TAG}) {

@@ -28,7 +28,7 @@ public enum Route {
   DOMAINS("/mon/data", GET, HEAD, POST),
   DOMAIN("/mon/data/<domain>", GET, HEAD, POST, DELETE),
   VALUES("/mon/data/<domain>/<key>", GET, HEAD, POST, DELETE),
-  RULES("/mon/rules/<domain>", GET, HEAD, POST),
+  RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
   TABLE("/mon/table/<table>", GET, HEAD, POST, DELETE),
@@ -97,7 +97,7 @@ public enum Route {
     } else if (path.startsWith(Call.DOMAINS + "/")) {
       return hasMore(path, Call.DOMAINS) ? VALUES : DOMAIN;
     } else if (isNamed(path, Call.RETENTION) && !hasMore(path, Call.RETENTION)) {
-      return RULES;
+      return RETENTION;
     } else if (isNamed(path, Call.PROOFS)) {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
     } else if (isNamed(path, Call.TABLES)) {
@@ -157,7 +157,7 @@ public enum Route {
           RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
       case VALUES -> ofName(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
-      case RULES -> ofName(call, Call.RETENTION, ADMIN);
+      case RETENTION -> ofName(call, Call.RETENTION, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);

@@ -144,7 +144,7 @@ final class RequestHandler {
     return switch (call.route()) {
       case DOMAINS, DOMAIN, VALUES -> domains.of(call);
       case TABLE, ENTRY -> tables.of(call);
-      case RULES -> retention.of(call);
+      case RETENTION -> retention.of(call);
       case STATE, PROOF -> proofs.of(call);
       case ERASURES -> erasures.list(call, () -> ClusterClock.get(system).now());
       case TOKENS, TOKEN -> tokens.of(call);

@@ -216,7 +216,7 @@ public record Status(RingoClient client, boolean isInsecure) {
         "state", health.state().label(),
         "summary", health.summary(),
         "nodes", health.nodes(),
-        "away", health.unreachable().stream().map(Object::toString).toList(),
+        "unreachable", health.unreachable().stream().map(Object::toString).toList(),
         "missing_nodes", health.missingNodes().stream().map(Status::missing).toList(),
         "joining", health.joining(),
         "leaving_nodes", health.leavingNodes(),

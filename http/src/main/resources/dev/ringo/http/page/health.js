@@ -18,7 +18,7 @@ const ago = (text) => `${time(new Date(text))}, ${span((Date.now() - new Date(te
 function nodesOf(health) {
   return [
     ...health.missing_nodes.map(({ node, since }) => ({ node, reason: `unreachable since ${time(new Date(since))}` })),
-    ...health.away.filter((node) => !health.missing_nodes.some((missing) => missing.node === node))
+    ...health.unreachable.filter((node) => !health.missing_nodes.some((missing) => missing.node === node))
       .map((node) => ({ node, reason: 'unreachable' })),
     // The summary already gives the reasons for the first three.
     ...health.read_only_nodes.map(({ node, reason }, i) => ({ node, reason: i > 2 && reason })),

@@ -15,7 +15,7 @@ final class FirstTokenTest {
 
   @Test
   void anOfferOutlivesItsProcess(@TempDir Path directory) throws IOException {
-    // An earlier release could leave an empty file.
+    // An existing directory may have an empty file.
     Files.createFile(directory.resolve("admin-token.offered"));
     String secret = new FirstToken(Optional.of(directory)).offer();
     assertThat(secret).startsWith("admin.");

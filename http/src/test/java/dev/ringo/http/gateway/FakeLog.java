@@ -16,7 +16,7 @@ import java.util.TreeSet;
 record FakeLog(List<ScanResult.Entry> entries) {
 
   ScanResult scan(Scan scan, int max) {
-    int end = scan.end().map(place -> (int) place.index() - 1).orElse(entries.size());
+    int end = scan.end().map(position -> (int) position.index() - 1).orElse(entries.size());
     int from = (int) scan.from().index() - 1;
     if (from > end) {
       return new ScanResult.ScanFailed(new Failure(Failure.Reason.INVALID, "past the end"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The paths for the retention policy and the proofs of a domain. */
 final class RetentionRoutesTest {
 
-  private static final String RETENTION = "/mon/rules/ruled";
+  private static final String RETENTION = "/mon/retention/ruled";
 
   @AutoClose private static RealNode node;
 
@@ -71,6 +71,6 @@ final class RetentionRoutesTest {
       assertThat(reply.status()).as(wrong).isEqualTo(400);
       assertThat(reply.text()).startsWith("{\"code\":\"bad-parameter\"");
     }
-    assertThat(post("/mon/rules/nowhere?keep=1d").status()).isEqualTo(404);
+    assertThat(post("/mon/retention/nowhere?keep=1d").status()).isEqualTo(404);
   }
 }

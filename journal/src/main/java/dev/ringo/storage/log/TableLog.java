@@ -56,8 +56,8 @@ public final class TableLog implements LocalLog {
    */
   private Map<Long, CatchUpOrder> orders = new ConcurrentHashMap<>();
 
-  public TableLog(int knownEntries) {
-    ids = new EntryIds(knownEntries);
+  public TableLog(int deduplicationEntries) {
+    ids = new EntryIds(deduplicationEntries);
   }
 
   private TableLog(TableLog other) {

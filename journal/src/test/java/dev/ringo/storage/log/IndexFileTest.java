@@ -59,17 +59,17 @@ final class IndexFileTest {
 
     @Override
     public Reader reader(int ahead) {
-      return place -> {
-        if (place < 0 || place >= bytes.length) {
-          throw new DamagedEntryException(place, "cut off");
+      return offset -> {
+        if (offset < 0 || offset >= bytes.length) {
+          throw new DamagedEntryException(offset, "cut off");
         }
         Frame frame;
-        int end = (int) place;
+        int end = (int) offset;
         do {
           frame = Frame.at(bytes, end);
           end += frame.length();
         } while (!frame.endsEntry());
-        return new EntryScan(bytes, (int) place);
+        return new EntryScan(bytes, (int) offset);
       };
     }
 

@@ -71,11 +71,11 @@ final class LogScanTest {
 
   @Test
   void anEntryIsGivenAsItWasPutWithoutItsIdempotencyKey() {
-    byte[] note = IdempotencyKey.of(bytes("once")).metadataFrame();
+    byte[] metadata = IdempotencyKey.of(bytes("once")).metadataFrame();
     byte[] entry = entry("a", "1");
-    byte[] both = new byte[note.length + entry.length];
-    System.arraycopy(note, 0, both, 0, note.length);
-    System.arraycopy(entry, 0, both, note.length, entry.length);
+    byte[] both = new byte[metadata.length + entry.length];
+    System.arraycopy(metadata, 0, both, 0, metadata.length);
+    System.arraycopy(entry, 0, both, metadata.length, entry.length);
     assertThat(all(logOf(true, both), 1, 1).frames()).containsExactly(entry);
   }
 

@@ -56,7 +56,7 @@ final class StoredLogTest {
   void aKeyHasItsEntriesInLogOrderUpToAnyIndexAndAfterTruncation(
       @ForAll @Size(max = 60) List<@IntRange(max = 4) Integer> keys,
       @ForAll @IntRange(min = 1, max = 7) int batchSize,
-      @ForAll @IntRange(max = 60) int cut) {
+      @ForAll @IntRange(max = 60) int truncated) {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     for (int first = 0; first < keys.size(); first += batchSize) {
       int size = Math.min(batchSize, keys.size() - first);
@@ -66,7 +66,7 @@ final class StoredLogTest {
       }
       log.add(batch(first + 1, entries), 0);
     }
-    int kept = Math.min(cut, keys.size());
+    int kept = Math.min(truncated, keys.size());
     StoredLog shorter = log.upTo(kept);
     for (int key = 0; key <= 4; key++) {
       assertThat(find(log, "k" + key, 1, keys.size())).isEqualTo(expected(keys, key, keys.size()));
@@ -253,10 +253,10 @@ final class StoredLogTest {
   /**
    * Creates a log whose second entry has a damaged header, in its data frame or its metadata frame.
    */
-  private static StoredLog withGap(boolean isNote) {
+  private static StoredLog withGap(boolean isMetadata) {
     StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
     byte[] second = withIdempotencyKey("order-2", entry(2, "b", "2"));
-    second[(isNote ? 0 : second.length - entry(2, "b", "2").length) + 8] ^= 1;
+    second[(isMetadata ? 0 : second.length - entry(2, "b", "2").length) + 8] ^= 1;
     log.add(
         batch(1, withIdempotencyKey("order-1", entry(1, "a", "1")), second, entry(3, "c", "3")), 0);
     log.add(batch(4, entry(4, "d", "4")), 0);
@@ -265,8 +265,8 @@ final class StoredLogTest {
 
   @Test
   void unreadableIdempotencyKeysAreNotTreatedAsAbsent() {
-    for (boolean isNote : new boolean[] {true, false}) {
-      StoredLog log = withGap(isNote);
+    for (boolean isMetadata : new boolean[] {true, false}) {
+      StoredLog log = withGap(isMetadata);
       assertThat(log.identities(1, 5, 4, 9).isComplete()).isFalse();
       assertThat(log.identities(1, 4, 4, 9).isComplete()).isFalse();
       assertThat(log.identities(4, 4, 4, 9).list()).hasSize(1);
@@ -283,14 +283,14 @@ final class StoredLogTest {
         .isInstanceOf(DamagedEntryException.class);
     assertThatThrownBy(() -> log.holds(bytes("x"), second, 4))
         .isInstanceOf(DamagedEntryException.class);
-    StoredLog withoutNote = withGap(true);
-    assertThat(withoutNote.holds(bytes("x"), second, 4)).isFalse();
+    StoredLog withoutMetadata = withGap(true);
+    assertThat(withoutMetadata.holds(bytes("x"), second, 4)).isFalse();
   }
 
   @Test
   void aPartialResultIsMarkedIncomplete() {
-    for (boolean isNote : new boolean[] {true, false}) {
-      StoredLog log = withGap(isNote);
+    for (boolean isMetadata : new boolean[] {true, false}) {
+      StoredLog log = withGap(isMetadata);
       for (long allFrom : new long[] {1, 4}) {
         StoredLog.Identities left = log.identities(1, allFrom, 4, 9);
         assertThat(left.through()).isEqualTo(4);

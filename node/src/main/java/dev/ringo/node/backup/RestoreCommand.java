@@ -109,7 +109,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /**
-   * Compares a name with a path, which earlier releases encoded differently if it consists of dots.
+   * Compares a name with a path, which older backups encode differently if it consists of dots.
    */
   private static boolean hasName(Part part, String name) {
     return Arrays.equals(

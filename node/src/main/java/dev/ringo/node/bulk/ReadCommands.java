@@ -191,7 +191,7 @@ public final class ReadCommands {
       }
     }
     if (damaged.get() > 0) {
-      throw CommandFailure.failed("found damage in " + damaged + " places");
+      throw CommandFailure.failed("found damage in " + damaged + " locations");
     }
   }
 

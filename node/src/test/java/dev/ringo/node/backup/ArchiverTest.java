@@ -85,7 +85,7 @@ final class ArchiverTest {
     read.writeBytes(position("{\"next\":\"0:131\"}"));
     read.writeBytes(entry);
     read.writeBytes(position("{\"end\":true,\"next\":\"0:132\"}"));
-    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on(
         "GET /mon/data/d?from=0:1",
         exchange -> FakeGateway.answer(exchange, 200, read.toByteArray()));
@@ -107,7 +107,7 @@ final class ArchiverTest {
     List<Backup.Part> last = List.of(new Backup.Part(DOMAIN, List.of(exact, inexact)));
     List<Backup.Part> notes = List.of(new Backup.Part(noted, List.of(inexact)));
     archiver = archiver(Duration.ofSeconds(3), new ReusablePieces(Instant.now(), last, notes));
-    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on("GET /mon/data/d?from=0:2", 500, "{\"message\":\"damaged\"}");
     Backup.Part part = archiver.known(DOMAIN);
     assertThatThrownBy(() -> archiver.complete(part)).hasMessage("damaged");
@@ -128,7 +128,7 @@ final class ArchiverTest {
             .entry("b", "2")
             .position("{\"end\":false,\"message\":\"damaged\",\"next\":\"0:3\"}")
             .bytes();
-    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on("GET /mon/retention/d", 200, "{}");
     for (String to : List.of("", "&to=1")) {
       gateway.on(
           "GET /mon/data/d?from=0:1" + to, exchange -> FakeGateway.answer(exchange, 200, read));
@@ -151,7 +151,7 @@ final class ArchiverTest {
   @Test
   void onlyTheFirstUnavailableDomainsAreWaitedFor() throws IOException {
     String read = "GET /mon/data/d?from=0:1";
-    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on("GET /mon/retention/d", 200, "{}");
     for (String request : List.of(read, read + "&timeout=5000")) {
       gateway.on(request, 503, "{\"code\":\"timeout\",\"message\":\"no answer\"}");
     }
@@ -169,7 +169,7 @@ final class ArchiverTest {
   @Test
   void lostValuesDoNotShortenRetriesOfOtherDomains() throws IOException {
     String read = "GET /mon/data/d?from=0:1";
-    gateway.on("GET /mon/rules/d", 200, "{}");
+    gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on(read, 503, "{\"code\":\"damaged\",\"message\":\"damaged\"}");
     for (int i = 0; i < 12; i++) {
       assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("damaged");

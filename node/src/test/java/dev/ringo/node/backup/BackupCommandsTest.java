@@ -52,7 +52,7 @@ final class BackupCommandsTest {
   void listDomain() throws IOException {
     gateway.on("GET /alive", 200, "\"alive\"");
     erasures("");
-    gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"90d\",\"holds\":[\"a\"],\"expired\":3}");
+    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"90d\",\"holds\":[\"a\"],\"expired\":3}");
     gateway.on("PUT /mon/table/ringo.backups/" + ID, this::recordBackups);
     Files.createDirectories(directory.resolve("id"));
     Files.createFile(directory.resolve("id").resolve(ID));
@@ -86,7 +86,7 @@ final class BackupCommandsTest {
         "GET /mon/data",
         200,
         LINE.formatted("c1") + LINE.formatted("e").replace("\"d\"", "\"e\"") + "{\"end\":true}\n");
-    gateway.on("GET /mon/rules/e", 500, "{\"code\":\"internal\",\"message\":\"broken\"}");
+    gateway.on("GET /mon/retention/e", 500, "{\"code\":\"internal\",\"message\":\"broken\"}");
   }
 
   /** Sets the entries that the domain returns from a cursor on. */
@@ -234,16 +234,16 @@ final class BackupCommandsTest {
       gateway.on(path + "?create", 200, "[\"ok\",[\"n\",\"C\"]]");
       gateway.on(path + "?restore", 200, "{\"end\":true}");
     }
-    gateway.on("POST /mon/rules/d?keep=90d", 200, "{}");
-    gateway.on("POST /mon/rules/d?hold=a", 200, "{}");
+    gateway.on("POST /mon/retention/d?keep=90d", 200, "{}");
+    gateway.on("POST /mon/retention/d?hold=a", 200, "{}");
     assertThat(run("restore", "d", "--as", "copy", "--url", gateway.url()).code()).isZero();
-    assertThat(gateway.requests()).noneMatch(request -> request.startsWith("POST /mon/rules"));
+    assertThat(gateway.requests()).noneMatch(request -> request.startsWith("POST /mon/retention"));
     assertThat(run("restore", "--url", gateway.url()).code()).isZero();
     assertThat(gateway.requests())
         .containsSubsequence(
             "POST /mon/data/d?create",
-            "POST /mon/rules/d?keep=90d",
-            "POST /mon/rules/d?hold=a",
+            "POST /mon/retention/d?keep=90d",
+            "POST /mon/retention/d?hold=a",
             "POST /mon/data/d?restore");
   }
 

@@ -44,7 +44,7 @@ final class RestoreCommandTest {
     health("", "");
     list("1");
     for (String name : new String[] {"d", "e"}) {
-      gateway.on("GET /mon/rules/" + name, 200, "{}");
+      gateway.on("GET /mon/retention/" + name, 200, "{}");
       entry(name, "old");
       gateway.on("POST /mon/data/" + name + "?create", 200, "[\"ok\",[\"n\",\"C\"]]");
       gateway.on("POST /mon/data/" + name + "?restore", 200, "{\"end\":true}");
@@ -78,7 +78,7 @@ final class RestoreCommandTest {
   }
 
   private void health(String away, String missing) {
-    String health = "{\"away\":[%s],\"missing_nodes\":[%s]}".formatted(away, missing);
+    String health = "{\"unreachable\":[%s],\"missing_nodes\":[%s]}".formatted(away, missing);
     gateway.on("GET /mon/ring/health", 200, health);
   }
 
@@ -356,23 +356,23 @@ final class RestoreCommandTest {
 
   @Test
   void anEmptyDomainKeepsItsOwnRetention() {
-    gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"1d\",\"holds\":[\"a\"]}");
+    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"1d\",\"holds\":[\"a\"]}");
     restoredInPart();
-    gateway.on("GET /mon/rules/d", 200, "{\"keep\":\"365d\",\"holds\":[]}");
-    gateway.on("POST /mon/rules/d?hold=a", 200, "{}");
+    gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"365d\",\"holds\":[]}");
+    gateway.on("POST /mon/retention/d?hold=a", 200, "{}");
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 3 entries\n");
     assertThat(gateway.requests())
-        .filteredOn(request -> request.startsWith("POST /mon/rules"))
-        .containsExactly("POST /mon/rules/d?hold=a");
+        .filteredOn(request -> request.startsWith("POST /mon/retention"))
+        .containsExactly("POST /mon/retention/d?hold=a");
   }
 
   @Test
   void expiredAndErasedEntriesAreNoGap() {
     restoredInPart("b", "c");
-    gateway.on("GET /mon/rules/d", 200, "{\"expired\":1}");
+    gateway.on("GET /mon/retention/d", 200, "{\"expired\":1}");
     read("d?from=1:1", new Entries().entry("b", "2").entry("c", "3").end("1:3"));
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
-    gateway.on("GET /mon/rules/d", 200, "{\"expired\":0}");
+    gateway.on("GET /mon/retention/d", 200, "{\"expired\":0}");
     erase(0xc1, "a");
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
   }

@@ -24,13 +24,13 @@ final class CommandLockTest {
 
   private void runsAlone(String command, Path file, String lock) throws IOException {
     String[] arguments = {command, "d", file.toString(), "--url", gateway.url()};
-    Path place = directory.resolve(lock);
-    try (JournalLock other = JournalLock.tryAcquireFile(place).orElseThrow()) {
+    Path location = directory.resolve(lock);
+    try (JournalLock other = JournalLock.tryAcquireFile(location).orElseThrow()) {
       assertThat(other.channel().isOpen()).isTrue();
       assertThat(CommandRun.of(arguments).err()).contains("another " + command, "is in progress");
     }
     assertThat(CommandRun.of(arguments).code()).isZero();
-    assertThat(place).doesNotExist();
+    assertThat(location).doesNotExist();
   }
 
   /** Two of them would store every value twice. */
@@ -54,15 +54,15 @@ final class CommandLockTest {
   @Test
   void aFileThatWasDeletedAfterItWasOpenedIsNoLock() throws IOException {
     Path file = directory.resolve("a");
-    Path place = directory.resolve("a.lock");
+    Path location = directory.resolve("a.lock");
     CommandLock first = CommandLock.acquire(file, "test");
-    try (FileChannel opened = FileChannel.open(place, StandardOpenOption.WRITE)) {
-      assertThat(CommandLock.isAt(place, opened)).isTrue();
+    try (FileChannel opened = FileChannel.open(location, StandardOpenOption.WRITE)) {
+      assertThat(CommandLock.isAt(location, opened)).isTrue();
       first.close();
-      assertThat(CommandLock.isAt(place, opened)).isFalse();
+      assertThat(CommandLock.isAt(location, opened)).isFalse();
       try (CommandLock next = CommandLock.acquire(file, "test")) {
-        assertThat(CommandLock.isAt(place, next.lock().channel())).isTrue();
-        assertThat(CommandLock.isAt(place, opened)).isFalse();
+        assertThat(CommandLock.isAt(location, next.lock().channel())).isTrue();
+        assertThat(CommandLock.isAt(location, opened)).isFalse();
       }
     }
   }

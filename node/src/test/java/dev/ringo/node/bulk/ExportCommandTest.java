@@ -229,14 +229,14 @@ final class ExportCommandTest {
   @Test
   void oneExportAtATimeWritesToATarget() throws IOException {
     stream("0:1", new Entries().entry("a", "1").end("0:2"));
-    Path place = directory.resolve("out.ringo-export.lock");
-    try (JournalLock other = JournalLock.tryAcquireFile(place).orElseThrow()) {
+    Path position = directory.resolve("out.ringo-export.lock");
+    try (JournalLock other = JournalLock.tryAcquireFile(position).orElseThrow()) {
       assertThat(other.channel().isOpen()).isTrue();
       assertThat(export(directory.resolve("out")).err())
           .contains("another export", "is in progress");
     }
     assertThat(export(directory.resolve("out")).code()).isZero();
-    assertThat(place).doesNotExist();
+    assertThat(position).doesNotExist();
   }
 
   @Test

@@ -49,7 +49,7 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
         reply.horizonSeconds(),
         (write, status, item) -> {
           // Identical entries written in the same second can get the same id.
-          boolean isIdCollision = reply.wasKnown(item) && !write.isUncertain();
+          boolean isIdCollision = reply.isDuplicate(item) && !write.isUncertain();
           return isIdCollision
               ? onIdTaken(write)
               : settle(write, status, reply.versions().length == 0 ? 0 : reply.versions()[item]);

@@ -141,8 +141,8 @@ final class DamagedDomainTest {
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> Files.readString(keys, ISO_8859_1).contains("secret"));
-    int place = Files.readString(data, ISO_8859_1).indexOf("secret");
-    ReplicaOnDisk.zero(data, place, place + 3);
+    int offset = Files.readString(data, ISO_8859_1).indexOf("secret");
+    ReplicaOnDisk.zero(data, offset, offset + 3);
     assertThat(await(cluster.client(0).erase(NAME, bytes("secret"), AWAIT_TIMEOUT)))
         .isInstanceOf(EraseResult.Erased.class);
 

@@ -65,9 +65,9 @@ final class DamagedTableTest {
   }
 
   private static void damage(Path file) throws IOException {
-    int place = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(VALUE);
+    int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(VALUE);
     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      open.seek(place);
+      open.seek(offset);
       open.write(new byte[9]);
     }
   }

@@ -105,13 +105,13 @@ final class MissingNodesTest {
         }
       }
       // The node that is back cannot merge its values while its replicas cannot be read.
-      Runnable handIn = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
+      Runnable merge = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
       Awaitility.await("no node to be missing")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
       ValuesResult<Value> none = new Found<>(List.of(), Optional.empty());
       assertThat(get(client, "two")).isNotEqualTo(none);
-      handIn.run();
+      merge.run();
       ValuesResult<Value> first =
           Awaitility.await("the value to be back")
               .atMost(AWAIT_TIMEOUT)

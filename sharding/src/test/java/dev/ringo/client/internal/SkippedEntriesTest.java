@@ -51,10 +51,10 @@ final class SkippedEntriesTest {
   }
 
   private static void damage(Path file, String value) throws Exception {
-    int place = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(value);
-    assertThat(place).isPositive();
+    int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(value);
+    assertThat(offset).isPositive();
     try (RandomAccessFile data = new RandomAccessFile(file.toFile(), "rw")) {
-      data.seek(place);
+      data.seek(offset);
       data.write('x');
     }
   }
@@ -74,13 +74,13 @@ final class SkippedEntriesTest {
       }
       damage(dataOn(node), "66666666");
 
-      Table<String, byte[]> places = client.table("places", Codec.utf8(), Codec.bytes());
-      await(places.create());
+      Table<String, byte[]> offsets = client.table("places", Codec.utf8(), Codec.bytes());
+      await(offsets.create());
       Domain<byte[], Long> numbers =
           client
               .domain(NAME, Codec.bytes(), Codec.json(Long.class))
               .withGets(GetOptions.within(Duration.ofSeconds(5)));
-      assertThatThrownBy(() -> await(sums(numbers, places).runWith(Sink.head(), cluster.system(1))))
+      assertThatThrownBy(() -> await(sums(numbers, offsets).runWith(Sink.head(), cluster.system(1))))
           .cause()
           .isInstanceOf(ReadException.class);
 
@@ -89,7 +89,7 @@ final class SkippedEntriesTest {
           numbers.skipping(failure -> reasons.add(failure.failure().reason()));
       assertThat(
               await(
-                  sums(readable, places)
+                  sums(readable, offsets)
                       .filter(sum -> sum == 1 + 3 + 5 + 7)
                       .runWith(Sink.head(), cluster.system(1))))
           .isPositive();
@@ -151,9 +151,9 @@ final class SkippedEntriesTest {
   }
 
   private static Source<Long, NotUsed> sums(
-      Domain<byte[], Long> numbers, Table<String, byte[]> places) {
+      Domain<byte[], Long> numbers, Table<String, byte[]> offsets) {
     return numbers
-        .subscription("sum", places)
+        .subscription("sum", offsets)
         .exactlyOnce(Codec.json(Long.class), 0L, (sum, entry) -> sum + entry.value());
   }
 }

@@ -245,8 +245,8 @@ final class TablesTest {
         .tell(new TableWrite(1, ChunkId.of(0, table.name()), twice, conditions, probe.ref()));
     TableWritten written = probe.receiveMessage(AWAIT_TIMEOUT);
     assertThat(written.statuses()).containsOnly(TableStatus.STORED);
-    assertThat(written.wasKnown(0)).isFalse();
-    assertThat(written.wasKnown(1)).isTrue();
+    assertThat(written.isDuplicate(0)).isFalse();
+    assertThat(written.isDuplicate(1)).isTrue();
   }
 
   @Test

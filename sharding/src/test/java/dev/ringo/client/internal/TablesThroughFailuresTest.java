@@ -370,8 +370,8 @@ final class TablesThroughFailuresTest {
                       .filter(PublishedReplica::canServeWithoutOwner)
                       .filter(replica -> replica.entries().entries() == 20)
                       .isPresent());
-      try (Stream<Path> aside = Files.list(damaged.path())) {
-        assertThat(aside).anyMatch(file -> file.getFileName().toString().startsWith("damaged."));
+      try (Stream<Path> quarantined = Files.list(damaged.path())) {
+        assertThat(quarantined).anyMatch(file -> file.getFileName().toString().startsWith("damaged."));
       }
     }
   }

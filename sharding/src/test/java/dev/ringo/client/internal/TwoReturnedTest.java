@@ -84,7 +84,7 @@ final class TwoReturnedTest {
 
   /** Blocks all reads of a member's disk until the latch is released. */
   private CountDownLatch stall(int member) {
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch resume = new CountDownLatch(1);
     Executor store =
         cluster
             .system(member)
@@ -94,13 +94,13 @@ final class TwoReturnedTest {
       store.execute(
           () -> {
             try {
-              goOn.await();
+              resume.await();
             } catch (InterruptedException e) {
               Thread.currentThread().interrupt();
             }
           });
     }
-    return goOn;
+    return resume;
   }
 
   /** Waits until the only replica continues alone, and returns the position from which it does. */
@@ -155,7 +155,7 @@ final class TwoReturnedTest {
           .atMost(AWAIT_TIMEOUT)
           .until(
               () -> LocalReplicaInventory.get(cluster.system(late)).replicaOf(CHUNK).isPresent());
-      CountDownLatch goOn = stall(late);
+      CountDownLatch resume = stall(late);
       try {
         cluster.join(nodes.get(returning.get(1)));
         Awaitility.await("entries of the other one")
@@ -164,7 +164,7 @@ final class TwoReturnedTest {
         assertThat(await(cluster.client(0).health(ONE_QUERY)).state())
             .isEqualTo(State.UNDER_REPLICATED);
       } finally {
-        goOn.countDown();
+        resume.countDown();
       }
       Awaitility.await("health")
           .atMost(AWAIT_TIMEOUT)

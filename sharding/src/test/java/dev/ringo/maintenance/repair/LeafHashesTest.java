@@ -40,10 +40,10 @@ final class LeafHashesTest {
     return log;
   }
 
-  private static HashTree tree(StoredLog log, int bytesAtOnce, long upTo) {
+  private static HashTree tree(StoredLog log, int batchBytes, long upTo) {
     LeafHashes leaves = new LeafHashes();
     while (leaves.next() <= ENTRIES) {
-      assertThat(leaves.read(log, ENTRIES, bytesAtOnce, batch -> {})).isPositive();
+      assertThat(leaves.read(log, ENTRIES, batchBytes, batch -> {})).isPositive();
     }
     assertThat(leaves.covered()).isEqualTo(ENTRIES / HashTree.LEAF * HashTree.LEAF);
     return leaves.tree(log, upTo).orElseThrow();

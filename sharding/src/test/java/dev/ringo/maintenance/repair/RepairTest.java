@@ -51,14 +51,14 @@ final class RepairTest {
 
     @Override
     public Reader reader(int ahead) {
-      return place -> {
-        int end = (int) place;
+      return offset -> {
+        int end = (int) offset;
         Frame frame;
         do {
           frame = Frame.at(bytes, end);
           end += frame.length();
         } while (!frame.endsEntry());
-        return new EntryScan(bytes, (int) place);
+        return new EntryScan(bytes, (int) offset);
       };
     }
 
@@ -100,13 +100,13 @@ final class RepairTest {
   /** Reads a log from a file, like a node at its start. */
   private static StoredLog read(List<Batch> written, byte[] file) {
     StoredLog log = new StoredLog(new Image(file), true, bytes -> {});
-    int place = 0;
+    int offset = 0;
     for (Batch batch : written) {
-      int end = place + batch.bytes().length;
-      byte[] found = Arrays.copyOfRange(file, place, end);
-      log.add(new Batch(EPOCH, batch.first(), batch.count(), batch.kind(), found), place);
+      int end = offset + batch.bytes().length;
+      byte[] found = Arrays.copyOfRange(file, offset, end);
+      log.add(new Batch(EPOCH, batch.first(), batch.count(), batch.kind(), found), offset);
       log.check(batch.first(), batch.last());
-      place = end + BETWEEN_BATCHES.length;
+      offset = end + BETWEEN_BATCHES.length;
     }
     return log;
   }

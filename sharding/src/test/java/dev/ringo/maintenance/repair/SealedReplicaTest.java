@@ -155,7 +155,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
                 testKit.system(),
                 CHUNK.id().directoryName(),
                 frame -> frame.key()[0] == 'a',
-                places -> {})
+                offsets -> {})
             .get(0);
     restart();
     ask(Optional.empty());

@@ -140,7 +140,7 @@ final class ComponentOrder {
         PutReply::ids,
         PutReply::horizonSeconds,
         PutReply::chunks);
-    pin(ReplicaId.class, ReplicaId::node, ReplicaId::store, ReplicaId::copy);
+    pin(ReplicaId.class, ReplicaId::node, ReplicaId::store, ReplicaId::number);
     pin(
         ReplicaSnapshot.class,
         ReplicaSnapshot::log,

@@ -176,15 +176,15 @@ final class Faults {
   private void isolate(Node node) {
     trace(node + " is isolated");
     for (Node other : world.nodes) {
-      world.network.cut(node.index(), other.index());
-      world.network.cut(other.index(), node.index());
+      world.network.partition(node.index(), other.index());
+      world.network.partition(other.index(), node.index());
     }
     healLater();
   }
 
   private void partitionOneWay(Node from, Node to) {
     trace("messages are dropped from " + from + " to " + to);
-    world.network.cut(from.index(), to.index());
+    world.network.partition(from.index(), to.index());
     healLater();
   }
 
@@ -194,7 +194,7 @@ final class Faults {
     for (Node from : world.nodes) {
       for (Node to : world.nodes) {
         if ((sides >> from.index() & 1) != (sides >> to.index() & 1)) {
-          world.network.cut(from.index(), to.index());
+          world.network.partition(from.index(), to.index());
         }
       }
     }

@@ -169,7 +169,7 @@ final class MembershipWorld {
     switch (random.nextInt(6)) {
       case 0 -> {
         int other = random.nextInt(nodes);
-        network.cut(node, other);
+        network.partition(node, other);
         trace.log(() -> "%d can no longer reach %d".formatted(node, other));
       }
       case 1 -> {
@@ -178,7 +178,7 @@ final class MembershipWorld {
         int side = random.nextInt(1 << nodes) | 1 << node;
         for (int other = 0; other < nodes; other++) {
           if ((side >> other & 1) == 0) {
-            network.cut(node, other);
+            network.partition(node, other);
           }
         }
         trace.log(

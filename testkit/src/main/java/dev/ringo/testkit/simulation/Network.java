@@ -32,7 +32,7 @@ final class Network {
   private final FaultRates faultRates;
   private final Timeline timeline;
   private final Counters counters;
-  private final boolean[][] cut;
+  private final boolean[][] partition;
 
   /**
    * The group of each node. Nodes in different groups stay disconnected even when links are
@@ -52,14 +52,14 @@ final class Network {
     this.faultRates = faultRates;
     this.timeline = timeline;
     this.counters = counters;
-    this.cut = new boolean[nodes][nodes];
+    this.partition = new boolean[nodes][nodes];
     this.group = new int[nodes];
   }
 
   void send(int from, int to, Supplier<String> description, Runnable deliver) {
     if (from == to) {
       timeline.schedule(random.nextInt(2), description, deliver);
-    } else if (isCut(from, to) || (!healed && random.nextInt(100) < faultRates.lostPercent())) {
+    } else if (isPartitioned(from, to) || (!healed && random.nextInt(100) < faultRates.lostPercent())) {
       counters.count(Counter.MESSAGES_LOST);
     } else {
       timeline.schedule(delay(), description, deliver);
@@ -72,11 +72,11 @@ final class Network {
 
   /** Whether messages pass in both directions. */
   boolean areConnected(int one, int other) {
-    return !isCut(one, other) && !isCut(other, one);
+    return !isPartitioned(one, other) && !isPartitioned(other, one);
   }
 
-  private boolean isCut(int from, int to) {
-    return from != OUTSIDE && to != OUTSIDE && (cut[from][to] || group[from] != group[to]);
+  private boolean isPartitioned(int from, int to) {
+    return from != OUTSIDE && to != OUTSIDE && (partition[from][to] || group[from] != group[to]);
   }
 
   private int delay() {
@@ -85,8 +85,8 @@ final class Network {
   }
 
   /** Drops the messages from one node to another from now on. */
-  void cut(int from, int to) {
-    cut[from][to] = from != to;
+  void partition(int from, int to) {
+    partition[from][to] = from != to;
   }
 
   /** Moves a node to a group, the only nodes that it can reach then. Most nodes are in group 0. */
@@ -95,15 +95,15 @@ final class Network {
   }
 
   void restoreLinks() {
-    for (int node = 0; node < cut.length; node++) {
+    for (int node = 0; node < partition.length; node++) {
       restoreLinks(node);
     }
   }
 
   /** Restores all links of a node within its group. */
   void restoreLinks(int node) {
-    Arrays.fill(cut[node], false);
-    for (boolean[] row : cut) {
+    Arrays.fill(partition[node], false);
+    for (boolean[] row : partition) {
       row[node] = false;
     }
   }

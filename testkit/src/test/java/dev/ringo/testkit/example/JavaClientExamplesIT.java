@@ -149,18 +149,18 @@ final class JavaClientExamplesIT {
             system);
   }
 
-  private static Table<String, byte[]> places(RingoClient ringo) {
-    Table<String, byte[]> places = ringo.table("places", Codec.utf8(), Codec.bytes());
-    return places;
+  private static Table<String, byte[]> offsets(RingoClient ringo) {
+    Table<String, byte[]> offsets = ringo.table("offsets", Codec.utf8(), Codec.bytes());
+    return offsets;
   }
 
   private static Source<ScanCursor, NotUsed> copying(
       Domain<String, Reading> readings,
       Domain<String, Reading> copies,
-      Table<String, byte[]> places) {
+      Table<String, byte[]> offsets) {
     Source<ScanCursor, NotUsed> copying =
         readings
-            .subscription("copier", places)
+            .subscription("copier", offsets)
             .atLeastOnce(
                 FlowWithContext.<DomainEntry<String, Reading>, ScanCursor>create()
                     .map(entry -> Pair.create(entry.key(), entry.value()))
@@ -169,10 +169,10 @@ final class JavaClientExamplesIT {
   }
 
   private static Source<Long, NotUsed> counting(
-      Domain<String, Reading> readings, Table<String, byte[]> places) {
+      Domain<String, Reading> readings, Table<String, byte[]> offsets) {
     Source<Long, NotUsed> counts =
         readings
-            .subscription("counter", places)
+            .subscription("counter", offsets)
             .exactlyOnce(Codec.json(Long.class), 0L, (count, entry) -> count + 1);
     RestartSettings pauses =
         RestartSettings.create(Duration.ofSeconds(1), Duration.ofSeconds(10), 0.2);
@@ -221,11 +221,11 @@ final class JavaClientExamplesIT {
         await(readings.entries().runWith(Sink.seq(), system));
     assertThat(entries).hasSize(502);
 
-    Table<String, byte[]> places = places(cluster.client(0));
-    assertThat(await(places.create())).isInstanceOf(TableCreated.class);
+    Table<String, byte[]> offsets = offsets(cluster.client(0));
+    assertThat(await(offsets.create())).isInstanceOf(TableCreated.class);
     assertThat(
             await(
-                counting(readings, places)
+                counting(readings, offsets)
                     .filter(count -> count >= 502)
                     .runWith(Sink.head(), system)))
         .isEqualTo(502);
@@ -233,7 +233,7 @@ final class JavaClientExamplesIT {
         cluster.client(0).domain("copies", Codec.utf8(), Codec.json(Reading.class));
     assertThat(await(copies.create())).isInstanceOf(Created.class);
     ScanCursor last = entries.get(501).next();
-    await(copying(readings, copies, places).filter(last::equals).runWith(Sink.head(), system));
+    await(copying(readings, copies, offsets).filter(last::equals).runWith(Sink.head(), system));
     assertThat(await(copies.entries().runWith(Sink.seq(), system))).hasSize(502);
   }
 

@@ -25,10 +25,10 @@ final class NamespacesIT {
   void aClosedNetworkIsGone() {
     String name;
     try (Namespaces network = new Namespaces()) {
-      NodeLocation place = network.newLocation();
-      name = place.prefix().get(3);
+      NodeLocation location = network.newLocation();
+      name = location.prefix().get(3);
       assertThat(namespaces()).contains(name);
-      assertThat(network.newLocation().host()).isNotEqualTo(place.host());
+      assertThat(network.newLocation().host()).isNotEqualTo(location.host());
     }
     assertThat(namespaces()).doesNotContain(name.substring(0, name.lastIndexOf('-')));
   }

@@ -249,12 +249,12 @@ enum Anomaly {
     private void change(One<Boolean> fits, One<Answer> answer) {
       for (int i = 0; i < history.size(); i++) {
         Operation<Request, Answer> was = history.get(i);
-        int place = i;
+        int position = i;
         if (fits.of(was)) {
           worse.add(
               () -> {
                 List<Operation<Request, Answer>> changed = new ArrayList<>(history);
-                changed.set(place, Operation.answered(was.request(), answer.of(was), was.span()));
+                changed.set(position, Operation.answered(was.request(), answer.of(was), was.span()));
                 return changed;
               });
         }

@@ -72,12 +72,12 @@ final class LargeValuesIT {
       if (at == LENGTH) {
         return -1;
       }
-      int place = at % pattern.length;
-      if (place == 0) {
+      int offset = at % pattern.length;
+      if (offset == 0) {
         pattern[0] = (byte) (at / pattern.length);
       }
-      int length = Math.min(max, pattern.length - place);
-      System.arraycopy(pattern, place, into, from, length);
+      int length = Math.min(max, pattern.length - offset);
+      System.arraycopy(pattern, offset, into, from, length);
       at += length;
       sent.addAndGet(length);
       return length;

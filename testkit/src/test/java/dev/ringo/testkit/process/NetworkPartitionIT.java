@@ -55,7 +55,7 @@ final class NetworkPartitionIT {
   private static final Pattern OK = Pattern.compile("\"ok\":true");
 
   /** The kinds of network partition. */
-  enum Cut {
+  enum Partition {
     /** Nodes 0 and 1 are isolated from the others. */
     IN_TWO {
       @Override
@@ -135,8 +135,8 @@ final class NetworkPartitionIT {
         int writer = i;
         writing.add(writers.submit(() -> write(writer, nodes.get(writer).gateway())));
       }
-      for (Cut cut : Cut.values()) {
-        partitionAndHeal(cut, harness, nodes);
+      for (Partition partition : Partition.values()) {
+        partitionAndHeal(partition, harness, nodes);
       }
       isOver.set(true);
       for (Future<?> writer : writing) {
@@ -157,21 +157,21 @@ final class NetworkPartitionIT {
     }
   }
 
-  private void partitionAndHeal(Cut cut, ProcessHarness harness, List<ProcessNode> nodes)
+  private void partitionAndHeal(Partition partition, ProcessHarness harness, List<ProcessNode> nodes)
       throws InterruptedException {
     int before = stored.size();
     Awaitility.await("all to take values").atMost(LIMIT).until(() -> stored.size() > before + 50);
-    cut.begin(harness, nodes);
+    partition.begin(harness, nodes);
     TimeUnit.MILLISECONDS.sleep(PARTITION_DURATION.toMillis());
     int meanwhile = stored.size();
     harness.heal();
     long healed = System.nanoTime();
-    Awaitility.await("one cluster after the cut " + cut)
+    Awaitility.await("one cluster after the cut " + partition)
         .atMost(HEALED)
         .until(() -> nodes.stream().allMatch(this::reachesAll));
     System.out.printf(
         "%s for %d s: %d values acknowledged meanwhile; one cluster %.1f s after it%n",
-        cut,
+        partition,
         PARTITION_DURATION.toSeconds(),
         meanwhile - before,
         (System.nanoTime() - healed) / 1e9);

@@ -87,7 +87,7 @@ final class DomainReaderIT {
     URI gateway = cluster.node(0).gateway();
     send("DELETE", gateway.resolve("/mon/data/events/" + SECRET + "?timeout=60000"));
     send("DELETE", gateway.resolve("/mon/data/deleted?timeout=60000"));
-    send("POST", gateway.resolve("/mon/rules/short?keep=1s&timeout=60000"));
+    send("POST", gateway.resolve("/mon/retention/short?keep=1s&timeout=60000"));
     for (int node = 0; node < 2; node++) {
       Path directory = cluster.node(node).directory().orElseThrow();
       Awaitility.await("the node has erased, and knows what is deleted and expired")

@@ -168,8 +168,8 @@ final class ClockIT {
     URI brief = domain(first, "brief");
     create(kept, 2);
     create(brief, 2);
-    post(URI.create(kept.resolve("/mon/rules/kept") + "?keep=1h"));
-    post(URI.create(brief.resolve("/mon/rules/brief") + "?keep=5s"));
+    post(URI.create(kept.resolve("/mon/retention/kept") + "?keep=1h"));
+    post(URI.create(brief.resolve("/mon/retention/brief") + "?keep=5s"));
     put(kept, "K", "order");
     put(brief, "K", "order");
 

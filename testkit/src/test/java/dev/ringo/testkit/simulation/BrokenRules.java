@@ -181,7 +181,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  KNOWN_ENTRIES_DIE_WITH_THEIR_OWNER {
+  THE_DEDUPLICATION_WINDOW_IS_LOST_ON_TAKEOVER {
     @Override
     public boolean deduplicationSurvivesTakeover() {
       return false;

@@ -51,7 +51,7 @@ public record ErasureRequests(RingoClient client) {
         "up_to", report.upTo().toString(),
         "done", report.done(),
         "working", report.working(),
-        "away", report.unreachable());
+        "unreachable", report.unreachable());
   }
 
   /** Lists the erasures. The last line has the time that an erasure would get now. */

@@ -54,7 +54,7 @@ public final class VerifyCommand implements Callable<Integer> {
             Locale.ROOT, "%,d files, %,d entries, %,d bytes", files.size(), entries, bytes),
         Json.object("files", files.size(), "entries", entries, "bytes", bytes));
     if (!damage.isEmpty()) {
-      throw CommandFailure.failed("found damage in " + damage.size() + " places");
+      throw CommandFailure.failed("found damage in " + damage.size() + " locations");
     }
     return ExitCode.OK;
   }

@@ -306,7 +306,7 @@ public final class ClusterCommands {
    * unresponsive.
    */
   private static String withoutKnownLoss(Map<?, ?> health) {
-    if (!missing(health).containsAll(Reply.list(health.get("away")))) {
+    if (!missing(health).containsAll(Reply.list(health.get("unreachable")))) {
       return "the losses are not known while other nodes are unresponsive: try again later";
     }
     return Reply.number(health, "catching_up") + Reply.number(health, "leaving") > 0

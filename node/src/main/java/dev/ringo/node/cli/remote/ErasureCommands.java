@@ -39,7 +39,7 @@ public final class ErasureCommands {
     text.append("erased: ").append(erased.get("values")).append(" values, on ");
     text.append(Reply.list(erased.get("done")).size()).append(" nodes");
     Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
-    Reply.list(erased.get("away"))
+    Reply.list(erased.get("unreachable"))
         .forEach(
             node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
     Map<Object, Object> fields = new LinkedHashMap<>(erased);
@@ -79,7 +79,7 @@ public final class ErasureCommands {
     List<Map<?, ?>> erasures = gateway.get("/mon/erasures").list("erasures");
     List<KnownBackups> known = erasures.isEmpty() ? List.of() : KnownBackups.all(gateway);
     TextTable table =
-        new TextTable("time", "domain", "id", "done", "working", "away", "may be in backups");
+        new TextTable("time", "domain", "id", "done", "working", "unreachable", "may be in backups");
     List<Map<?, ?>> rows = new ArrayList<>();
     for (Map<?, ?> erasure : erasures) {
       List<Map<String, Object>> backups = olderThan(erasure, known);
@@ -92,7 +92,7 @@ public final class ErasureCommands {
           erasure.get("id"),
           Reply.list(erasure.get("done")).size(),
           Reply.list(erasure.get("working")).size(),
-          Reply.list(erasure.get("away")).size(),
+          Reply.list(erasure.get("unreachable")).size(),
           backups.isEmpty()
               ? "none"
               : backups.stream().map(ErasureCommands::describe).collect(Collectors.joining("; ")));

@@ -15,7 +15,7 @@ public final class Paths {
 
   public static final String TABLES = "/mon/table/";
 
-  public static final String RETENTION = "/mon/rules/";
+  public static final String RETENTION = "/mon/retention/";
 
   private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 

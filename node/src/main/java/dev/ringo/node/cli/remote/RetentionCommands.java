@@ -84,12 +84,12 @@ public final class RetentionCommands {
     others.put("hold", hold);
     others.put("release", release);
     String path = path(domain, keep, others);
-    Map<?, ?> rules = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).map();
+    Map<?, ?> policy = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).map();
     json.report(
-        rules.entrySet().stream()
+        policy.entrySet().stream()
             .map(rule -> "%-11s%s".formatted(rule.getKey(), rule.getValue()))
             .collect(Collectors.joining("\n")),
-        rules);
+        policy);
     if (hold != null && !gateway.request("HEAD", Paths.item(domain, hold) + "?single").isFound()) {
       System.err.println(
           "ringo retention: the key '%s' has no values yet; the hold applies to future values"

@@ -169,11 +169,11 @@ final class CheckProofCommandTest {
     EntryId firstOfHash = new EntryId(hash.getLong());
     byte[] rest = new byte[hash.remaining()];
     hash.get(rest);
-    byte[] note = Frame.encode(firstOfHash, Frame.METADATA | Frame.ERASED, new byte[0], rest);
+    byte[] metadata = Frame.encode(firstOfHash, Frame.METADATA | Frame.ERASED, new byte[0], rest);
     byte[] never = "never stored".getBytes(StandardCharsets.UTF_8);
     byte[] head = Frame.beforeValue(new EntryId(11), 0, KEY, never.length, Frame.crcOf(never));
     ByteArrayOutputStream both = new ByteArrayOutputStream();
-    both.writeBytes(note);
+    both.writeBytes(metadata);
     both.writeBytes(head);
     assertThat(check(forged(11, both.toByteArray()), never).err()).contains("not proven");
   }

@@ -15,7 +15,7 @@ final class ErasureCommandsTest {
 
   private static final String ERASURE =
       "{\"id\":\"x\",\"domain\":\"d\",\"path\":\"d\",\"time\":\"2026-06-01T00:00:00Z\",\"done\":[\"n\"],"
-          + "\"working\":[],\"away\":[]%s}";
+          + "\"working\":[],\"unreachable\":[]%s}";
 
   private static final String BACKUPS =
       "[{\"target\":\"/b\",\"begin\":\"2026-05-01T00:00:00Z\",\"first\":\"2026-05-01T00:00:00Z\","

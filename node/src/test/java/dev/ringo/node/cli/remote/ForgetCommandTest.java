@@ -22,7 +22,7 @@ final class ForgetCommandTest {
   })
   void nothingIsLostOnlyIfThatIsKnown(String node, String away, int filling, String forecast) {
     String health =
-        "{\"missing_nodes\":[{\"node\":\"%s\"}],\"away\":[\"%s\"],\"catching_up\":%d,"
+        "{\"missing_nodes\":[{\"node\":\"%s\"}],\"unreachable\":[\"%s\"],\"catching_up\":%d,"
             + "\"leaving\":0,\"missing\":0,\"unavailable\":0,\"force_recovered\":0}";
     gateway.on("GET /mon/ring/health", 200, health.formatted(node, away, filling));
     assertThat(CommandRun.of("forget", node, "--url", gateway.url()).out().lines())
