@@ -1,5 +1,6 @@
 package dev.ringo.httpclient;
 
+import org.apache.hc.core5.http.HttpEntity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.httpclient.TransportException.Kind;
@@ -183,6 +184,7 @@ final class GatewayConnection implements AutoCloseable {
       }
       if (MessageSupport.canResponseHaveBody(request.getMethod(), response)) {
         http.receiveResponseEntity(response);
+        requireFraming(response);
       }
       keepAlive =
           DefaultConnectionReuseStrategy.INSTANCE.keepAlive(
@@ -190,6 +192,17 @@ final class GatewayConnection implements AutoCloseable {
       return response;
     } catch (IOException | HttpException e) {
       throw failure(e);
+    }
+  }
+
+  /**
+   * Rejects a successful response whose body only the end of the connection delimits, because it
+   * may be truncated. HttpCore also reports a connection that closes within the headers this way.
+   */
+  private static void requireFraming(ClassicHttpResponse response) throws IOException {
+    HttpEntity body = response.getEntity();
+    if (response.getCode() < 300 && body.getContentLength() < 0 && !body.isChunked()) {
+      throw new IOException("the response has neither a length nor chunked encoding");
     }
   }
 

@@ -1,5 +1,9 @@
 package dev.ringo.httpclient;
 
+import java.util.stream.Stream;
+import java.io.OutputStream;
+import java.net.http.HttpRequest.BodyPublishers;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -126,6 +130,21 @@ final class GatewayTransportTest {
     assertThat(exchange(GET, OK.replace(": 2", ": 3"))).contains("cut-off");
     assertThat(exchange(GET, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n"))
         .contains("cut-off");
+  }
+
+  @Test
+  void aResponseThatEndsInItsHeadersIsNotAnEmptyValue() throws Exception {
+    assertThat(exchange(GET, "HTTP/1.1 200 OK\r\nServer: ri")).isEqualTo("CONNECTION_LOST, sent");
+  }
+
+  @Test
+  @Timeout(20)
+  void aSourceThatKeepsProducingDoesNotExtendTheTimeout() {
+    Iterable<byte[]> endless = () -> Stream.generate(() -> new byte[1]).iterator();
+    PublisherWriter writer =
+        new PublisherWriter(BodyPublishers.ofByteArrays(endless), Duration.ofSeconds(1));
+    assertThatThrownBy(() -> writer.writeTo(OutputStream.nullOutputStream()))
+        .hasMessageContaining("timed out");
   }
 
   @Test

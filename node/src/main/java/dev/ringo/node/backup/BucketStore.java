@@ -1,5 +1,9 @@
 package dev.ringo.node.backup;
 
+import java.security.MessageDigest;
+import java.security.DigestInputStream;
+import java.util.HexFormat;
+import dev.ringo.format.Digests;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,12 +85,24 @@ final class BucketStore implements Store {
   @Override
   public void add(Path file, String name) throws IOException {
     // Content-MD5 is the one upload checksum that all compatible servers verify.
-    String md5 = Md5Utils.md5AsBase64(file.toFile());
+    String md5 = verifiedMd5(file, name);
     try {
       s3.putObject(
           put -> put.bucket(bucket).key(prefix + name).contentMD5(md5), RequestBody.fromFile(file));
     } catch (SdkException e) {
       throw failure("write", name, e);
+    }
+  }
+
+  /** Returns a file's MD5 in Base64, after checking that its name ends with its SHA-256. */
+  private static String verifiedMd5(Path file, String name) throws IOException {
+    MessageDigest sha256 = Digests.sha256();
+    try (InputStream in = new DigestInputStream(Files.newInputStream(file), sha256)) {
+      String md5 = Md5Utils.md5AsBase64(in);
+      if (!name.endsWith(HexFormat.of().formatHex(sha256.digest()))) {
+        throw new IOException("the staging file " + file + " is corrupt: check its disk");
+      }
+      return md5;
     }
   }
 

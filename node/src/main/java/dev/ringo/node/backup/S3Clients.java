@@ -73,15 +73,15 @@ final class S3Clients {
                         .retryStrategy(retryStrategy())
                         .addExecutionInterceptor(new ContentLengthCheck())
                         .addExecutionInterceptor(guard));
-    endpoint.map(S3Clients::requireHttp).ifPresent(builder::endpointOverride);
+    endpoint.map(S3Clients::originOf).ifPresent(builder::endpointOverride);
     return builder.build();
   }
 
-  private static URI requireHttp(URI endpoint) {
+  private static URI originOf(URI endpoint) {
     if (!endpoint.toString().matches("(?i)https?://.+")) {
       throw CommandFailure.usage("--endpoint " + endpoint + ": expected an http or https URL");
     }
-    return endpoint;
+    return endpoint.resolve("/");
   }
 
   /** Does not ask the instance metadata service, which delays every command outside EC2. */

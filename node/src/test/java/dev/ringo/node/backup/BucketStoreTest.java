@@ -28,6 +28,8 @@ final class BucketStoreTest {
   private static final AwsCredentialsProvider KEYS =
       StaticCredentialsProvider.create(AwsBasicCredentials.create("ann", "secret"));
 
+  private static final String HELLO =
+      "objects/2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824";
   private static final String LISTING = "GET /bucket?list-type=2&prefix=backups%2F";
 
   private static final String LIST =
@@ -72,14 +74,30 @@ final class BucketStoreTest {
       throws IOException {
     List<String> uploads = new CopyOnWriteArrayList<>();
     service.on(
-        "PUT /bucket/objects/a",
+        "PUT /bucket/" + HELLO,
         put -> {
           String body = new String(put.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
           uploads.add(body + " " + put.getRequestHeaders().getFirst("Content-MD5"));
           put.sendResponseHeaders(uploads.size() == 1 ? 500 : 200, -1);
         });
-    store.add(Files.writeString(directory.resolve("a"), "hello"), "objects/a");
+    store.add(Files.writeString(directory.resolve("a"), "hello"), HELLO);
     assertThat(uploads).hasSize(2).containsOnly("hello XUFAKrxLKna5cZ2REBfFkg==");
+  }
+
+  @Test
+  void aFileThatDoesNotMatchItsNameIsNotUploaded(@TempDir Path directory) throws IOException {
+    Path corrupt = Files.writeString(directory.resolve("a"), "hallo");
+    assertThatThrownBy(() -> store.add(corrupt, HELLO)).hasMessageContaining("is corrupt");
+    assertThat(service.requests()).isEmpty();
+  }
+
+  @Test
+  void thePathOfAnEndpointIsIgnored() throws IOException {
+    service.on(LISTING, 200, LIST);
+    Optional<URI> endpoint = Optional.of(URI.create(service.url()).resolve("/bucket"));
+    try (Store same = new BucketStore("s3://bucket", endpoint, KEYS)) {
+      assertThat(same.list("backups")).containsExactly("backups/a", "backups/b");
+    }
   }
 
   @Test
