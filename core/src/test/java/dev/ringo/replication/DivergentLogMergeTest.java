@@ -241,6 +241,6 @@ final class DivergentLogMergeTest extends OwnershipScript
 
   @Override
   public void transferBlobs(long question, long chunk, ReplicaId from, List<BlobRef> values) {
-    throw new AssertionError("there are no long values");
+    throw new AssertionError("there are no blobs");
   }
 }

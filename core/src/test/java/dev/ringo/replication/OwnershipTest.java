@@ -227,7 +227,7 @@ final class OwnershipTest extends OwnershipScript {
   void anUnreachableReplicaDoesNotMakeUpForAFullOne() {
     serve();
     excuse(B, C);
-    assertThat(ownership.hasCapacity()).as("no copy is full").isTrue();
+    assertThat(ownership.hasCapacity()).as("no replica is full").isTrue();
     excuse(C);
     ownership.onMatched(B, 1, true);
     assertThat(ownership.hasCapacity()).isFalse();
@@ -240,11 +240,11 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     ownership.append(frames(2, 1), 1);
     ownership.onMatched(B, 1, true);
-    assertThat(ownership.waitsForCapacity()).as("no copy has the entry").isFalse();
+    assertThat(ownership.waitsForCapacity()).as("no replica has the entry").isFalse();
     ownership.onMatched(A, 2, false);
     assertThat(ownership.waitsForCapacity()).as("C is away").isTrue();
     excuse(A);
-    assertThat(ownership.waitsForCapacity()).as("the copy with the entry is away").isFalse();
+    assertThat(ownership.waitsForCapacity()).as("the replica with the entry is away").isFalse();
     excuse(C);
     ownership.onMatched(B, 1, false);
     assertThat(ownership.waitsForCapacity()).as("B is only slow").isFalse();

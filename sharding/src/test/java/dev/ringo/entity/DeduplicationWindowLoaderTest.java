@@ -96,7 +96,7 @@ final class DeduplicationWindowLoaderTest {
         .extracting(IdentitiesRequest::from)
         .containsExactly(0L, 0L, 0L, 0L, 6L, 6L, 8L);
     assertThat(asked.get(5).replica()).isNotEqualTo(asked.get(4).replica());
-    assertThat(waitsSince - pageNanos).as("the other copy gets the full time").isNotNegative();
+    assertThat(waitsSince - pageNanos).as("the other replica gets the full time").isNotNegative();
   }
 
   private DeduplicationWindowLoader loader() throws Exception {

@@ -59,7 +59,7 @@ final class BlobHostTest extends NodesWithBlobs {
 
     assertThat(pull(3, value, node(9), node(2), node(1))).isEqualTo(Outcome.COMPLETE);
     assertThat(Files.readAllBytes(third.fileOf(CHUNK, value.name()))).isEqualTo(bytes);
-    Awaitility.await("the source of the wrong block to mend it")
+    Awaitility.await("the source of the wrong block to repair it")
         .atMost(LIMIT)
         .ignoreExceptions()
         .until(() -> second.isIntact(CHUNK, value));

@@ -132,7 +132,7 @@ final class RingoClusterIT {
           .extracting(DomainEntry::value)
           .isEqualTo(values);
       Found<String> page = (Found<String>) await(archive.get("k"));
-      assertThat(page.values()).as("up to a second long value").hasSize(3);
+      assertThat(page.values()).as("up to a second blob").hasSize(3);
       assertThat(((Found<String>) await(archive.next(page.more().orElseThrow()))).values())
           .containsExactly(text + 2);
     }

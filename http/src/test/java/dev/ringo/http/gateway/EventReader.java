@@ -73,7 +73,7 @@ final class EventReader implements AutoCloseable {
   String block() {
     while (!unread.contains("\n\n")) {
       byte[] chunk = wire.readChunk();
-      assertThat(chunk).as("the events go on after %s", unread).isNotEmpty();
+      assertThat(chunk).as("the events continue after %s", unread).isNotEmpty();
       unread += new String(chunk, StandardCharsets.UTF_8);
     }
     int end = unread.indexOf("\n\n");

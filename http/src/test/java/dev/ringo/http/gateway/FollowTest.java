@@ -45,7 +45,7 @@ final class FollowTest {
     StringBuilder read = new StringBuilder();
     while (read.indexOf(wanted) < 0) {
       byte[] chunk = wire.readChunk();
-      assertThat(chunk).as("the reply goes on after %s", read).isNotEmpty();
+      assertThat(chunk).as("the reply continues after %s", read).isNotEmpty();
       read.append(new String(chunk, StandardCharsets.UTF_8));
     }
     return read.toString();

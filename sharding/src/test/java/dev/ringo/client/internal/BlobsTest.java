@@ -194,9 +194,9 @@ final class BlobsTest {
     try (LocalCluster young = LocalCluster.start(0, 1, Map.of())) {
       young.join(NodeDirectory.create(root, NodeId.random()));
       CreateOptions one = CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1);
-      DomainName name = young.create("anew", one);
+      DomainName name = young.create("recreated", one);
       await(young.client(0).delete(name, AWAIT_TIMEOUT));
-      young.create("anew", one);
+      young.create("recreated", one);
       young.join(NodeDirectory.create(root, NodeId.random()));
       IncomingBlob value = young.client(2).receive();
       value.add(ByteBuffer.wrap(value(300_000)));

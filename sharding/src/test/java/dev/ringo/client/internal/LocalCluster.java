@@ -246,7 +246,7 @@ public final class LocalCluster implements AutoCloseable {
    */
   int onlyHolderOf(ChunkId chunk) {
     int holder = chosenFor(chunk);
-    Awaitility.await("the only copy to be where the ring wants it")
+    Awaitility.await("the only replica to be where the ring wants it")
         .atMost(AWAIT_TIMEOUT)
         .until(
             () ->

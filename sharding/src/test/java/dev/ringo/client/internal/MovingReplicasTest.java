@@ -109,7 +109,7 @@ final class MovingReplicasTest {
   }
 
   private static void awaitBalanced(RingoClient client, int replicas) {
-    Awaitility.await("copies where the ring wants them")
+    Awaitility.await("replicas where the ring wants them")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> isBalanced(client, replicas));
   }
@@ -174,7 +174,7 @@ final class MovingReplicasTest {
       assertThat(seen.shards()).isZero();
       // The node can still be asked by its full name.
       assertThat(NodeName.parse(seen.node().toString())).isEqualTo(seen.node());
-      Awaitility.await("its copies to be handed over")
+      Awaitility.await("its replicas to be handed over")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> leaving.leaveStatus().replicas() == 0);
       cluster.awaitTermination(3);
@@ -214,7 +214,7 @@ final class MovingReplicasTest {
       cluster.join(
           NodeDirectory.create(root, NodeId.random()),
           Map.of("ringo.memory.max-bytes", "2560 KiB"));
-      Awaitility.await("three copies of all chunks")
+      Awaitility.await("three replicas of all chunks")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).state() == ClusterHealth.State.OK);
     }
@@ -233,7 +233,7 @@ final class MovingReplicasTest {
       assertThat(
               await(client.create(domain(0), CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3))))
           .isInstanceOf(Created.class);
-      Awaitility.await("three copies")
+      Awaitility.await("three replicas")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).state() == ClusterHealth.State.OK);
       cluster.crash(3);

@@ -60,7 +60,7 @@ final class RestoredDirectoryTest {
   }
 
   private void awaitReplicas(int entries) {
-    Awaitility.await("three copies of " + entries + " entries")
+    Awaitility.await("three replicas of " + entries + " entries")
         .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
@@ -123,10 +123,10 @@ final class RestoredDirectoryTest {
           List.of(cluster.suspend(0, "sharding"), cluster.suspend(1, "sharding"));
       LocalReplicaInventory restored =
           LocalReplicaInventory.get(cluster.system(cluster.join(nodes.get(2))));
-      Awaitility.await("the copy to be compared with the others")
+      Awaitility.await("the replica to be compared with the others")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> restored.newer().isComplete());
-      Awaitility.await("the health to tell of the copy that no owner fills")
+      Awaitility.await("the health to tell of the replica that no owner fills")
           .atMost(AWAIT_TIMEOUT)
           .until(
               this::health,

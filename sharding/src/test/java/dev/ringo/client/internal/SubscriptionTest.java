@@ -210,22 +210,22 @@ final class SubscriptionTest {
 
   @Test
   void aProcessingFailureFailsTheStreamAndIsRedelivered() throws Exception {
-    Domain<String, String> replicas = domain("copies");
+    Domain<String, String> copies = domain("copies");
     Source<ScanCursor, NotUsed> copying =
         numbers
             .subscription("copier", offsets)
             .atLeastOnce(
                 FlowWithContext.<DomainEntry<String, String>, ScanCursor>create()
                     .map(entry -> Pair.create(entry.key(), entry.value()))
-                    .via(replicas.putsWithContext(64)));
+                    .via(copies.putsWithContext(64)));
     assertThatThrownBy(() -> await(copying.runWith(Sink.ignore(), system())))
         .cause()
         .isInstanceOfSatisfying(
             ReadException.class,
             e -> assertThat(e.failure().reason()).isEqualTo(Reason.NO_SUCH_DOMAIN));
-    assertThat(await(replicas.create())).isInstanceOf(Created.class);
+    assertThat(await(copies.create())).isInstanceOf(Created.class);
     await(until(last(), copying));
-    assertThat(await(replicas.entries().runWith(Sink.seq(), system())))
+    assertThat(await(copies.entries().runWith(Sink.seq(), system())))
         .extracting(DomainEntry::value)
         .containsExactlyInAnyOrderElementsOf(all.stream().map(DomainEntry::value).toList());
 

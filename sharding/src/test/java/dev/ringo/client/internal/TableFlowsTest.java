@@ -171,7 +171,7 @@ final class TableFlowsTest {
         table.keys(new byte[0], Optional.empty(), 10).runWith(Sink.ignore(), cluster.system(0));
     try {
       await(cluster.client(1).deleteTable(name, AWAIT_TIMEOUT));
-      Awaitility.await("the copies to be dropped")
+      Awaitility.await("the replicas to be dropped")
           .atMost(AWAIT_TIMEOUT)
           .until(
               () ->

@@ -233,14 +233,14 @@ final class TakeoverTest {
     cluster.join(Map.of("ringo.memory.max-bytes", "80 kB"));
     RingoClient client = cluster.client(0);
     await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2)));
-    Awaitility.await("two copies")
+    Awaitility.await("two replicas")
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> firstReplica(cluster).replicas().members().size() == 2);
     assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
     cluster.awaitSettledOwner(ChunkId.of(0, DOMAIN), () -> client.get(DOMAIN, bytes("k"), GET));
     PutOptions longerThanAStall = PutOptions.within(Duration.ofSeconds(2));
-    Awaitility.await("the first copy to have the value")
+    Awaitility.await("the first replica to have the value")
         .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {

@@ -127,7 +127,7 @@ final class TwoReturnedTest {
       assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Created.class);
       put("all");
-      Awaitility.await("three copies of it")
+      Awaitility.await("three replicas of it")
           .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
@@ -151,7 +151,7 @@ final class TwoReturnedTest {
       returning.sort(
           Comparator.comparing(node -> nodes.get(node).node().equals(ownersNode(nodes))));
       int late = cluster.join(nodes.get(returning.get(0)));
-      Awaitility.await("its copy")
+      Awaitility.await("its replica")
           .atMost(AWAIT_TIMEOUT)
           .until(
               () -> LocalReplicaInventory.get(cluster.system(late)).replicaOf(CHUNK).isPresent());

@@ -56,7 +56,7 @@ final class DirectoriesIT {
       empty(data.resolve(nodes.get(1).id().toString()));
       putAll(client);
       ProcessNode emptied = cluster.start(spec.withId(nodes.get(1).id()));
-      Awaitility.await("the emptied node has a whole copy that counts")
+      Awaitility.await("the emptied node has a whole replica that counts")
           .atMost(AWAIT_TIMEOUT)
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> HeldReplicas.completeVoters(cluster, 3).contains(emptied));

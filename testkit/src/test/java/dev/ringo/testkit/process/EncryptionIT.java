@@ -112,7 +112,7 @@ final class EncryptionIT {
       Awaitility.await("new connections get the new certificate")
           .atMost(LIMIT)
           .until(() -> !certificateOf(node).equals(last));
-      Awaitility.await("puts go on")
+      Awaitility.await("puts continue")
           .atMost(LIMIT)
           .until(() -> load.isDone() || puts.get() > before + 30);
     }
@@ -122,7 +122,7 @@ final class EncryptionIT {
 
   private void partitionAndHeal(List<ProcessNode> nodes) {
     cluster.partition(nodes.subList(0, 1), nodes.subList(1, 3));
-    Awaitility.await("the others go on")
+    Awaitility.await("the others continue")
         .atMost(LIMIT)
         // On a busy machine, this node may be removed as well, and join again.
         .ignoreExceptionsInstanceOf(IOException.class)

@@ -55,7 +55,7 @@ final class RepairIT {
   @Test
   void getsStayCorrectAndAScrubRepairsAllDamage() throws Exception {
     NodeSpec spec = NodeSpec.SMALL.withData(data);
-    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "mend"))) {
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "repair"))) {
       List<ProcessNode> nodes = cluster.start(3, spec);
       GatewayClient client = GatewayClient.of(cluster, "archive", history, AWAIT_TIMEOUT);
       client.create();
@@ -66,7 +66,7 @@ final class RepairIT {
       broken.create();
       assertThat(broken.put("key", "one")).isEqualTo(Outcome.STORED);
       for (ProcessNode node : nodes) {
-        Awaitility.await("a copy that was too slow for the acknowledgement has the entry, too")
+        Awaitility.await("a replica that was too slow for the acknowledgement has the entry, too")
             .atMost(AWAIT_TIMEOUT)
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> Files.readString(fileOf(node, "broken"), ISO_8859_1).contains("keyone"));

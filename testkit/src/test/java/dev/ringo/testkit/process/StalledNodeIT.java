@@ -64,7 +64,7 @@ final class StalledNodeIT {
       stored.add("taken-over");
       assertThat(ownerOf(answer, cluster)).isNotEqualTo(stalled);
       write(writer, "meanwhile", stored);
-      Awaitility.await("the others to go on without it")
+      Awaitility.await("the others to continue without it")
           .atMost(LIMIT)
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> membersSeenBy(others) == 2);

@@ -76,7 +76,7 @@ final class DomainReaderIT {
     put("short");
     away = cluster.node(2).id().toString();
     for (String domain : List.of("deleted", "short")) {
-      Awaitility.await("a copy that was too slow for an acknowledgement has all entries, too")
+      Awaitility.await("a replica that was too slow for an acknowledgement has all entries, too")
           .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
           .until(

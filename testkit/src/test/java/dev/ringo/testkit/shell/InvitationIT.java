@@ -76,7 +76,7 @@ final class InvitationIT {
                 "RINGO_URL", gateway,
                 "RINGO_CA", second.resolve("tls/ca.crt").toString(),
                 "RINGO_TOKEN", printed(inviting, "RINGO_TOKEN="));
-        Awaitility.await("the new node has its copy of the tokens")
+        Awaitility.await("the new node has its replica of the tokens")
             .atMost(Duration.ofMinutes(5))
             .untilAsserted(() -> assertThatTwoNodesAreHealthy(client));
       }
