@@ -44,7 +44,7 @@ final class OutsideProjectIT {
       public final class Main {
         public static void main(String[] args) {
           try (RingoCluster cluster = RingoCluster.start(3)) {
-            cluster.awaitInOrder();
+            cluster.awaitHealthy();
             for (int member = 0; member < 3; member++) {
               Domain<String, String> greetings =
                   cluster.client(member).domain("greetings", Codec.utf8(), Codec.utf8());
