@@ -24,7 +24,8 @@ final class MaxCliqueTest {
     return IntStream.range(from, to).boxed().toList();
   }
 
-  private static Set<Integer> largest(int stores, int others, List<BrokenLink<Integer>> brokenLinks) {
+  private static Set<Integer> largest(
+      int stores, int others, List<BrokenLink<Integer>> brokenLinks) {
     return MaxClique.largest(range(0, stores), range(stores, stores + others), brokenLinks);
   }
 
@@ -43,11 +44,14 @@ final class MaxCliqueTest {
 
   private static boolean allReach(Set<Integer> members, List<BrokenLink<Integer>> brokenLinks) {
     return brokenLinks.stream()
-        .noneMatch(brokenLink -> members.contains(brokenLink.one()) && members.contains(brokenLink.other()));
+        .noneMatch(
+            brokenLink ->
+                members.contains(brokenLink.one()) && members.contains(brokenLink.other()));
   }
 
   /** Applies the rule of the class literally, to every possible set. */
-  private static Set<Integer> bestOfAll(int stores, int others, List<BrokenLink<Integer>> brokenLinks) {
+  private static Set<Integer> bestOfAll(
+      int stores, int others, List<BrokenLink<Integer>> brokenLinks) {
     Comparator<Set<Integer>> better =
         Comparator.<Set<Integer>>comparingLong(
                 set -> set.stream().filter(member -> member < stores).count())
@@ -84,7 +88,8 @@ final class MaxCliqueTest {
       @ForAll @IntRange(max = 4) int others,
       @ForAll long seed) {
     List<BrokenLink<Integer>> brokenLinks = randomBrokenLinks(stores + others, new Random(seed));
-    assertThat(largest(stores, others, brokenLinks)).isEqualTo(bestOfAll(stores, others, brokenLinks));
+    assertThat(largest(stores, others, brokenLinks))
+        .isEqualTo(bestOfAll(stores, others, brokenLinks));
   }
 
   @Property(tries = 300)
@@ -94,7 +99,9 @@ final class MaxCliqueTest {
     List<BrokenLink<Integer>> brokenLinks = randomBrokenLinks(stores + 5, random);
     List<BrokenLink<Integer>> told =
         new ArrayList<>(
-            brokenLinks.stream().map(brokenLink -> new BrokenLink<>(brokenLink.other(), brokenLink.one())).toList());
+            brokenLinks.stream()
+                .map(brokenLink -> new BrokenLink<>(brokenLink.other(), brokenLink.one()))
+                .toList());
     told.addAll(brokenLinks.subList(0, brokenLinks.size() / 2));
     Collections.shuffle(told, random);
     assertThat(largest(stores, 5, told)).isEqualTo(largest(stores, 5, brokenLinks));

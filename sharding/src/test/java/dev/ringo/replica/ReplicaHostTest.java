@@ -72,7 +72,8 @@ final class ReplicaHostTest {
   private ClaimReply claim(ChunkInfo chunk, long replica, long epoch) {
     ReplicaSet replicas = new ReplicaSet(List.of(replica(replica)));
     Claim claim =
-        new Claim(replica(replica), epoch(epoch), chunk, ReplicaSetAt.first(epoch(epoch), replicas));
+        new Claim(
+            replica(replica), epoch(epoch), chunk, ReplicaSetAt.first(epoch(epoch), replicas));
     host.tell(new ClaimReplica(claim, replies.ref()));
     return replies.receiveMessage(LIMIT);
   }

@@ -69,7 +69,8 @@ final class TableWatcher {
     TableChanges changes =
         only.map(
                 key ->
-                    TableChanges.ofKey(log, runs, committed, position, key.getBytes(UTF_8), maxBytes))
+                    TableChanges.ofKey(
+                        log, runs, committed, position, key.getBytes(UTF_8), maxBytes))
             .orElseGet(() -> TableChanges.of(log, runs, committed, position, maxBytes));
     if (changes.isReset()) {
       again += position.equals(WatchPosition.START) ? 0 : 1;

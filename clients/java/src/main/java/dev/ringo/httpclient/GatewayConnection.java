@@ -1,6 +1,5 @@
 package dev.ringo.httpclient;
 
-import org.apache.hc.core5.http.HttpEntity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.httpclient.TransportException.Kind;
@@ -24,6 +23,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;

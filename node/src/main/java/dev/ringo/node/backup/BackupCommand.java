@@ -136,7 +136,8 @@ public final class BackupCommand implements Callable<Integer> {
   private boolean hasAllNodes() {
     try {
       Map<?, ?> health = new Retries().retry(() -> gateway.get(Paths.HEALTH).map());
-      return List.of().equals(health.get("unreachable")) && List.of().equals(health.get("missing_nodes"));
+      return List.of().equals(health.get("unreachable"))
+          && List.of().equals(health.get("missing_nodes"));
     } catch (CommandFailure e) {
       return false;
     }

@@ -1,8 +1,5 @@
 package dev.ringo.node.backup;
 
-import java.security.MessageDigest;
-import java.security.DigestInputStream;
-import java.util.HexFormat;
 import dev.ringo.format.Digests;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
@@ -13,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;

@@ -108,9 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /**
-   * Compares a name with a path, which older backups encode differently if it consists of dots.
-   */
+  /** Compares a name with a path, which older backups encode differently if it consists of dots. */
   private static boolean hasName(Part part, String name) {
     return Arrays.equals(
         PercentEncoding.decodeText(part.path()), name.getBytes(StandardCharsets.UTF_8));

@@ -80,7 +80,8 @@ final class SkippedEntriesTest {
           client
               .domain(NAME, Codec.bytes(), Codec.json(Long.class))
               .withGets(GetOptions.within(Duration.ofSeconds(5)));
-      assertThatThrownBy(() -> await(sums(numbers, offsets).runWith(Sink.head(), cluster.system(1))))
+      assertThatThrownBy(
+              () -> await(sums(numbers, offsets).runWith(Sink.head(), cluster.system(1))))
           .cause()
           .isInstanceOf(ReadException.class);
 

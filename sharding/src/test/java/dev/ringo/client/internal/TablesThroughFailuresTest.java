@@ -371,7 +371,8 @@ final class TablesThroughFailuresTest {
                       .filter(replica -> replica.entries().entries() == 20)
                       .isPresent());
       try (Stream<Path> quarantined = Files.list(damaged.path())) {
-        assertThat(quarantined).anyMatch(file -> file.getFileName().toString().startsWith("damaged."));
+        assertThat(quarantined)
+            .anyMatch(file -> file.getFileName().toString().startsWith("damaged."));
       }
     }
   }

@@ -59,7 +59,8 @@ final class Network {
   void send(int from, int to, Supplier<String> description, Runnable deliver) {
     if (from == to) {
       timeline.schedule(random.nextInt(2), description, deliver);
-    } else if (isPartitioned(from, to) || (!healed && random.nextInt(100) < faultRates.lostPercent())) {
+    } else if (isPartitioned(from, to)
+        || (!healed && random.nextInt(100) < faultRates.lostPercent())) {
       counters.count(Counter.MESSAGES_LOST);
     } else {
       timeline.schedule(delay(), description, deliver);

@@ -254,7 +254,8 @@ enum Anomaly {
           worse.add(
               () -> {
                 List<Operation<Request, Answer>> changed = new ArrayList<>(history);
-                changed.set(position, Operation.answered(was.request(), answer.of(was), was.span()));
+                changed.set(
+                    position, Operation.answered(was.request(), answer.of(was), was.span()));
                 return changed;
               });
         }

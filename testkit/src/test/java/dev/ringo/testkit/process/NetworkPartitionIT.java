@@ -157,7 +157,8 @@ final class NetworkPartitionIT {
     }
   }
 
-  private void partitionAndHeal(Partition partition, ProcessHarness harness, List<ProcessNode> nodes)
+  private void partitionAndHeal(
+      Partition partition, ProcessHarness harness, List<ProcessNode> nodes)
       throws InterruptedException {
     int before = stored.size();
     Awaitility.await("all to take values").atMost(LIMIT).until(() -> stored.size() > before + 50);

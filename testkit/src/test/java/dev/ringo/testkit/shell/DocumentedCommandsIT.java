@@ -56,7 +56,7 @@ final class DocumentedCommandsIT {
 
   /** Matches commands that stop or add nodes, or that prevent the deletion of a domain. */
   private static final Pattern LASTING_CHANGE =
-      Pattern.compile("kill .*|\\./ringo (start|leave|forget|rules) .*|curl .*/mon/ring/leave");
+      Pattern.compile("kill .*|\\./ringo (start|leave|forget|retention) .*|curl .*/mon/ring/leave");
 
   /**
    * Matches commands whose output depends on earlier domains: their effects, or the id of a domain,

@@ -79,7 +79,8 @@ public final class ErasureCommands {
     List<Map<?, ?>> erasures = gateway.get("/mon/erasures").list("erasures");
     List<KnownBackups> known = erasures.isEmpty() ? List.of() : KnownBackups.all(gateway);
     TextTable table =
-        new TextTable("time", "domain", "id", "done", "working", "unreachable", "may be in backups");
+        new TextTable(
+            "time", "domain", "id", "done", "working", "unreachable", "may be in backups");
     List<Map<?, ?>> rows = new ArrayList<>();
     for (Map<?, ?> erasure : erasures) {
       List<Map<String, Object>> backups = olderThan(erasure, known);

@@ -106,7 +106,9 @@ final class ListingCommandsTest {
   void createReportsAFailureToSetRetention() {
     gateway.on("POST /mon/data/d?create", 200, "[\"ok\",[\"node\",\"AA\"]]");
     gateway.on(
-        "POST /mon/retention/d?keep=90", 400, "{\"code\":\"bad-parameter\",\"message\":\"Like 90d.\"}");
+        "POST /mon/retention/d?keep=90",
+        400,
+        "{\"code\":\"bad-parameter\",\"message\":\"Like 90d.\"}");
     CommandRun create = run("create d --keep 90");
     assertThat(create.code()).isEqualTo(ExitCode.USAGE);
     assertThat(create.err()).contains("Like 90d. (the domain is created, but keeps all values:");
