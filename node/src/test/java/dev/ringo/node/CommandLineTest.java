@@ -37,7 +37,7 @@ final class CommandLineTest {
         "start --id xyz ; 'xyz' is not an id: expected 32 hex digits",
         "start --port abc ; 'abc' is not a port: must be 0 to 65535",
         "start --http-port 65536 ; '65536' is not a port",
-        "start --port 7 --http-port 7 ; --port and --http-port are the same port, 7",
+        "start --port 7117 --http-port 7117 ; --port and --http-port are the same port, 7117",
         "start --join here ; 'here' is not an address: expected HOST:PORT",
         "start --join a:1,b:70000 ; 'b:70000' is not an address",
         "start --host 0.0.0.0 ; must be an address at which other nodes reach this one",

@@ -212,7 +212,7 @@ final class ExportCommandTest {
     Path file = Files.writeString(directory.resolve("mine"), content);
     CommandRun run = export(directory.resolve("out"), "--state", file.toString());
     assertThat(run.err()).contains("mine is not a state of this command");
-    assertThat(file).hasContent(content);
+    assertThat(Files.readString(file)).isEqualTo(content);
   }
 
   /** The directory may be all that the user may write to. */
