@@ -207,7 +207,8 @@ final class FormatCompatibilityTest {
         send(request(node, "data/people/ada").header("Accept", "application/json"));
     assertThat(erased.body()).contains("no-such-key");
     assertThat(values(node, "invoices", "invoice-7")).containsExactly("paid");
-    assertThat(get(node, "rules/invoices")).contains("36500d", "2100-01-01T00:00:00Z", "invoice-7");
+    assertThat(get(node, "retention/invoices"))
+        .contains("36500d", "2100-01-01T00:00:00Z", "invoice-7");
     assertThat(get(node, "data")).doesNotContain("removed");
     assertThat(get(node, "table/sessions/early")).isEqualTo("first");
     assertThat(get(node, "table/sessions/k1")).isEqualTo(value(28));
