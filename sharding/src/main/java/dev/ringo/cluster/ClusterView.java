@@ -1,5 +1,6 @@
 package dev.ringo.cluster;
 
+import java.util.HashMap;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -73,6 +74,7 @@ public final class ClusterView implements Extension {
   private final int tokensPerNode;
   private final ActorSystem<?> system;
   private volatile Membership membership;
+  private volatile Map<UniqueAddress, Integer> featureLevels;
 
   /** The stores that are about to leave. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
@@ -98,6 +100,7 @@ public final class ClusterView implements Extension {
     this.rebalanceDelay = system.settings().config().getDuration("ringo.ring.rebalance-delay");
     this.membership =
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
+    this.featureLevels = readFeatureLevels();
     this.exits = ProcessExits.get(system);
     this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
   }
@@ -160,6 +163,7 @@ public final class ClusterView implements Extension {
       joinedNanos = System.nanoTime();
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
+    featureLevels = readFeatureLevels();
     membership = now;
     absences.update(membership, exits::isProvenDead, leaving);
     leaving.retainAll(sameProcesses);
@@ -167,6 +171,24 @@ public final class ClusterView implements Extension {
         now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
     askForUnseen();
     updateMissing();
+  }
+
+  private Map<UniqueAddress, Integer> readFeatureLevels() {
+    Map<UniqueAddress, Integer> levels = new HashMap<>();
+    for (Member member : cluster.state().getMembers()) {
+      levels.put(member.uniqueAddress(), Membership.featureLevelOf(member.getRoles()));
+    }
+    return levels;
+  }
+
+  /** Whether a node is a member, and understands the messages of a feature. */
+  public boolean supports(NodeId node, Feature feature) {
+    return featureLevels.getOrDefault(membership.addresses().get(node), 0) >= feature.level();
+  }
+
+  /** Whether all nodes that are members understand the messages of a feature. */
+  public boolean allSupport(Feature feature) {
+    return membership.addresses().keySet().stream().allMatch(node -> supports(node, feature));
   }
 
   private static String hostPort(Address address) {

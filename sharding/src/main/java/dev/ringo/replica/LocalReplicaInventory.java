@@ -134,6 +134,21 @@ public final class LocalReplicaInventory implements Extension {
     return published.ofDomains();
   }
 
+  /** Returns this node's replicas of one domain or table, by chunk number. Not to be retained. */
+  public NavigableMap<Long, PublishedReplica> ofDomain(DomainName domain) {
+    return published.ofDomain(domain);
+  }
+
+  /** Adds a listener for the lifetime of the node, and calls it for each existing replica. */
+  public void subscribe(ReplicaListener listener) {
+    published.subscribe(listener);
+  }
+
+  /** Notifies the listeners of a change that a replica's published state does not show. */
+  public void changed(ChunkId chunk) {
+    published.changed(chunk);
+  }
+
   public OwnedLogs owned() {
     return owned;
   }

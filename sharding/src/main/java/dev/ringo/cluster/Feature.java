@@ -1,0 +1,25 @@
+package dev.ringo.cluster;
+
+/**
+ * A set of messages that nodes of earlier releases do not understand. During a rolling upgrade,
+ * they are sent only to nodes that {@link ClusterView#supports support} the feature. A node
+ * advertises its feature level as a cluster role, and supports all features up to that level.
+ */
+public enum Feature {
+  /** Lookups in a node's index over its closed replicas. */
+  KEY_INDEX(1),
+  ;
+
+  /** The feature level of this release. */
+  static final int CURRENT_LEVEL = 1;
+
+  private final int level;
+
+  Feature(int level) {
+    this.level = level;
+  }
+
+  int level() {
+    return level;
+  }
+}
