@@ -38,6 +38,17 @@ final class PutBatcher extends WriteBatcher<PutResult> {
   /** Whether the last reply said that no node has a replica of the domain. */
   private boolean isWithoutReplicas;
 
+  /** How often the batch was sent. */
+  private int attempts;
+
+  /** How many of these attempts were refused because the domain does not exist. */
+  private int refusals;
+
+  private boolean isResentAfterRefusal;
+
+  /** The puts of the batch that no earlier batch can have stored. */
+  private List<PendingWrite<PutResult>> unsentBefore = List.of();
+
   PutBatcher(Key key, KnownChunks chunks, Messenger messenger) {
     super(messenger);
     this.key = key;
@@ -62,6 +73,8 @@ final class PutBatcher extends WriteBatcher<PutResult> {
 
   @Override
   protected void begin(PendingWrite<PutResult> first) {
+    attempts = 0;
+    refusals = 0;
     number = chunkOf(first);
     chunkId = ChunkId.of(number, key.domain());
   }
@@ -83,6 +96,10 @@ final class PutBatcher extends WriteBatcher<PutResult> {
   @Override
   protected void send(long request, List<PendingWrite<PutResult>> puts, byte[] entries) {
     boolean areNew = !key.areRestored() && puts.stream().noneMatch(PendingWrite::isUncertain);
+    if (attempts++ == 0) {
+      unsentBefore = areNew ? puts : puts.stream().filter(put -> !put.isUncertain()).toList();
+    }
+    isResentAfterRefusal = refusals > 0;
     Origin origin = areNew ? Origin.NEW : Origin.WRITER;
     messenger()
         .toOwner(new PutBatch(request, chunkId, key.all(), origin, entries, messenger().replyTo()));
@@ -102,11 +119,25 @@ final class PutBatcher extends WriteBatcher<PutResult> {
   protected void onReply(Reply response) {
     PutReply reply = (PutReply) response;
     chunks.learn(key.domain(), reply.chunks());
+    if (reply.statuses()[0] == PutStatus.NO_SUCH_DOMAIN && !mayExist()) {
+      if (++refusals == attempts) {
+        unsentBefore.forEach(PendingWrite::markNotStored);
+      } else if (!isResentAfterRefusal) {
+        // A slow owner refuses all attempts together, which makes the outcome certain.
+        return;
+      }
+    }
     isWithoutReplicas = reply.statuses()[0] == PutStatus.NO_REPLICA;
     settle(
         reply.statuses(),
         reply.horizonSeconds(),
         (put, status, item) -> settle(put, status, reply, item));
+  }
+
+  /** Whether the domain may exist although the chunk's owner has not found it. */
+  private boolean mayExist() {
+    // Clients learn of later chunks only when these exist.
+    return number > 0 || messenger().isDeleted(key.domain());
   }
 
   private boolean settle(PendingWrite<PutResult> put, PutStatus status, PutReply reply, int item) {
@@ -121,11 +152,8 @@ final class PutBatcher extends WriteBatcher<PutResult> {
         put.markNotStored();
         yield false;
       }
-      // Clients learn of later chunks only when these exist.
-      case NO_SUCH_DOMAIN -> {
-        boolean mayExist = number > 0 || messenger().isDeleted(key.domain());
-        yield mayExist ? onNoReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
-      }
+      case NO_SUCH_DOMAIN ->
+          mayExist() ? onNoReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
       case DAMAGED -> onDamaged(put);
       case IDEMPOTENCY_KEY_REUSED -> {
         // If an earlier attempt had stored it, the owner would have recognised its contents.

@@ -104,6 +104,50 @@ final class PutBatcherTest {
     assertThat(newest()).isEqualTo(ChunkId.of(1, DOMAIN));
   }
 
+  private void resend() {
+    now += ATTEMPT.toNanos() + 1;
+    batcher.tick(now, ATTEMPT);
+  }
+
+  @Test
+  void aResentPutToAMissingDomainIsNotStoredOnceEveryAttemptIsRefused() {
+    CompletableFuture<PutResult> result = put();
+    pump();
+    resend();
+
+    reply(PutStatus.NO_SUCH_DOMAIN, 0);
+    assertThat(result).isNotCompleted();
+    reply(PutStatus.NO_SUCH_DOMAIN, 0);
+
+    assertThat(result).isCompletedWithValueMatching(PutResult.NotStored.class::isInstance);
+  }
+
+  @Test
+  void aResentPutToAMissingDomainIsUnknownIfAnAttemptStaysUnanswered() {
+    CompletableFuture<PutResult> result = put();
+    pump();
+    resend();
+
+    reply(PutStatus.NO_SUCH_DOMAIN, 0);
+    resend();
+    reply(PutStatus.NO_SUCH_DOMAIN, 0);
+
+    assertThat(result).isCompletedWithValueMatching(PutResult.Unknown.class::isInstance);
+  }
+
+  @Test
+  void refusalsOfOneBatchSayNothingAboutTheAttemptsOfAnEarlierOne() {
+    CompletableFuture<PutResult> result = put();
+    pump();
+    resend();
+    reply(PutStatus.UNAVAILABLE, 0);
+    pump();
+
+    reply(PutStatus.NO_SUCH_DOMAIN, 0);
+
+    assertThat(result).isCompletedWithValueMatching(PutResult.Unknown.class::isInstance);
+  }
+
   @Test
   void aPutWhoseIdIsTakenIsPutAgainUnderAnotherOne() {
     CompletableFuture<PutResult> result = put();
