@@ -2,7 +2,6 @@ package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.CommandFailure;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +91,7 @@ final class Load {
     Measurement preloading =
         run(
             outstanding,
-            new Measurement(Duration.ZERO, Duration.ofDays(1)),
+            Measurement.untimed(),
             () -> next.get() >= keys,
             () -> put(key(next.getAndIncrement()), MAX_ATTEMPTS));
     if (preloading.failures() > 0) {
@@ -119,7 +118,7 @@ final class Load {
     LongSupplier keys = newKeys();
     return run(
         outstanding,
-        new Measurement(Duration.ZERO, Duration.ofDays(1)),
+        Measurement.untimed(),
         () -> remaining.getAndDecrement() <= 0,
         () -> peer.put().apply(key(keys.getAsLong()), value));
   }

@@ -34,6 +34,11 @@ final class Measurement {
     this.until = from + measured.toNanos();
   }
 
+  /** Returns a measurement without a warm-up that lasts until {@link #end}. */
+  static Measurement untimed() {
+    return new Measurement(Duration.ZERO, Duration.ofDays(1));
+  }
+
   /** Ends the measurement, early if necessary. */
   void end() {
     until = isOver() ? until : System.nanoTime();
@@ -78,6 +83,17 @@ final class Measurement {
     return error == null;
   }
 
+  /** Runs and counts a blocking request, which fails with an {@link IllegalStateException}. */
+  boolean run(Runnable request) {
+    long startNanos = System.nanoTime();
+    try {
+      request.run();
+      return add(startNanos, null);
+    } catch (IllegalStateException e) {
+      return add(startNanos, e);
+    }
+  }
+
   long failures() {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }
@@ -85,6 +101,11 @@ final class Measurement {
   /** Returns the number of successful requests per second. */
   double rate() {
     return nanos.getTotalCount() / ((until - from) / 1e9);
+  }
+
+  /** Returns the fraction of the requests that failed, from 0 to 1. */
+  double failureRatio() {
+    return failures() / (double) Math.max(1, failures() + nanos.getTotalCount());
   }
 
   /** Returns a percentile of the latency in microseconds. */
@@ -107,7 +128,8 @@ final class Measurement {
     return text.toString();
   }
 
-  private String at(double percentile) {
+  /** Returns a percentile of the latency as text, in milliseconds. */
+  String at(double percentile) {
     return millis(nanos.getValueAtPercentile(percentile));
   }
 

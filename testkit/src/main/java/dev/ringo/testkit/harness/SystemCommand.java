@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Short system commands, which throw unless they succeed. */
-final class SystemCommand {
+public final class SystemCommand {
 
   private static final long TIMEOUT_SECONDS = 30;
 
@@ -24,7 +24,7 @@ final class SystemCommand {
   }
 
   /** Runs a command with some input, and returns its output. */
-  static String run(List<String> command, String input) {
+  public static String run(List<String> command, String input) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       // Input and output fit into the buffers of their pipes, so that neither side blocks.
