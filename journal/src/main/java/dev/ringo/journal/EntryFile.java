@@ -23,6 +23,7 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
   private FileChannel channel;
   private boolean wasUsed;
   private boolean closed;
+  private volatile long pinnedId;
 
   /**
    * @param data the file
@@ -35,7 +36,36 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
 
   public static EntryFile of(ClassicActorSystemProvider system, String persistenceId) {
     JournalFiles files = JournalFiles.get(system);
-    return new EntryFile(files.of(persistenceId).path(), files.openToRead());
+    return new EntryFile(files.directoryOf(persistenceId).resolve(DataFile.NAME), files.openToRead());
+  }
+
+  /** Makes reads fail rather than open a file with another id, which has replaced this one. */
+  public void pin(long id) {
+    pinnedId = id;
+  }
+
+  /** Returns the id that was passed to {@link #pin}; 0 if there was none. */
+  public long pinnedId() {
+    return pinnedId;
+  }
+
+  private FileChannel open() throws IOException {
+    FileChannel opened = FileChannel.open(data, StandardOpenOption.READ);
+    if (pinnedId != 0 && isReplacement(opened)) {
+      opened.close();
+      throw new IOException(data + " was replaced");
+    }
+    return opened;
+  }
+
+  /** A damaged or unreadable first frame proves nothing, and must not hide the intact entries. */
+  private boolean isReplacement(FileChannel opened) {
+    try {
+      long id = EventReader.idOf(opened);
+      return id != 0 && id != pinnedId;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private FileChannel channel() throws IOException {
@@ -46,7 +76,7 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
         throw new ClosedChannelException();
       }
       if (channel == null || !channel.isOpen()) {
-        channel = FileChannel.open(data, StandardOpenOption.READ);
+        channel = open();
         isNew = true;
       }
       wasUsed = true;

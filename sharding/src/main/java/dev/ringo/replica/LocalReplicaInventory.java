@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.Collections;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -38,6 +39,7 @@ public final class LocalReplicaInventory implements Extension {
   private final NodeReplicas published = new NodeReplicas();
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkId> active = ConcurrentHashMap.newKeySet();
   private final NewerReplicaSets newer = new NewerReplicaSets();
   private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
   private final Optional<NodeStore> self;
@@ -76,7 +78,7 @@ public final class LocalReplicaInventory implements Extension {
     ActorRef<ReplicaHost.Command> host =
         system.systemActorOf(
             ReplicaHost.create(
-                new NodeResources(store, published, limit, blobs),
+                new NodeResources(store, published, limit, blobs, active),
                 owned.chunks(),
                 suspect,
                 Catalog.get(system)::isRetired),
@@ -147,6 +149,11 @@ public final class LocalReplicaInventory implements Extension {
   /** Notifies the listeners of a change that a replica's published state does not show. */
   public void changed(ChunkId chunk) {
     published.changed(chunk);
+  }
+
+  /** Returns a live view of the chunks whose replica has an actor. It may not be published yet. */
+  public Set<ChunkId> active() {
+    return Collections.unmodifiableSet(active);
   }
 
   public OwnedLogs owned() {

@@ -169,6 +169,7 @@ final class LocalReplicas {
     // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.
     context.watchWith(replica, new Step(() -> host.tell(new Step(() -> onTerminated(chunk)))));
     inventory.row(chunk).actor = replica;
+    node.active().add(chunk);
   }
 
   private void handleRecovered(Replica.Recovered replica) {
@@ -195,6 +196,7 @@ final class LocalReplicas {
 
   /** Handles the termination of a replica's actor: deletes, quarantines or restarts the replica. */
   private void onTerminated(ChunkId chunk) {
+    node.active().remove(chunk);
     ReplicaLifecycle previous = state(chunk);
     ReplicaLifecycle next = previous.afterTermination(node.published().remove(chunk) != null);
     inventory.transition(chunk, next);

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.ring.ChunkId;
 import java.util.NavigableMap;
@@ -14,12 +16,22 @@ import java.util.concurrent.CompletionStage;
  * @param published the published states of the replicas; thread-safe
  * @param limit the limit of the node's stored bytes, to which each replica adds its own
  * @param blobs the blob store; empty if the node has no disk
+ * @param active the chunks whose replica has an actor; thread-safe
  */
 record NodeResources(
     NodeStore store,
     NavigableMap<ChunkId, PublishedReplica> published,
     StorageLimit limit,
-    Optional<LocalBlobs> blobs) {
+    Optional<LocalBlobs> blobs,
+    Set<ChunkId> active) {
+
+  NodeResources(
+      NodeStore store,
+      NavigableMap<ChunkId, PublishedReplica> published,
+      StorageLimit limit,
+      Optional<LocalBlobs> blobs) {
+    this(store, published, limit, blobs, ConcurrentHashMap.newKeySet());
+  }
 
   /** Deletes the leftovers of a replica that was deleted before startup. */
   public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import java.util.Optional;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
@@ -84,6 +86,19 @@ public record PublishedReplica(
   /** Whether a forgotten replica may come back from its disk with more entries. */
   public boolean mayBeIncomplete() {
     return !info.isTable() && hadForcedRecovery() && stored().isOnDisk();
+  }
+
+  /**
+   * Returns a span that contains the timestamps of a domain's entries in this replica, without I/O;
+   * empty if it is not known. See {@link StoredLog#times}.
+   */
+  public Optional<TimeSpan> times() {
+    return entries instanceof StoredLog stored ? stored.times() : Optional.empty();
+  }
+
+  /** Returns the id of the replica's data file, without I/O; 0 in memory, and for a table. */
+  public long dataFileId() {
+    return entries instanceof StoredLog stored ? stored.dataFileId() : 0;
   }
 
   public StoredLog stored() {

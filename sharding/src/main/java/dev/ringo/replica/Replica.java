@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.journal.FileJournal;
+import dev.ringo.storage.log.FileEntries;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -317,6 +319,16 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     if (state.log().closeEvent().isPresent()) {
       context.getSelf().tell(Close.INSTANCE);
     }
+  }
+
+  @Override
+  void publish(ReplicaState state) {
+    if (entries instanceof FileEntries onDisk
+        && onDisk.file().pinnedId() == 0
+        && state.log().exists()) {
+      onDisk.file().pin(FileJournal.fileId(context.getSystem(), persistenceId().id()));
+    }
+    super.publish(state);
   }
 
   private void onClosed(ReplicaState state) {

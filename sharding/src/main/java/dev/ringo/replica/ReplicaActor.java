@@ -226,7 +226,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     return state.log().exists() ? Effect().none() : Effect().stop();
   }
 
-  final void publish(S state) {
+  void publish(S state) {
     if (state.log().exists()) {
       node.published().put(chunk, state.published());
     }

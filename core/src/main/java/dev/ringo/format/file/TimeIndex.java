@@ -1,5 +1,6 @@
 package dev.ringo.format.file;
 
+import dev.ringo.format.TimeSpan;
 import java.util.Arrays;
 
 /**
@@ -18,6 +19,7 @@ public final class TimeIndex {
   /** For each block, its minimum timestamp. Replaced when it grows. */
   private volatile long[] oldest = {Long.MAX_VALUE};
 
+  private volatile long oldestOfAll = Long.MAX_VALUE;
   private volatile int count;
 
   public static int blocksOf(int entries) {
@@ -38,6 +40,9 @@ public final class TimeIndex {
     newest[block] = Math.max(Math.max(newestBefore, newest[block]), second);
     if (second > 0) {
       oldest[block] = Math.min(oldest[block], second);
+      if (second < oldestOfAll) {
+        oldestOfAll = second;
+      }
     }
     count = before + 1;
   }
@@ -50,8 +55,20 @@ public final class TimeIndex {
       first.newest = Arrays.copyOf(newest, blocks);
       first.oldest = Arrays.copyOf(oldest, blocks);
     }
+    first.oldestOfAll = oldestOfAll;
     first.count = entries;
     return first;
+  }
+
+  /** Returns a span that contains the timestamps of all entries. */
+  public TimeSpan span() {
+    int entries = count;
+    return span(oldestOfAll, entries == 0 ? 0 : newest(entries - 1));
+  }
+
+  /** Returns the span that includes two timestamps. Without entries, {@code newest} is 0. */
+  public static TimeSpan span(long oldest, long newest) {
+    return new TimeSpan(Math.min(oldest, newest), newest + 1);
   }
 
   public long newest(int slot) {

@@ -1,5 +1,6 @@
 package dev.ringo.storage.index;
 
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
@@ -213,6 +214,12 @@ public final class IndexFile implements LogIndex {
   public long newestSecond(int slot) {
     int block = Math.min(slot, header.entries() - 1) / TimeIndex.BLOCK;
     return body().getLong(header.secondsOffset() + Long.BYTES * block);
+  }
+
+  @Override
+  public TimeSpan times() {
+    return TimeIndex.span(
+        body().getLong(header.oldestOffset()), newestSecond(header.entries() - 1));
   }
 
   /** Returns the first slot of the first block whose timestamp is at least {@code second}. */

@@ -1,5 +1,6 @@
 package dev.ringo.storage.index;
 
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.EntryScan;
 import java.util.function.IntSupplier;
 
@@ -53,6 +54,9 @@ public interface LogIndex {
 
   /** Returns the index of the next entry with an idempotency key, capped at {@code otherwise}. */
   long nextIdempotent(long from, long otherwise);
+
+  /** Returns a span that contains the timestamps of all user entries. */
+  TimeSpan times();
 
   LogIndex first(int count);
 }

@@ -1,5 +1,6 @@
 package dev.ringo.storage.index;
 
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.file.TimeIndex;
 import java.util.Arrays;
@@ -213,6 +214,11 @@ public final class OpenIndex implements LogIndex {
   @Override
   public int endBefore(long second) {
     return seconds.endBefore(second);
+  }
+
+  @Override
+  public TimeSpan times() {
+    return seconds.span();
   }
 
   long oldestSecondIn(int block) {

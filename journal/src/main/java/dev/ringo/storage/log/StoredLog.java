@@ -1,5 +1,6 @@
 package dev.ringo.storage.log;
 
+import dev.ringo.journal.EntryFile;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -59,6 +60,9 @@ public final class StoredLog implements LocalLog {
   private final Damage damage;
   private final ArrivalTimes arrivals;
 
+  /** The entries' timestamps, if the index is not in memory; null until they are known. */
+  private volatile TimeSpan knownTimes;
+
   /**
    * Creates an empty log.
    *
@@ -100,7 +104,7 @@ public final class StoredLog implements LocalLog {
 
   /** Returns the log of the chunk after its seal, with the index in a file. */
   public StoredLog sealed(IndexFile file, ReplicaSnapshot snapshot) {
-    return new StoredLog(
+    StoredLog sealed = new StoredLog(
         store,
         !snapshot.log().info().noindex(),
         file.with(snapshot.offsetsAfterSeal()),
@@ -110,6 +114,9 @@ public final class StoredLog implements LocalLog {
         keys.sealed(store.journalFile()),
         damage,
         arrivals);
+    // A log that is restored from a snapshot has not seen the entries.
+    sealed.knownTimes = index.size() == 0 ? null : times().orElse(null);
+    return sealed;
   }
 
   /** Returns a snapshot, which omits the index of the entries up to the seal. */
@@ -313,6 +320,31 @@ public final class StoredLog implements LocalLog {
     if (damage.hasUnknownKeys()) {
       throw new DamagedEntryException(0, "entries of unknown keys are lost");
     }
+  }
+
+  /**
+   * Returns a span that contains the timestamps of all user entries, without I/O. It may include
+   * truncated and erased entries. Empty if entries are lost, or {@link #loadTimes} is needed first.
+   */
+  public Optional<TimeSpan> times() {
+    return indexInMemory().map(OpenIndex::times).or(() -> Optional.ofNullable(knownTimes));
+  }
+
+  /**
+   * Like {@link #times}, but reads the index file if necessary.
+   *
+   * @throws DamagedEntryException if the index file is damaged
+   */
+  public Optional<TimeSpan> loadTimes() {
+    if (knownTimes == null && index instanceof IndexFile) {
+      knownTimes = index.times();
+    }
+    return times();
+  }
+
+  /** Returns the id of the data file, without I/O; 0 if the entries are in memory. */
+  public long dataFileId() {
+    return store.journalFile().map(EntryFile::pinnedId).orElse(0L);
   }
 
   /** Whether the entries survive a process exit. */
