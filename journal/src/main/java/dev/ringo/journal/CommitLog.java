@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
  * 1992), reduced to what append-only files need.
  *
  * <p>Two segment files alternate. While one receives records, the data files named in the other are
- * synced. Neither ever shrinks, because an fsync costs less if the length of a file stays the same.
- * Used by one thread, the committer.
+ * synced. They shrink only for an erasure, because an fsync costs less if the length of a file
+ * stays the same. Used by one thread, the committer.
  *
  * <pre>
  *   commit-0  | generation 7, records ...          |   receives records
@@ -38,9 +38,6 @@ final class CommitLog implements AutoCloseable {
       this.channel = channel;
     }
   }
-
-  /** Size of each write when a segment is zeroed. */
-  private static final int ZERO_FILL_BYTES = 256 * 1024;
 
   private final Path root;
   private final long limit;
@@ -129,7 +126,7 @@ final class CommitLog implements AutoCloseable {
     hasFailed = false;
   }
 
-  /** Zeroes segment 0 or 1 once its data files are synced. Records go to the other meanwhile. */
+  /** Empties segment 0 or 1 once its data files are synced. Records go to the other meanwhile. */
   CompletableFuture<Void> clear(int number) throws IOException {
     Segment full = segments.get(number);
     if (number == active) {
@@ -137,7 +134,7 @@ final class CommitLog implements AutoCloseable {
     } else if (full.synced.isCompletedExceptionally()) {
       awaitSynced(full);
     }
-    full.synced = full.synced.thenRunAsync(() -> overwrite(full.channel), checkpointer);
+    full.synced = full.synced.thenRunAsync(() -> truncate(full.channel), checkpointer);
     return full.synced;
   }
 
@@ -148,15 +145,11 @@ final class CommitLog implements AutoCloseable {
     segment.force(false);
   }
 
-  private static void overwrite(FileChannel segment) {
+  private static void truncate(FileChannel segment) {
     try {
       invalidate(segment);
-      long size = segment.size();
-      for (long offset = 0; offset < size; offset += ZERO_FILL_BYTES) {
-        int length = (int) Math.min(ZERO_FILL_BYTES, size - offset);
-        Disk.writeAll(segment, offset, ByteBuffer.allocate(length));
-      }
-      segment.force(false);
+      segment.truncate(0);
+      segment.force(true);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

@@ -101,7 +101,7 @@ final class Committer implements AutoCloseable {
     queue.add(new Task(null, step, new CompletableFuture<>()));
   }
 
-  /** Zeroes both log segments, one after the other. */
+  /** Empties both log segments, one after the other. */
   CompletableFuture<Void> clearLog() {
     return log.isEmpty()
         ? CompletableFuture.completedFuture(null)

@@ -139,7 +139,7 @@ public final class FileJournal extends AsyncWriteJournal {
     }
   }
 
-  /** Overwrites the contents of the commit log, once the data files have them. */
+  /** Removes the contents of the commit log, once the data files have them. */
   public static CompletionStage<Void> clearCommitLog(ClassicActorSystemProvider system) {
     return JournalFiles.get(system).committer().clearLog();
   }
