@@ -3,7 +3,8 @@ package dev.ringo.replica;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,10 +17,16 @@ public final class BackgroundTask {
 
   /** Repeats a task with a fixed delay until the actor system terminates. */
   public static void repeat(ActorSystem<?> system, String name, Duration delay, Runnable task) {
+    repeat(system, name, delay, new Semaphore(0), task);
+  }
+
+  /** Repeats a task after a delay, or as soon as a permit of {@code wakeUps} is released. */
+  public static void repeat(
+      ActorSystem<?> system, String name, Duration delay, Semaphore wakeUps, Runnable task) {
     start(
         name,
         () -> {
-          LockSupport.parkNanos(delay.toNanos());
+          pause(delay, wakeUps);
           while (!system.whenTerminated().isCompleted()) {
             try {
               task.run();
@@ -31,9 +38,19 @@ public final class BackgroundTask {
                 LOG.debug("{} failed during shutdown", name, e);
               }
             }
-            LockSupport.parkNanos(delay.toNanos());
+            pause(delay, wakeUps);
           }
         });
+  }
+
+  private static void pause(Duration delay, Semaphore wakeUps) {
+    try {
+      if (wakeUps.tryAcquire(delay.toNanos(), TimeUnit.NANOSECONDS)) {
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("Ignoring an interrupt: a task ends only with its actor system");
+    }
   }
 
   /** Runs a task once, in a daemon thread. */

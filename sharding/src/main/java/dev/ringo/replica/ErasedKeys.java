@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.ring.DomainName;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -42,6 +45,8 @@ public final class ErasedKeys extends ErasureList implements Extension {
    */
   private final Set<Erasure> unfinished = new HashSet<>();
 
+  private final List<Consumer<DomainName>> listeners = new CopyOnWriteArrayList<>();
+
   private volatile long newest;
   private volatile long generation;
 
@@ -70,9 +75,15 @@ public final class ErasedKeys extends ErasureList implements Extension {
     if (isNew) {
       unfinished.add(erasure);
       generation++;
+      listeners.forEach(listener -> listener.accept(erasure.domain()));
     }
     newest = Math.max(newest, erasure.version());
     return isNew;
+  }
+
+  /** Adds a listener that receives the domain of each new or extended erasure. Must not block. */
+  public void onNewErasure(Consumer<DomainName> listener) {
+    listeners.add(listener);
   }
 
   /** Returns a counter that increases whenever a new or extended erasure is added. */

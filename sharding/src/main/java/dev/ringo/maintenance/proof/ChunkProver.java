@@ -21,14 +21,15 @@ import dev.ringo.rpc.ControlMessage;
 import dev.ringo.storage.log.HashTree;
 import dev.ringo.storage.log.LeafHashes;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * The actor that proves the contents of one node's replicas. The first proof of a chunk reads all
- * of it, later ones only the new entries. Keeps 32 bytes per 1,024 entries.
+ * of it, later ones only the new entries. Keeps 32 bytes per 1,024 entries of the chunks that it
+ * proved last.
  */
 final class ChunkProver {
 
@@ -45,6 +46,8 @@ final class ChunkProver {
   private static final int ENTRY_OVERHEAD = 48;
 
   private static final int STRING_OVERHEAD = 4;
+
+  private static final int MAX_CACHED_CHUNKS = 256;
 
   /** Bytes to read before yielding to another request. */
   private static final int BYTES_PER_STEP = 32 * 1024 * 1024;
@@ -101,7 +104,8 @@ final class ChunkProver {
   /** Maximum bytes of proven entries in a reply, which must fit into one message. */
   private final long maxBytes;
 
-  private final Map<ChunkId, CachedHashes> cache = new HashMap<>();
+  /** Evicts strictly by recency, so that a chunk stays cached between the steps that read it. */
+  private final Map<ChunkId, CachedHashes> cache = new LinkedHashMap<>(16, 0.75f, true);
 
   private ChunkProver(ActorContext<Prove> context) {
     self = context.getSelf();
@@ -122,7 +126,6 @@ final class ChunkProver {
   }
 
   private Behavior<Prove> onProve(Prove request) {
-    cache.keySet().removeIf(chunk -> replicas.replicaOf(chunk).isEmpty());
     Optional<PublishedReplica> found =
         replicas
             .replicaOf(request.chunk())
@@ -140,7 +143,7 @@ final class ChunkProver {
     try {
       if (request.key().length > 0
           && replica.stored().entriesOf(request.key(), entries, 1).isEmpty()) {
-        // Most chunks do not contain the key, and need not be hashed.
+        // A chunk without the key need not be hashed.
         request
             .replyTo()
             .tell(
@@ -175,6 +178,9 @@ final class ChunkProver {
   }
 
   private LeafHashes leavesOf(PublishedReplica replica) {
+    if (cache.size() == MAX_CACHED_CHUNKS && !cache.containsKey(replica.info().id())) {
+      cache.remove(cache.keySet().iterator().next());
+    }
     return cache
         .compute(
             replica.info().id(),

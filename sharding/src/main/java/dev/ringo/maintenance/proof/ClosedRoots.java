@@ -57,13 +57,24 @@ final class ClosedRoots {
         : Optional.empty();
   }
 
-  /** Adds the root of a chunk, unless the table has it. Fails with a {@link ReadException}. */
-  CompletionStage<Void> add(String created, ChunkRoot root, Duration timeout) {
+  /** Creates the table unless it exists. A failure shows in the next write. */
+  CompletionStage<?> create(Duration timeout) {
+    return table.create(TableOptions.within(timeout).withPartitions(1).onAllNodes());
+  }
+
+  /**
+   * Adds the root of a chunk; returns false if the table already has one. Fails with a {@link
+   * ReadException}.
+   */
+  CompletionStage<Boolean> add(String created, ChunkRoot root, Duration timeout) {
     return table
-        .create(TableOptions.within(timeout).withPartitions(1).onAllNodes())
-        .thenCompose(
-            any -> table.withWriteTimeout(timeout).putIfAbsent(keyOf(created, root.chunk()), root))
-        .thenAccept(ClosedRoots::check);
+        .withWriteTimeout(timeout)
+        .putIfAbsent(keyOf(created, root.chunk()), root)
+        .thenApply(
+            result -> {
+              check(result);
+              return !(result instanceof Conflict);
+            });
   }
 
   /** Removes the root of a chunk. Fails with a {@link ReadException}. */

@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -28,7 +27,6 @@ import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.storage.log.Selection;
 import java.net.URLEncoder;
@@ -42,7 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
@@ -53,11 +51,13 @@ public final class Proofs implements Extension {
 
   private static final ExtensionId<Proofs> ID = new OnePerSystem<>(Proofs::new);
 
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
   /** The number of chunks that are searched for a key at the same time. */
   private static final int PARALLELISM = 16;
+
+  /** The number of roots that are read at the same time, which the client sends in batches. */
+  private static final int ROOT_PARALLELISM = 256;
 
   /**
    * Size in bytes after which no more chunks are added to a key's proof, which is held entirely in
@@ -101,7 +101,7 @@ public final class Proofs implements Extension {
   private final RequestSender requests;
   private final Catalog catalog;
   private final ClusterView view;
-  private final ClosedRoots roots;
+  private final Provers provers;
   private final Optional<Certificates> certificates;
 
   private Proofs(ActorSystem<?> system) {
@@ -109,7 +109,7 @@ public final class Proofs implements Extension {
     requests = RequestSender.get(system);
     catalog = Catalog.get(system);
     view = ClusterView.get(system);
-    roots = new ClosedRoots(system);
+    provers = new Provers(view);
     certificates = Certificates.of(system.settings().config());
   }
 
@@ -212,8 +212,7 @@ public final class Proofs implements Extension {
                     "chunk %d has %d entries, and not %d"
                         .formatted(chunk, grown.entries(), entries));
               }
-              String created = formatCreation(grown.created());
-              return previousHash(newest, created, chunk, deadline)
+              return previousHash(newest, grown.created(), chunk, deadline)
                   .thenCompose(
                       previousHash ->
                           since(
@@ -230,26 +229,28 @@ public final class Proofs implements Extension {
       return sign(newest, newest.chunk(), grown, deadline)
           .thenApply(signed -> GrowthProof.of(signed, earlier, grown.consistency(), List.of()));
     }
-    return closed(newest, earlier.chunk(), formatCreation(grown.created()), deadline)
-        .thenCombine(
-            prove(newest, newest.chunk(), 0, NO_KEY, deadline)
-                .thenCompose(last -> sign(newest, newest.chunk(), last, deadline)),
-            (closed, signed) -> GrowthProof.of(signed, earlier, grown.consistency(), closed));
+    // Signing comes first, because it records any missing roots in one run.
+    return prove(newest, newest.chunk(), 0, NO_KEY, deadline)
+        .thenCompose(last -> sign(newest, newest.chunk(), last, deadline))
+        .thenCompose(
+            signed ->
+                closed(newest, earlier.chunk(), grown.created(), deadline)
+                    .thenApply(
+                        closed -> GrowthProof.of(signed, earlier, grown.consistency(), closed)));
   }
 
   private CompletionStage<List<ChunkRoot>> closed(
-      LogEnd newest, long from, String created, long deadline) {
-    return Source.from(LongStream.range(from, newest.chunk()).boxed().toList())
-        .mapAsync(
-            PARALLELISM,
-            chunk -> awaitRecorded(remaining -> roots.find(created, chunk, remaining), deadline))
+      LogEnd newest, long from, long creation, long deadline) {
+    RootChain chain = new RootChain(system, newest.domain(), creation, deadline);
+    return Source.fromJavaStream(() -> LongStream.range(from, newest.chunk()).boxed())
+        .mapAsync(ROOT_PARALLELISM, chunk -> awaitRecorded(() -> chain.rootOf(chunk), deadline))
         .runWith(Sink.seq(), system);
   }
 
-  /** Waits until {@link RootRecorder} has recorded a root, or no time is left for another poll. */
+  /** Retries until a root is recorded, or no time is left for another attempt. */
   private <T> CompletionStage<T> awaitRecorded(
-      Function<Duration, CompletionStage<Optional<T>>> find, long deadline) {
-    return find.apply(remaining(deadline))
+      Supplier<CompletionStage<Optional<T>>> find, long deadline) {
+    return find.get()
         .thenCompose(
             root ->
                 root.isPresent()
@@ -308,40 +309,23 @@ public final class Proofs implements Extension {
             });
   }
 
-  /** Asks the nodes one by one, first those that the ring assigns to the replicas. */
+  /** Asks the nodes for the proof of a chunk until one answers. */
   private CompletionStage<Proven> prove(
       LogEnd newest, long number, long earlier, byte[] key, long deadline) {
-    ChunkId chunk = ChunkId.of(number, newest.domain());
-    boolean isNewest = number == newest.chunk();
-    return prove(
-        view.membership().nearest(chunk),
-        0,
-        replyTo ->
-            new Prove(chunk, isNewest ? newest.index() : 0, !isNewest, earlier, key, replyTo),
-        deadline);
-  }
-
-  private CompletionStage<Proven> prove(
-      List<NodeId> nodes, int attempt, Function<ActorRef<Proven>, Prove> request, long deadline) {
-    Duration remaining = remaining(deadline);
-    if (remaining.isZero() || nodes.isEmpty()) {
+    if (remaining(deadline).isZero()) {
       return CompletableFuture.failedFuture(new ReadException(TIMED_OUT));
     }
-    NodeId node = nodes.get(attempt % nodes.size());
-    // An unresponsive node must not use up the time of the others.
-    Duration attemptTimeout =
-        Duration.ofNanos(Math.min(ATTEMPT_TIMEOUT.toNanos(), remaining.toNanos() / 2));
-    return view.ask(node, ChunkProver.NAME, request, attemptTimeout)
+    ChunkId chunk = ChunkId.of(number, newest.domain());
+    boolean isClosed = number < newest.chunk();
+    long committed = isClosed ? 0 : newest.index();
+    return provers
+        .ask(chunk, to -> new Prove(chunk, committed, isClosed, earlier, key, to), deadline)
         .thenCompose(
             proven ->
-                proven
-                    .filter(some -> some.entries() > 0)
-                    .<CompletionStage<Proven>>map(CompletableFuture::completedFuture)
-                    .orElseGet(
-                        () ->
-                            view.after(
-                                RETRY_BACKOFF,
-                                () -> prove(nodes, attempt + 1, request, deadline))));
+                proven.isPresent()
+                    ? CompletableFuture.completedFuture(proven.get())
+                    : view.after(
+                        RETRY_BACKOFF, () -> prove(newest, number, earlier, key, deadline)));
   }
 
   private static Duration remaining(long deadline) {
@@ -353,38 +337,15 @@ public final class Proofs implements Extension {
   }
 
   private CompletionStage<String> previousHash(
-      LogEnd newest, String created, long chunk, long deadline) {
-    return awaitRecorded(
-        remaining -> previousHash(roots, catalog, newest.domain(), created, chunk, remaining),
-        deadline);
-  }
-
-  /** Finds the hash to which a chunk is chained; empty if it is not recorded yet. */
-  static CompletionStage<Optional<String>> previousHash(
-      ClosedRoots roots,
-      Catalog catalog,
-      DomainName domain,
-      String created,
-      long chunk,
-      Duration timeout) {
-    return chunk == 0
-        ? CompletableFuture.completedFuture(Optional.of(ChunkRoot.NONE))
-        : roots
-            .find(created, chunk - 1, timeout)
-            .thenApply(
-                root ->
-                    root.map(ChunkRoot::chained)
-                        .or(
-                            () ->
-                                catalog.policy(domain).isExpired(chunk - 1)
-                                    ? Optional.of(ChunkRoot.NONE)
-                                    : Optional.empty()));
+      LogEnd newest, long creation, long chunk, long deadline) {
+    RootChain chain = new RootChain(system, newest.domain(), creation, deadline);
+    return awaitRecorded(() -> chain.hashBefore(chunk), deadline);
   }
 
   private CompletionStage<SignedState> sign(
       LogEnd newest, long chunk, Proven proven, long deadline) {
     String created = formatCreation(proven.created());
-    return previousHash(newest, created, chunk, deadline)
+    return previousHash(newest, proven.created(), chunk, deadline)
         .thenApply(
             previousHash -> sign(newest.domain(), created, proven.root(chunk, previousHash)));
   }

@@ -1,5 +1,9 @@
 package dev.ringo.maintenance.proof;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
@@ -13,10 +17,8 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -24,28 +26,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The task that records the roots of closed chunks, each on the node that owns the chunk on the
- * ring. A root contains that of the previous chunk, which another node may have to record first.
+ * The task that extends a domain's {@link RootChain} when a chunk that this node owns on the ring
+ * is closed, and removes roots when such a chunk is dropped. A recorded root implies those before
+ * it, so a restart costs one table read per domain with closed chunks.
  */
 public final class RootRecorder {
 
   private static final Logger LOG = LoggerFactory.getLogger(RootRecorder.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
+  /** The chunk up to which a domain's roots have to be recorded. */
+  private record Pending(ChunkInfo chunk, long dueNanos, Duration backoff) {
+    Pending postponed() {
+      Duration next = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
+      return new Pending(chunk, System.nanoTime() + backoff.toNanos(), next);
+    }
+  }
+
+  private final ActorSystem<?> system;
   private final LocalReplicaInventory replicas;
   private final Catalog catalog;
   private final ClusterView view;
   private final ClosedRoots roots;
   private final NodeId self;
 
-  /** The chunks whose roots are recorded, as long as this node has a replica. */
-  private final Map<ChunkId, ChunkInfo> recorded = new HashMap<>();
+  /** The chunks whose replicas have changed since the last check. */
+  private final Set<ChunkId> changed = ConcurrentHashMap.newKeySet();
 
-  /** The table that has these roots. */
+  /** The closed chunks that this node owns or has owned, as long as it has a replica. */
+  private final Map<ChunkId, ChunkInfo> owned = new HashMap<>();
+
+  private final Map<DomainName, Pending> pending = new HashMap<>();
+
+  /** The table of roots and the ring's nodes at the last check. */
   private DomainName table = BuiltInTables.ROOTS;
 
+  private Map<NodeId, String> hosts = Map.of();
+
   private RootRecorder(ActorSystem<?> system) {
+    this.system = system;
     replicas = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     view = ClusterView.get(system);
@@ -56,64 +77,76 @@ public final class RootRecorder {
   /** Starts the prover and the root recorder of a storage node. */
   public static void start(ActorSystem<?> system) {
     ChunkProver.start(system);
-    BackgroundTask.repeat(
-        system, "ringo-root-recorder", CHECK_INTERVAL, new RootRecorder(system)::check);
+    RootRecorder recorder = new RootRecorder(system);
+    recorder.replicas.subscribe(recorder.changed::add);
+    BackgroundTask.repeat(system, "ringo-root-recorder", CHECK_INTERVAL, recorder::check);
   }
 
-  /** Records the roots that can be recorded now. Blocks its thread. */
+  /** Handles the changes since the last check, and the retries that are due. Blocks its thread. */
   private void check() {
-    if (!catalog.current(BuiltInTables.ROOTS).equals(table)) {
-      table = catalog.current(BuiltInTables.ROOTS);
-      recorded.clear();
-    }
-    recorded.values().removeIf(this::isDropped);
     Ring ring = view.membership().ring();
-    replicas.after(Optional.empty()).stream()
-        .filter(replica -> replica.isClosed() && !replica.info().isTable())
-        .map(PublishedReplica::info)
-        .filter(chunk -> !recorded.containsKey(chunk.id()) && !ring.isEmpty())
-        .filter(chunk -> ring.ownerOf(chunk.id().shard()).equals(self))
-        .sorted(Comparator.comparingLong(ChunkInfo::number))
-        .filter(this::tryRecord)
-        .forEach(chunk -> recorded.put(chunk.id(), chunk));
+    DomainName currentTable = catalog.current(BuiltInTables.ROOTS);
+    if (!currentTable.equals(table)) {
+      table = currentTable;
+      owned.values().forEach(this::schedule);
+    }
+    if (!ring.hosts().equals(hosts)) {
+      hosts = ring.hosts();
+      changed.addAll(replicas.ofDomains().keySet());
+    }
+    for (ChunkId chunk : List.copyOf(changed)) {
+      changed.remove(chunk);
+      replicas
+          .replicaOf(chunk)
+          .ifPresentOrElse(replica -> onPublished(chunk, replica, ring), () -> onRemoved(chunk));
+    }
+    for (Pending next : List.copyOf(pending.values())) {
+      if (System.nanoTime() - next.dueNanos() >= 0) {
+        if (catalog.isRemoved(next.chunk()) || tryRecord(next.chunk())) {
+          pending.remove(next.chunk().domain());
+        } else {
+          pending.put(next.chunk().domain(), next.postponed());
+        }
+      }
+    }
   }
 
-  /**
-   * Whether the local replica of a chunk is gone. If so, first removes the roots that are no longer
-   * needed.
-   */
-  private boolean isDropped(ChunkInfo chunk) {
-    if (replicas.replicaOf(chunk.id()).isPresent()) {
-      return false;
+  private void onPublished(ChunkId chunk, PublishedReplica replica, Ring ring) {
+    if (replica.isClosed()
+        && !replica.info().isTable()
+        && !ring.isEmpty()
+        && ring.ownerOf(chunk.shard()).equals(self)
+        && owned.putIfAbsent(chunk, replica.info()) == null) {
+      schedule(replica.info());
     }
+  }
+
+  private void schedule(ChunkInfo chunk) {
+    pending.merge(
+        chunk.domain(),
+        new Pending(chunk, System.nanoTime(), CHECK_INTERVAL),
+        (known, fresh) -> known.chunk().number() > chunk.number() ? known : fresh);
+  }
+
+  private void onRemoved(ChunkId id) {
+    ChunkInfo chunk = owned.get(id);
     try {
-      if (catalog.isRemoved(chunk)) {
+      if (chunk != null && catalog.isRemoved(chunk)) {
         removeRootsBefore(chunk);
       }
-      return true;
+      owned.remove(id);
     } catch (CompletionException e) {
-      LOG.debug("Cannot remove the roots before {} yet: {}", chunk.id(), e.toString());
-      return false;
+      LOG.debug("Cannot remove the roots before {} yet: {}", id, e.toString());
+      changed.add(id);
     }
   }
 
-  /** Records the root of a chunk; returns false if that is not possible yet. */
+  /** Records the roots up to a chunk; returns false if that is not possible yet. */
   private boolean tryRecord(ChunkInfo chunk) {
-    String created = Proofs.formatCreation(chunk.creation());
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    RootChain chain = new RootChain(system, chunk.domain(), chunk.creation(), deadline);
     try {
-      if (await(roots.find(created, chunk.number(), TIMEOUT)).isPresent()) {
-        return true;
-      }
-      Optional<String> previousHash =
-          await(
-              Proofs.previousHash(
-                  roots, catalog, chunk.domain(), created, chunk.number(), TIMEOUT));
-      Optional<ChunkProver.Proven> proven =
-          previousHash.flatMap(known -> prove(chunk.id())).filter(found -> found.entries() > 0);
-      if (proven.isPresent()) {
-        await(roots.add(created, proven.get().root(chunk.number(), previousHash.get()), TIMEOUT));
-      }
-      return proven.isPresent();
+      return await(chain.rootOf(chunk.number())).isPresent();
     } catch (CompletionException e) {
       LOG.debug("Cannot record the root of {} yet: {}", chunk.id(), e.toString());
       return false;
@@ -137,14 +170,6 @@ public final class RootRecorder {
     for (long chunk = from; chunk < to; chunk++) {
       await(roots.remove(created, chunk, TIMEOUT));
     }
-  }
-
-  private Optional<ChunkProver.Proven> prove(ChunkId chunk) {
-    return view.<ChunkProver.Prove, ChunkProver.Proven>await(
-        self,
-        ChunkProver.NAME,
-        replyTo -> new ChunkProver.Prove(chunk, 0, true, 0, new byte[0], replyTo),
-        TIMEOUT);
   }
 
   private static <T> T await(CompletionStage<T> result) {

@@ -1,0 +1,167 @@
+package dev.ringo.maintenance.proof;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import akka.japi.Pair;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.maintenance.proof.ChunkProver.Prove;
+import dev.ringo.maintenance.proof.ChunkProver.Proven;
+import dev.ringo.proof.ChunkRoot;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+
+/**
+ * Reads and extends the chain of one domain's roots on behalf of one request. Any member may extend
+ * the chain: a root is written only if it is absent, and only after the root to which it is chained.
+ * Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is unavailable.
+ */
+final class RootChain {
+
+  /** Number of chunks that are hashed concurrently, usually on different nodes. */
+  private static final int PARALLELISM = 4;
+
+  private final ActorSystem<?> system;
+  private final Catalog catalog;
+  private final ClosedRoots roots;
+  private final Provers provers;
+  private final DomainName domain;
+  private final long creation;
+  private final String created;
+  private final long deadline;
+
+  /**
+   * @param deadline the {@link System#nanoTime} at which the request times out
+   */
+  RootChain(ActorSystem<?> system, DomainName internalName, long creation, long deadline) {
+    this.system = system;
+    this.catalog = Catalog.get(system);
+    this.roots = new ClosedRoots(system);
+    this.provers = new Provers(ClusterView.get(system));
+    this.domain = internalName;
+    this.creation = creation;
+    this.created = Proofs.formatCreation(creation);
+    this.deadline = deadline;
+  }
+
+  /**
+   * Returns the root of a closed chunk, after recording it and its predecessors if necessary. Empty
+   * if no replica of one of them answers, or if another member is recording them.
+   */
+  CompletionStage<Optional<ChunkRoot>> rootOf(long chunk) {
+    return find(chunk)
+        .thenCompose(
+            root ->
+                root.isPresent() || isGone(chunk)
+                    ? completedFuture(root)
+                    : roots
+                        .create(remaining())
+                        .thenCompose(any -> firstMissing(startOfChain(chunk), chunk, 1))
+                        .thenCompose(first -> extend(first, chunk)));
+  }
+
+  /** Returns the hash to which a chunk is chained; see {@link #rootOf}. */
+  CompletionStage<Optional<String>> hashBefore(long chunk) {
+    return chunk == 0
+        ? completedFuture(Optional.of(ChunkRoot.NONE))
+        : rootOf(chunk - 1)
+            .thenApply(
+                root ->
+                    root.isEmpty() && isExpired(chunk - 1)
+                        ? Optional.of(ChunkRoot.NONE)
+                        : root.map(ChunkRoot::chained));
+  }
+
+  /** Returns the first of the consecutive live chunks that end with a chunk. */
+  private long startOfChain(long chunk) {
+    long start = Math.min(chunk, catalog.policy(domain).first());
+    while (start > 0 && !isExpired(start - 1)) {
+      start--;
+    }
+    return start;
+  }
+
+  /** Finds the end of the recorded roots by an exponential search backward from a missing one. */
+  private CompletionStage<Long> firstMissing(long min, long missing, long step) {
+    if (min == missing) {
+      return completedFuture(missing);
+    }
+    long probe = Math.max(missing - step, (min + missing) / 2);
+    return find(probe)
+        .thenCompose(
+            root ->
+                root.isPresent()
+                    ? firstMissing(probe + 1, missing, step)
+                    : firstMissing(min, probe, 2 * step));
+  }
+
+  private CompletionStage<Optional<ChunkRoot>> extend(long first, long last) {
+    return hashBefore(first)
+        .thenCompose(
+            hash ->
+                hash.isPresent()
+                    ? extend(first, last, new AtomicReference<>(hash))
+                    : completedFuture(Optional.empty()));
+  }
+
+  /**
+   * @param head the hash at the end of the chain; empty once a root could not be recorded
+   */
+  private CompletionStage<Optional<ChunkRoot>> extend(
+      long first, long last, AtomicReference<Optional<String>> head) {
+    return Source.fromJavaStream(() -> LongStream.rangeClosed(first, last).boxed())
+        .mapAsync(PARALLELISM, chunk -> hash(chunk).thenApply(proven -> Pair.create(chunk, proven)))
+        .mapAsync(
+            1,
+            hashed ->
+                append(hashed.first(), hashed.second(), head.get())
+                    .whenComplete(
+                        (root, failure) ->
+                            head.set(
+                                failure == null ? root.map(ChunkRoot::chained) : Optional.empty())))
+        .takeWhile(Optional::isPresent, true)
+        .runWith(Sink.last(), system);
+  }
+
+  private CompletionStage<Optional<Proven>> hash(long number) {
+    ChunkId chunk = ChunkId.of(number, domain);
+    return provers
+        .ask(chunk, replyTo -> new Prove(chunk, 0, true, 0, new byte[0], replyTo), deadline)
+        .thenApply(reply -> reply.filter(proven -> proven.created() == creation));
+  }
+
+  private CompletionStage<Optional<ChunkRoot>> append(
+      long chunk, Optional<Proven> proven, Optional<String> head) {
+    if (proven.isEmpty() || head.isEmpty() || isGone(chunk)) {
+      return completedFuture(Optional.empty());
+    }
+    ChunkRoot root = proven.get().root(chunk, head.get());
+    return roots
+        .add(created, root, remaining())
+        .thenApply(isAdded -> isAdded ? Optional.of(root) : Optional.empty());
+  }
+
+  private CompletionStage<Optional<ChunkRoot>> find(long chunk) {
+    return roots.find(created, chunk, remaining());
+  }
+
+  private boolean isExpired(long chunk) {
+    return catalog.policy(domain).isExpired(chunk);
+  }
+
+  private boolean isGone(long chunk) {
+    return isExpired(chunk) || catalog.isDeleted(domain);
+  }
+
+  private Duration remaining() {
+    return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+  }
+}
