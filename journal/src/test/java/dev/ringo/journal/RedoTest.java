@@ -156,7 +156,7 @@ final class RedoTest {
   }
 
   @Test
-  void bothSegmentsAreZeroedDespiteConcurrentSwitches() throws IOException {
+  void bothSegmentsAreEmptiedDespiteConcurrentSwitches() throws IOException {
     DataFile file = new DataFile(directory, WrittenEvents.ID, false);
     file.create();
     int half = (int) JournalSettings.MIN_COMMIT_LOG;
@@ -174,8 +174,7 @@ final class RedoTest {
           });
       cleared.join().join();
     }
-    byte[] second = Files.readAllBytes(Redo.pathOf(directory, 1));
-    assertThat(Arrays.copyOfRange(second, half - 8, half)).containsOnly(0);
+    assertThat(Redo.pathOf(directory, 1)).isEmptyFile();
   }
 
   private CommitLog openLog() throws IOException {

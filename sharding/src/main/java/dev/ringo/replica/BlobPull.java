@@ -81,6 +81,7 @@ final class BlobPull {
    */
   Outcome run() {
     try {
+      files.unchecked().add(pull.chunk());
       if (!tryLinkReceived() && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
         download();
       }

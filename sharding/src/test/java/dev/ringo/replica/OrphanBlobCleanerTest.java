@@ -59,6 +59,11 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
     assertThat(files.holds(CHUNK, fresh)).isTrue();
     leftovers.clean(files, now);
     assertThat(files.holds(CHUNK, fresh)).isTrue();
+
+    // An erasure has to search the chunk until its last orphan is gone.
+    assertThat(files.unchecked().chunks()).containsExactly(CHUNK);
+    leftovers.clean(files, now.plus(OrphanBlobCleaner.GRACE_PERIOD.multipliedBy(2)));
+    assertThat(files.unchecked().chunks()).isEmpty();
   }
 
   /** Creates a value that no entry refers to, and that is older than an hour. */

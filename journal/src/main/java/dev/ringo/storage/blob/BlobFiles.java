@@ -93,6 +93,10 @@ public final class BlobFiles {
     return root.resolve(INCOMING);
   }
 
+  public UncheckedBlobs unchecked() {
+    return new UncheckedBlobs(root);
+  }
+
   public Path directoryOf(ChunkId chunk) {
     return root.resolve(chunk.directoryName());
   }
@@ -319,6 +323,7 @@ public final class BlobFiles {
         Files.deleteIfExists(file);
       }
     }
+    unchecked().remove(directoryOf(chunk));
   }
 
   /**
@@ -347,6 +352,7 @@ public final class BlobFiles {
       for (Path file : blobsIn(directoryOf(chunk))) {
         Files.deleteIfExists(file);
       }
+      unchecked().remove(directoryOf(chunk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

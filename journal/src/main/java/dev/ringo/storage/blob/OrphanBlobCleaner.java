@@ -113,6 +113,9 @@ public final class OrphanBlobCleaner {
     Set<String> needed = names.in(directory);
     deleteOld(files, blobs.stream().filter(file -> !needed.contains(nameIn(file))).toList(), now);
     lastCompared.put(directory, now);
+    if (BlobFiles.blobsIn(directory).stream().allMatch(file -> needed.contains(nameIn(file)))) {
+      files.unchecked().remove(directory);
+    }
   }
 
   /** Returns the name of a file's blob, also for an incomplete file, which may be under repair. */
