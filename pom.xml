@@ -61,6 +61,7 @@
     <duckdb.version>2.0.0.1</duckdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <caffeine.version>3.1.8</caffeine.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <tink.version>1.24.0</tink.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -278,6 +279,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

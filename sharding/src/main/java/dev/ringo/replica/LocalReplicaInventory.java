@@ -37,6 +37,7 @@ public final class LocalReplicaInventory implements Extension {
       new OnePerSystem<>(LocalReplicaInventory::new);
 
   private final NodeReplicas published = new NodeReplicas();
+  private final NodeKeyIndex keyIndex = new NodeKeyIndex();
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
   private final Set<ChunkId> active = ConcurrentHashMap.newKeySet();
@@ -75,6 +76,7 @@ public final class LocalReplicaInventory implements Extension {
           Optional.of(LocalBlobs.start(system, store.node(), LocalReplicaInventory::blobNamesIn));
     }
     limit = limit(system, store, maxBytes);
+    keyIndex.start(system, published, store, limit);
     ActorRef<ReplicaHost.Command> host =
         system.systemActorOf(
             ReplicaHost.create(
@@ -154,6 +156,11 @@ public final class LocalReplicaInventory implements Extension {
   /** Returns a live view of the chunks whose replica has an actor. It may not be published yet. */
   public Set<ChunkId> active() {
     return Collections.unmodifiableSet(active);
+  }
+
+  /** Returns the index over this node's closed replicas; it covers nothing before the start. */
+  public SealedKeyIndex keyIndex() {
+    return keyIndex;
   }
 
   public OwnedLogs owned() {

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import java.util.List;
+import java.util.function.Predicate;
 import dev.ringo.ring.DomainName;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -30,7 +32,7 @@ public interface SealedKeyIndex {
    */
   interface View extends AutoCloseable {
 
-    /** Changes whenever the sets of chunks do. Never 0, and not reused after a restart. */
+    /** Changes whenever the sets of chunks do. Never 0, and never reused for other sets. */
     long version();
 
     /** Returns the numbers of the covered chunks, in constant time. Must not be modified. */
@@ -38,6 +40,12 @@ public interface SealedKeyIndex {
 
     /** Returns the covered chunks that {@link PublishedReplica#mayBeIncomplete may be incomplete}. */
     BitSet incompleteChunks();
+
+    /**
+     * Returns the covered chunks whose replicas may also store user entries that the index does not
+     * list, such as entries that were truncated from the log.
+     */
+    BitSet chunksWithUnindexedEntries();
 
     /** Returns a key's entries in log order, from a chunk and an index in it on. */
     Iterator<Hit> find(byte[] key, long fromChunk, long fromIndex);
@@ -71,7 +79,7 @@ public interface SealedKeyIndex {
    */
   record Stats(long indexed, long pending, long entries, long bytes, long probes, long blockReads) {}
 
-  /** Returns the current view of a domain, in constant time and without I/O. */
+  /** Returns the current view of a domain, without I/O; in constant time unless it has changed. */
   View open(DomainName domain);
 
   /**
@@ -80,6 +88,13 @@ public interface SealedKeyIndex {
    * durable, including for files that were being written.
    */
   CompletionStage<Void> purge(DomainName domain, byte[] key);
+
+  /**
+   * Returns the matching keys of a domain in all files of the index, including those of replicas that
+   * are gone. Tests every key of the domain, on a background thread. The result is complete for the
+   * chunks that are covered at the time of the call; otherwise the call fails and can be repeated.
+   */
+  CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches);
 
   Stats stats();
 }

@@ -109,6 +109,11 @@ public final class StorageLimit {
         : Optional.empty();
   }
 
+  /** Whether the disk has more free space than its reserve. */
+  boolean hasFreeDisk() {
+    return free() >= reservedBytes;
+  }
+
   boolean hasCapacityFor(long bytes) {
     return stored.get() + bytes <= maxBytes + maxBytes / 8 && free() >= reservedBytes / 2;
   }

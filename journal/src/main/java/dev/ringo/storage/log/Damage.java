@@ -73,7 +73,7 @@ public final class Damage {
     return entries.isEmpty() && gaps.isEmpty();
   }
 
-  boolean hasUnknownKeys() {
+  public boolean hasUnknownKeys() {
     return !gaps.isEmpty() && gaps.stream().anyMatch(gap -> !gap.keysKnown());
   }
 

@@ -31,6 +31,11 @@ public interface EntryStore {
    */
   Reader reader(int readAheadBytes);
 
+  /** Whether user entries may lie between the end of an entry of the log and the next one. */
+  default boolean mayHaveUserEntries(Reader reader, long from, long to) {
+    return true;
+  }
+
   /** Returns the journal's file with the entries; empty if they are in memory. */
   default Optional<EntryFile> journalFile() {
     return Optional.empty();

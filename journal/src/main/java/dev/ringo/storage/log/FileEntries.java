@@ -22,6 +22,23 @@ public record FileEntries(EntryFile file) implements EntryStore {
   }
 
   @Override
+  public boolean mayHaveUserEntries(Reader reader, long from, long to) {
+    long offset = from;
+    try {
+      while (offset < to) {
+        EntryScan entry = reader.at(offset);
+        if (!entry.next() || !entry.frame().has(Frame.SKIP)) {
+          return true;
+        }
+        offset += entry.end() - entry.start();
+      }
+      return offset != to;
+    } catch (DamagedEntryException e) {
+      return true;
+    }
+  }
+
+  @Override
   public Optional<EntryFile> journalFile() {
     return Optional.of(file);
   }

@@ -43,7 +43,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     this(store, index, damage, store.reader(readAheadBytes));
   }
 
-  private EntryScan entryAt(int slot) {
+  EntryScan entryAt(int slot) {
     return readChecked(slot, () -> locate(slot));
   }
 
@@ -69,7 +69,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   }
 
   /** Reads a part of an entry, and records the entry if it is damaged. */
-  private <T> T readChecked(int slot, Supplier<T> read) {
+  <T> T readChecked(int slot, Supplier<T> read) {
     try {
       return read.get();
     } catch (DamagedEntryException e) {

@@ -28,6 +28,12 @@ public final class MemoryEntries implements EntryStore {
   }
 
   @Override
+  public boolean mayHaveUserEntries(Reader reader, long from, long to) {
+    int batch = (int) (from >>> 32);
+    return (int) from != batches[batch].bytes().length || to != (batch + 1L) << 32;
+  }
+
+  @Override
   public void close() {
     // The garbage collector frees the memory.
   }

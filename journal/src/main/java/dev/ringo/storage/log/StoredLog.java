@@ -237,7 +237,7 @@ public final class StoredLog implements LocalLog {
         arrivals);
   }
 
-  private LogScan scan(int readAheadBytes) {
+  LogScan scan(int readAheadBytes) {
     return new LogScan(store, index, damage, readAheadBytes);
   }
 
@@ -350,6 +350,11 @@ public final class StoredLog implements LocalLog {
   /** Whether the entries survive a process exit. */
   public boolean isOnDisk() {
     return store.journalFile().isPresent();
+  }
+
+  /** Returns the entry at an index. Fails if one of its headers is damaged. */
+  public EntryScan entryAt(long entryIndex) {
+    return scan(LogScan.ONE_ENTRY).entryAt((int) entryIndex - 1);
   }
 
   /** Whether there is an entry with a key and an id up to an index. */

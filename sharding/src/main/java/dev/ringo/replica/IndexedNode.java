@@ -1,0 +1,65 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.Optional;
+
+/** What the key index needs to know of its node. Thread-safe. */
+interface IndexedNode {
+  Optional<PublishedReplica> replicaOf(ChunkId chunk);
+
+  /** Returns a new reader of a chunk's data file, without I/O; empty on a node without a disk. */
+  Optional<EntryFile> dataFile(ChunkId chunk);
+
+  boolean isDeleted(DomainName domain);
+
+  /** Whether an erasure in a domain is unfinished, so that a purge is still to come. */
+  boolean isErasing(DomainName domain);
+
+  /** Whether the index may grow. */
+  boolean hasSpace();
+
+  /** Reports that a replica's log has recorded new damage. */
+  void onDamage(ChunkId chunk);
+
+  static IndexedNode of(ActorSystem<?> system, NodeReplicas replicas, NodeStore store, StorageLimit limit) {
+    Catalog catalog = Catalog.get(system);
+    return new IndexedNode() {
+      @Override
+      public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
+        return Optional.ofNullable(replicas.get(chunk));
+      }
+
+      @Override
+      public Optional<EntryFile> dataFile(ChunkId chunk) {
+        return store.onDisk()
+            ? Optional.of(EntryFile.of(system, Replica.persistenceIdOf(chunk).id()))
+            : Optional.empty();
+      }
+
+      @Override
+      public boolean isDeleted(DomainName domain) {
+        return catalog.isDeleted(domain);
+      }
+
+      @Override
+      public boolean isErasing(DomainName domain) {
+        return ErasedKeys.get(system).unfinished().stream()
+            .anyMatch(erasure -> erasure.domain().equals(domain));
+      }
+
+      @Override
+      public boolean hasSpace() {
+        return store.onDisk() ? limit.hasFreeDisk() : !limit.isFull();
+      }
+
+      @Override
+      public void onDamage(ChunkId chunk) {
+        replicas.changed(chunk);
+      }
+    };
+  }
+}

@@ -1,0 +1,91 @@
+package dev.ringo.replica;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.storage.log.StoredLog;
+import dev.ringo.storage.lsm.Source;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/** Reads the entries of a source of the key index, without loading its replica. Thread-safe. */
+final class IndexedReplica implements AutoCloseable {
+  private final IndexedNode node;
+  private final Source source;
+  private final Optional<EntryFile> file;
+
+  IndexedReplica(IndexedNode node, Source source) {
+    this.node = node;
+    this.source = source;
+    this.file = node.dataFile(source.chunk());
+    file.ifPresent(data -> data.pin(source.identity().dataFile()));
+  }
+
+  static boolean isIndexable(PublishedReplica replica) {
+    return replica.isClosed() && !replica.info().isTable() && !replica.info().noindex();
+  }
+
+  static Source.Identity identityOf(PublishedReplica replica) {
+    return new Source.Identity(replica.replica().number(), replica.dataFileId(), replica.seal());
+  }
+
+  /** Returns the published replica that the source was read from. */
+  Optional<PublishedReplica> published() {
+    return node.replicaOf(source.chunk())
+        .filter(replica -> identityOf(replica).equals(source.identity()));
+  }
+
+  /** See {@link SealedKeyIndex.View#read}. Damage is recorded, so that it is repaired. */
+  Optional<byte[]> read(byte[] key, long index, long offset, int length) {
+    try {
+      EntryScan entry = file.isPresent() ? readFile(offset, length) : readMemory(index);
+      if (entry.frame().has(Frame.ERASED)) {
+        return Optional.empty();
+      } else if (entry.frame().has(Frame.SKIP) || !entry.frame().hasKey(key)) {
+        throw new DamagedEntryException(offset, "entry " + index + " has another key");
+      }
+      return Optional.of(entry.forReader());
+    } catch (DamagedEntryException e) {
+      published().ifPresent(replica -> recordDamage(replica.stored(), index));
+      throw e;
+    }
+  }
+
+  private void recordDamage(StoredLog log, long index) {
+    if (!log.damage().has(index)) {
+      log.check(index, index);
+      if (log.damage().has(index)) {
+        node.onDamage(source.chunk());
+      }
+    }
+  }
+
+  private EntryScan readFile(long offset, int length) {
+    try {
+      EntryScan entry = new EntryScan(file.orElseThrow().read(offset, length), 0);
+      if (!entry.next() || entry.end() != length) {
+        throw new DamagedEntryException(offset, "unexpected length");
+      }
+      return entry;
+    } catch (UncheckedIOException e) {
+      throw new DamagedEntryException(offset, e.getMessage());
+    }
+  }
+
+  private EntryScan readMemory(long index) {
+    return published()
+        .orElseThrow(() -> new DamagedEntryException(0, "the replica is gone"))
+        .stored()
+        .entryAt(index);
+  }
+
+  @Override
+  public void close() {
+    try {
+      file.ifPresent(EntryFile::close);
+    } catch (UncheckedIOException e) {
+      // The file was only read, so nothing is lost.
+    }
+  }
+}
