@@ -119,6 +119,11 @@ public class ReplicaLog {
     replicaSet.addAll(snapshot.replicaSet());
   }
 
+  /** Restores the commit index that this replica knew for the same log before its passivation. */
+  public void restoreCommitted(long index) {
+    committed = Math.max(committed, index);
+  }
+
   public boolean exists() {
     return info != null;
   }

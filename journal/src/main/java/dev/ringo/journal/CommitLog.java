@@ -39,6 +39,8 @@ final class CommitLog implements AutoCloseable {
     }
   }
 
+  private static final int MAX_RELEASED_FILES = 32;
+
   private final Path root;
   private final long limit;
   private final Executor checkpointer;
@@ -47,6 +49,9 @@ final class CommitLog implements AutoCloseable {
   private long generation;
   private long end;
   private boolean hasFailed;
+
+  /** The number of files with records in the log that were released since the last switch. */
+  private int releasedFiles;
 
   private CommitLog(
       Path root, long limit, Executor checkpointer, List<Segment> segments, long generation) {
@@ -111,6 +116,19 @@ final class CommitLog implements AutoCloseable {
     hasFailed = false;
   }
 
+  /**
+   * Records that a file is no longer in use. A start opens and syncs every file that the log names,
+   * so the segments are switched early when many such files have accumulated.
+   */
+  void onReleased(DataFile file) throws IOException {
+    if (segments.stream().anyMatch(segment -> segment.written.contains(file))) {
+      releasedFiles++;
+    }
+    if (releasedFiles >= MAX_RELEASED_FILES && segments.get(1 - active).synced.isDone()) {
+      switchSegment();
+    }
+  }
+
   private void switchSegment() throws IOException {
     int other = 1 - active;
     Segment next = segments.get(other);
@@ -121,6 +139,7 @@ final class CommitLog implements AutoCloseable {
     Set<DataFile> files = Set.copyOf(full.written);
     full.synced = CompletableFuture.runAsync(() -> forceAll(files), checkpointer);
     active = other;
+    releasedFiles = 0;
     generation++;
     end = 0;
     hasFailed = false;

@@ -96,6 +96,19 @@ final class Committer implements AutoCloseable {
     return add(new Task(null, step, new CompletableFuture<>()));
   }
 
+  /** Closes a file after all earlier requests, and then runs a step on the committer's thread. */
+  CompletableFuture<Void> release(DataFile file, Step then) {
+    return run(
+        () -> {
+          file.close();
+          open.remove(file);
+          if (log.isPresent()) {
+            log.get().onReleased(file);
+          }
+          then.run();
+        });
+  }
+
   /** Runs a step after all earlier requests, without a result. */
   void runLater(Step step) {
     queue.add(new Task(null, step, new CompletableFuture<>()));

@@ -55,6 +55,51 @@ public final class FileJournal extends AsyncWriteJournal {
     return JournalFiles.get(system).persistenceIds();
   }
 
+  /** Like {@link #persistenceIds}, but does not access the directories with the given names. */
+  public static List<String> persistenceIdsExcept(
+      ClassicActorSystemProvider system, Set<String> directories) {
+    return JournalFiles.get(system).persistenceIds(directories);
+  }
+
+  /** Returns the names of the directories whose data file lacks records of the commit log. */
+  public static List<String> incompleteDirectories(ClassicActorSystemProvider system)
+      throws IOException {
+    return Redo.deferred(directory(system));
+  }
+
+  /**
+   * Deletes the temporary files that an earlier process left in the directory of a domain's replica,
+   * and syncs its renames. Opening the journal skips these directories. Blocks, and logs failures.
+   */
+  public static void recoverDirectory(ClassicActorSystemProvider system, String persistenceId) {
+    JournalFiles.get(system).recoverDirectory(persistenceId);
+  }
+
+  /**
+   * Syncs and closes the file of a persistent actor that has stopped, and frees its memory. The
+   * actor must not be started again before this completes.
+   *
+   * @return the length of the file in bytes, as the journal wrote it
+   */
+  public static CompletionStage<Long> release(
+      ClassicActorSystemProvider system, String persistenceId) {
+    JournalFiles files = JournalFiles.get(system);
+    return FileExecutor.of(system.classicSystem())
+        .start(
+            () -> {
+              DataFile file = files.of(persistenceId);
+              // Synced here so that the committer does not delay other files' writes.
+              files.force(file);
+              return file.end();
+            })
+        .thenCompose(end -> files.release(persistenceId).thenApply(done -> end));
+  }
+
+  /** Returns the number of data files that were used and not {@link #release released} since. */
+  public static int filesInUse(ClassicActorSystemProvider system) {
+    return JournalFiles.get(system).countInUse();
+  }
+
   /** Returns the problem that keeps the journal from writing some files; empty if there is none. */
   public static Optional<String> writeFailure(ClassicActorSystemProvider system) {
     return JournalFiles.get(system).writeFailures().current(System.nanoTime());
@@ -69,9 +114,9 @@ public final class FileJournal extends AsyncWriteJournal {
     return JournalFiles.get(system).of(persistenceId).mayHaveEvents();
   }
 
-  /** Returns the id of a persistent actor's file; 0 if it is not known. */
+  /** Returns the id of a persistent actor's file; 0 if it is not recovered, or released. */
   public static long fileId(ClassicActorSystemProvider system, String persistenceId) {
-    return JournalFiles.get(system).of(persistenceId).id();
+    return JournalFiles.get(system).inUse(persistenceId).map(DataFile::id).orElse(0L);
   }
 
   /**

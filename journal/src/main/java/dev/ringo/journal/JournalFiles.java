@@ -1,5 +1,8 @@
 package dev.ringo.journal;
 
+import dev.ringo.ring.ChunkId;
+import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
@@ -69,7 +72,11 @@ final class JournalFiles implements Extension, AutoCloseable {
     try {
       deleteTempFiles(root, Redo.DEFERRED_PREFIX);
       try (Stream<Path> found = Files.list(root)) {
-        found.filter(EventReader::existsIn).forEach(directory -> deleteTempFiles(directory, ""));
+        // Most replicas of domains are passivated: see recoverDirectory.
+        found
+            .filter(path -> !path.getFileName().toString().startsWith(ChunkId.DIRECTORY_PREFIX))
+            .filter(EventReader::existsIn)
+            .forEach(directory -> deleteTempFiles(directory, ""));
       }
       String before =
           InfoFile.read(root)
@@ -136,6 +143,16 @@ final class JournalFiles implements Extension, AutoCloseable {
     }
   }
 
+  void recoverDirectory(String persistenceId) {
+    Path directory = directoryOf(persistenceId);
+    deleteTempFiles(directory, "");
+    try {
+      Disk.forceDirectory(directory);
+    } catch (IOException e) {
+      LOG.error("could not sync {}: {}", directory, e.toString());
+    }
+  }
+
   private Optional<CommitLog> openLog(JournalSettings settings) throws IOException {
     if (settings.fsync() == Fsync.ALWAYS) {
       return Optional.of(CommitLog.open(root, settings.commitLogBytes(), checkpointer));
@@ -165,6 +182,20 @@ final class JournalFiles implements Extension, AutoCloseable {
     return files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, mayTruncate));
   }
 
+  /** Returns a file if it is in use. Unlike {@link #of}, this allocates no state. */
+  Optional<DataFile> inUse(String persistenceId) {
+    return Optional.ofNullable(files.get(persistenceId));
+  }
+
+  int countInUse() {
+    return files.size();
+  }
+
+  /** Closes and forgets a file. It is recovered again when it is next used. */
+  CompletableFuture<Void> release(String persistenceId) {
+    return committer.release(of(persistenceId), () -> files.remove(persistenceId));
+  }
+
   OpenFiles openToRead() {
     return openToRead;
   }
@@ -174,8 +205,12 @@ final class JournalFiles implements Extension, AutoCloseable {
   }
 
   List<String> persistenceIds() {
+    return persistenceIds(Set.of());
+  }
+
+  List<String> persistenceIds(Set<String> skippedDirectories) {
     try (Stream<Path> found = Files.list(root)) {
-      List<Path> directories = found.filter(JournalFiles::hasEvents).sorted().toList();
+      List<Path> directories = found.filter(path -> !skippedDirectories.contains(path.getFileName().toString())).filter(JournalFiles::hasEvents).sorted().toList();
       return directories.stream().flatMap(directory -> idOf(directory).stream()).toList();
     } catch (IOException e) {
       throw new JournalException(e.getMessage(), e);

@@ -81,7 +81,7 @@ final class Redo implements AutoCloseable {
   /** Replays deferred records, then both log segments, oldest first. */
   static void run(Path root) throws IOException {
     try (Redo redo = new Redo(root, false)) {
-      for (String name : redo.deferred()) {
+      for (String name : deferred(root)) {
         redo.attempt(name, () -> complete(root.resolve(name)));
       }
       redo.forEach(redo::write);
@@ -95,7 +95,7 @@ final class Redo implements AutoCloseable {
   /** Writes all records again after a failed fsync, because some may not be on the disk. */
   static void rewriteAll(Path root) throws IOException {
     try (Redo redo = new Redo(root, true)) {
-      redo.failed.addAll(redo.deferred());
+      redo.failed.addAll(deferred(root));
       redo.forEach(redo::write);
       for (Target target : redo.targets.values()) {
         redo.open(target.file).force(false);
@@ -130,7 +130,7 @@ final class Redo implements AutoCloseable {
   }
 
   /** Returns the names of the directories that have deferred records. */
-  private List<String> deferred() throws IOException {
+  static List<String> deferred(Path root) throws IOException {
     try (Stream<Path> files = Files.list(root)) {
       return files
           .map(file -> file.getFileName().toString())

@@ -25,7 +25,7 @@ public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
     Config ringo = system.settings().config().getConfig("ringo");
     BlobFiles files = new BlobFiles(Path.of(ringo.getString("journal.directory")));
     try {
-      files.syncDirectories();
+      files.syncRoot();
       files.clearIncoming();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

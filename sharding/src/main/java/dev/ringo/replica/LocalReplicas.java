@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import com.typesafe.config.Config;
+import java.util.Map;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -25,7 +27,7 @@ import java.util.function.Predicate;
 
 /**
  * Runs a node's replicas as children of its {@link ReplicaHost}, and performs the side effects of
- * their {@link ReplicaLifecycle}: starts, restarts, deletes and quarantines them. Confined to the
+ * their {@link ReplicaLifecycle}: starts, passivates, deletes and quarantines them. Confined to the
  * host's actor.
  */
 final class LocalReplicas {
@@ -38,6 +40,8 @@ final class LocalReplicas {
    * corrupt.
    */
   private static final int MAX_CORRUPT_RECOVERIES = 3;
+
+  private static final int PASSIVATION_PARALLELISM = 4;
 
   private static final String QUARANTINE = "quarantine-";
   private static final Props TABLE_DISPATCHER =
@@ -53,6 +57,12 @@ final class LocalReplicas {
   private final TableSettings settings;
   private final StoreHealth health;
   private final ReplicaInventory inventory = new ReplicaInventory();
+  private final ActivationQueue activations = new ActivationQueue();
+  private final IdleReplicas idle;
+  private final ActorRef<Replica.Passivating> onPassivating;
+
+  /** Empty in memory, where passivation would free little and replicas keep their actors. */
+  private final Optional<PassivatedReplicas> passivated;
 
   /**
    * Completes when all queued deletions are done. They run sequentially, because each blocks all
@@ -79,12 +89,110 @@ final class LocalReplicas {
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
     health = StoreHealth.get(context.getSystem());
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
+    Config store = context.getSystem().settings().config().getConfig("ringo.store");
+    idle = new IdleReplicas(context, node.published(), PassivationPolicy.from(store));
+    onPassivating = Step.onMessage(context, Replica.Passivating.class, this::handlePassivating);
+    ActorRef<ReplicaHost.Command> host = context.getSelf();
+    passivated =
+        node.store().onDisk()
+            ? Optional.of(
+                new PassivatedReplicas(
+                    context.getSystem(),
+                    node.published()::containsKey,
+                    chunk -> host.tell(new Step(() -> activate(chunk)))))
+            : Optional.empty();
   }
 
-  /** Sends a message to the replica of a chunk, if there is one. */
+  /** Sends a message to the replica of a chunk, if there is one. Activates it if necessary. */
   void tell(ChunkId chunk, Replica.Command command) {
-    if (has(chunk)) {
+    if (state(chunk).buffersMessages()) {
+      activations.buffer(chunk, command);
+      activate(chunk);
+    } else if (has(chunk)) {
+      idle.onMessage(chunk, command);
       inventory.row(chunk).actor.tell(command);
+    }
+  }
+
+  private void deliverBuffered(ChunkId chunk) {
+    activations.takeMessages(chunk).forEach(command -> tell(chunk, command));
+  }
+
+  /** Requests an actor for a replica that is passivated or waits for its recovery. */
+  void activate(ChunkId chunk) {
+    if (state(chunk) == ReplicaLifecycle.PASSIVATED || state(chunk) == ReplicaLifecycle.QUEUED) {
+      activations.request(chunk);
+    }
+  }
+
+  /** Starts as many waiting activations and passivations as their limits allow. */
+  void advance() {
+    Optional<ChunkId> next;
+    while ((next = activations.poll(inventory.replayingCount())).isPresent()) {
+      startActivation(next.get());
+    }
+    while (inventory.beingPassivatedCount() < PASSIVATION_PARALLELISM
+        && (next = idle.poll()).isPresent()) {
+      startPassivation(next.get());
+    }
+  }
+
+  private void startActivation(ChunkId chunk) {
+    if (state(chunk) == ReplicaLifecycle.QUEUED) {
+      recover(chunk, false);
+    } else {
+      inventory.transition(chunk, ReplicaLifecycle.ACTIVATING);
+      start(chunk);
+      // If the files are gone, a buffered claim must not recreate the replica without its grants.
+      stopIfEmpty(chunk);
+    }
+    deliverBuffered(chunk);
+  }
+
+  private void startPassivation(ChunkId chunk) {
+    if (state(chunk).canTransitionTo(ReplicaLifecycle.PASSIVATING)) {
+      inventory.transition(chunk, ReplicaLifecycle.PASSIVATING);
+      requestStop(chunk);
+    }
+  }
+
+  /** Repeats the request, because an actor that is busy or restarting does not answer it. */
+  private void requestStop(ChunkId chunk) {
+    if (state(chunk) == ReplicaLifecycle.PASSIVATING) {
+      inventory.row(chunk).actor.tell(new Replica.Passivate(onPassivating));
+      context.scheduleOnce(RESTART_DELAY, context.getSelf(), new Step(() -> requestStop(chunk)));
+    }
+  }
+
+  private void handlePassivating(Replica.Passivating replica) {
+    if (state(replica.chunk()) == ReplicaLifecycle.PASSIVATING) {
+      inventory.transition(replica.chunk(), ReplicaLifecycle.PASSIVATION_STOPPING);
+    }
+  }
+
+  /** Writes the row of a stopped replica, unless it was used again after it was found idle. */
+  private void release(ChunkId chunk) {
+    PublishedReplica replica = node.published().get(chunk);
+    if (activations.hasMessages(chunk) || !PassivationPolicy.allows(replica)) {
+      inventory.transition(chunk, ReplicaLifecycle.PASSIVATED);
+      activate(chunk);
+      return;
+    }
+    context.pipeToSelf(
+        passivated.orElseThrow().passivate(chunk, replica),
+        (released, failure) -> new Step(() -> onReleased(chunk, released, failure)));
+  }
+
+  private void onReleased(ChunkId chunk, PublishedReplica released, Throwable failure) {
+    inventory.transition(chunk, ReplicaLifecycle.PASSIVATED);
+    if (failure != null || activations.hasMessages(chunk)) {
+      activate(chunk);
+    }
+    if (failure == null) {
+      released.stored().inherit(node.published().get(chunk).stored());
+      node.published().put(chunk, released);
+    } else {
+      context.getLog().warn("Could not passivate the replica of {}: {}", chunk, failure.toString());
     }
   }
 
@@ -93,7 +201,7 @@ final class LocalReplicas {
   }
 
   boolean has(ChunkId chunk) {
-    return state(chunk).hasActor();
+    return state(chunk).acceptsMessages();
   }
 
   ReplicaLifecycle state(ChunkId chunk) {
@@ -105,12 +213,32 @@ final class LocalReplicas {
     inventory.transition(chunk, ReplicaLifecycle.CREATING);
   }
 
-  /** Starts all replicas that have events. A replica that has not read them is not reported. */
+  /**
+   * Publishes the replicas that have a valid inventory row, and recovers all others that have
+   * events. A replica that has not read them is not reported.
+   */
   void startAll() {
-    List<String> ids = node.store().persistenceIds(context.getSystem());
+    Map<ChunkId, PublishedReplica> restored =
+        passivated.map(PassivatedReplicas::restore).orElse(Map.of());
+    restored.forEach(
+        (chunk, replica) -> {
+          inventory.transition(chunk, ReplicaLifecycle.PASSIVATED);
+          node.published().put(chunk, replica);
+        });
+    List<String> ids = node.store().persistenceIds(context.getSystem(), restored.keySet());
     ids.forEach(id -> TableReplica.chunkOf(id).ifPresent(chunk -> recover(chunk, true)));
-    ids.forEach(id -> ChunkId.ofDirectory(id).ifPresent(chunk -> recover(chunk, false)));
+    ids.forEach(id -> ChunkId.ofDirectory(id).ifPresent(this::queueRecovery));
     health.listed();
+    advance();
+  }
+
+  private void queueRecovery(ChunkId chunk) {
+    inventory.transition(chunk, ReplicaLifecycle.QUEUED);
+    health.unread(chunk, true);
+    if (node.store().onDisk()) {
+      FileJournal.recoverDirectory(context.getSystem(), persistenceIdOf(chunk));
+    }
+    activations.addInBackground(chunk);
   }
 
   private boolean isTable(ChunkId chunk) {
@@ -165,11 +293,14 @@ final class LocalReplicas {
             ? TableReplica.create(node, chunk, settings, onUnreadable)
             : Replica.create(node, chunk, onUnreadable);
     Props props = isTable(chunk) && node.store().onDisk() ? TABLE_DISPATCHER : Props.empty();
+    node.active().add(chunk);
     ActorRef<Replica.Command> replica = context.spawn(behavior, chunk.toString(), props);
     // The termination signal may overtake the replica's earlier messages, so it is re-enqueued.
     context.watchWith(replica, new Step(() -> host.tell(new Step(() -> onTerminated(chunk)))));
     inventory.row(chunk).actor = replica;
-    node.active().add(chunk);
+    if (passivated.isPresent() && !isTable(chunk)) {
+      idle.onStarted(chunk);
+    }
   }
 
   private void handleRecovered(Replica.Recovered replica) {
@@ -178,13 +309,17 @@ final class LocalReplicas {
       finishRecovery(chunk);
       dropIfGone(chunk);
     } else if (state(chunk) != ReplicaLifecycle.QUARANTINE_STOPPING) {
+      if (node.published().remove(chunk) != null) {
+        // The files were removed while the replica was passivated.
+        suspect.add(chunk);
+      }
       inventory.transition(chunk, ReplicaLifecycle.EMPTY);
       health.unread(chunk, false);
     }
   }
 
   private void finishRecovery(ChunkId chunk) {
-    if (state(chunk) == ReplicaLifecycle.RECOVERING) {
+    if (state(chunk).isReplaying()) {
       inventory.transition(chunk, ReplicaLifecycle.RUNNING);
     }
   }
@@ -197,10 +332,16 @@ final class LocalReplicas {
   /** Handles the termination of a replica's actor: deletes, quarantines or restarts the replica. */
   private void onTerminated(ChunkId chunk) {
     node.active().remove(chunk);
+    idle.onStopped(chunk);
+    inventory.row(chunk).actor = null;
     ReplicaLifecycle previous = state(chunk);
-    ReplicaLifecycle next = previous.afterTermination(node.published().remove(chunk) != null);
+    ReplicaLifecycle next = previous.afterTermination(node.published().containsKey(chunk));
+    if (next != ReplicaLifecycle.RELEASING) {
+      node.published().remove(chunk);
+    }
     inventory.transition(chunk, next);
     switch (next) {
+      case RELEASING -> release(chunk);
       // No backoff, so that the node never reports the replica as missing.
       case RESTARTED -> restart(chunk);
       case RECOVERY_BACKOFF, RESTART_BACKOFF ->
@@ -221,6 +362,7 @@ final class LocalReplicas {
       }
       default -> throw new IllegalStateException("Unexpected state after termination: " + next);
     }
+    deliverBuffered(chunk);
   }
 
   private void deleteLeftovers(ChunkId chunk) {
@@ -313,6 +455,10 @@ final class LocalReplicas {
   private void handleUnreadable(ChunkId chunk, boolean isDamaged) {
     // The node's start check must not wait for this replica, which may stay unreadable.
     finishRecovery(chunk);
+    if (state(chunk) == ReplicaLifecycle.PASSIVATING) {
+      inventory.transition(chunk, ReplicaLifecycle.RESTARTED);
+      deliverBuffered(chunk);
+    }
     health.unread(chunk, true);
     if (!isDamaged
         || !node.store().onDisk()

@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.ring.ChunkId;
+import java.util.stream.Collectors;
+import java.util.Set;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.journal.EntryFile;
@@ -43,8 +46,10 @@ record NodeStore(NodeId node, long id, boolean onDisk) {
     return onDisk ? "ringo.store.table-snapshots" : MemorySnapshots.ID;
   }
 
-  public List<String> persistenceIds(ActorSystem<?> system) {
-    return onDisk ? FileJournal.persistenceIds(system) : NodeMemory.get(system).persistenceIds();
+  /** Returns the ids that have events, except those of the given passivated replicas. */
+  public List<String> persistenceIds(ActorSystem<?> system, Set<ChunkId> passivated) {
+    Set<String> skipped = passivated.stream().map(ChunkId::directoryName).collect(Collectors.toSet());
+    return onDisk ? FileJournal.persistenceIdsExcept(system, skipped) : NodeMemory.get(system).persistenceIds();
   }
 
   /**

@@ -48,6 +48,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           Drop,
           AwaitRecovery,
           Reload,
+          Passivate,
           RewriteSnapshot,
           Shrunk,
           Close,
@@ -115,6 +116,12 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     INSTANCE
   }
 
+  /** Stops an idle replica and leaves its published log readable. Ignored if it is busy. */
+  record Passivate(ActorRef<Passivating> replyTo) implements Command {}
+
+  /** The replica is stopping, and its published state is final. */
+  record Passivating(ChunkId chunk) {}
+
   /** Makes the replica of a table's partition write a snapshot, as one of its files is damaged. */
   public enum RewriteSnapshot implements Command {
     INSTANCE
@@ -149,12 +156,20 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   private long recoveredNanos;
 
+  /** The state that was published while the replica was passivated; empty after the recovery. */
+  private Optional<PublishedReplica> passivated;
+
+  private boolean isPassivating;
+
   private Replica(
       ActorContext<Command> context,
       NodeResources node,
       ChunkId chunk,
       Consumer<Boolean> onUnreadable) {
     super(persistenceIdOf(chunk), context, node, chunk, onUnreadable);
+    this.passivated = Optional.ofNullable(node.published().get(chunk));
+    // From now on, only this actor writes the derived files.
+    passivated.ifPresent(replica -> replica.stored().close());
     this.entries = node.store().entries(context.getSystem(), persistenceIdOf(chunk).id());
     this.index = node.store().onDisk() ? Optional.of(createIndexStore()) : Optional.empty();
     this.erasedKeys = ErasedKeys.get(context.getSystem());
@@ -228,9 +243,19 @@ public final class Replica extends ReplicaActor<ReplicaState> {
         .onCommand(IndexBuilt.class, this::onIndexBuilt)
         .onCommand(IndexDamaged.class, (state, damaged) -> onIndexDamaged())
         .onCommand(BlobPulled.class, this::onBlobPulled)
+        .onCommand(Passivate.class, (state, request) -> onPassivate(request))
         .onCommand(Erased.class, this::onErased)
         .onCommand(AwaitAppends.class, (state, request) -> onAwaitAppends(request))
         .build();
+  }
+
+  private Effect<PersistedEvent, ReplicaState> onPassivate(Passivate request) {
+    if (index.orElseThrow().isBuilding()) {
+      return Effect().none();
+    }
+    isPassivating = true;
+    request.replyTo().tell(new Passivating(chunk));
+    return Effect().stop();
   }
 
   /** Does not reply while an index file with erased keys is being written; the sender retries. */
@@ -326,9 +351,13 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     if (entries instanceof FileEntries onDisk
         && onDisk.file().pinnedId() == 0
         && state.log().exists()) {
-      onDisk.file().pin(FileJournal.fileId(context.getSystem(), persistenceId().id()));
+      onDisk.file().pin(dataFileId());
     }
     super.publish(state);
+  }
+
+  private long dataFileId() {
+    return FileJournal.fileId(context.getSystem(), persistenceId().id());
   }
 
   private void onClosed(ReplicaState state) {
@@ -359,8 +388,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     } else {
       index.orElseThrow().built(message.index());
       state.sealed(message.index());
-      publish(state);
+      // Started first, so that the published replica does not seem ready for passivation.
       state.sortKeys();
+      publish(state);
     }
     return Effect().none();
   }
@@ -379,7 +409,11 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   @Override
   void onRecovered(ReplicaState state) {
     recoveredNanos = System.nanoTime();
-    super.onRecovered(state);
+    state.onReplayCompleted();
+    long fileId = passivated.isPresent() ? dataFileId() : 0;
+    passivated.filter(replica -> replica.dataFileId() == fileId).ifPresent(state::inherit);
+    passivated = Optional.empty();
+    publish(state);
     buildIndex(state);
   }
 
@@ -388,6 +422,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     super.onStopped(state);
     node.limit().partial().remove(chunk);
     state.entries().close();
-    entries.close();
+    if (!isPassivating) {
+      entries.close();
+    }
   }
 }

@@ -77,6 +77,7 @@ record ReplicaClaims(
         Optional.ofNullable(node.published().get(request.chunk()));
     if (localReplica.isEmpty() && replicas.has(request.chunk())) {
       // The replica has not read its events yet, or not persisted its first claim.
+      replicas.activate(request.chunk());
       return;
     }
     NodeStore store = node.store();

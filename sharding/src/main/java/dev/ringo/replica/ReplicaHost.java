@@ -240,6 +240,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   private <M> Function<M, Behavior<Command>> handler(Consumer<M> step) {
     return message -> {
       step.accept(message);
+      replicas.advance();
       return this;
     };
   }

@@ -31,6 +31,8 @@ final class ReplicaInventory {
 
   private final Map<ChunkId, Row> rows = new HashMap<>();
   private int pendingRecoveries;
+  private int replaying;
+  private int beingPassivated;
 
   ReplicaLifecycle state(ChunkId chunk) {
     Row row = rows.get(chunk);
@@ -54,11 +56,21 @@ final class ReplicaInventory {
           "The replica of " + chunk + " cannot transition from " + current + " to " + next);
     }
     pendingRecoveries += (next.isPendingRecovery() ? 1 : 0) - (current.isPendingRecovery() ? 1 : 0);
+    replaying += (next.isReplaying() ? 1 : 0) - (current.isReplaying() ? 1 : 0);
+    beingPassivated += (next.isBeingPassivated() ? 1 : 0) - (current.isBeingPassivated() ? 1 : 0);
     if (next == ReplicaLifecycle.ABSENT) {
       rows.remove(chunk);
     } else {
       rows.computeIfAbsent(chunk, absent -> new Row()).state = next;
     }
+  }
+
+  int replayingCount() {
+    return replaying;
+  }
+
+  int beingPassivatedCount() {
+    return beingPassivated;
   }
 
   boolean hasPendingRecoveries() {

@@ -8,7 +8,9 @@ import java.util.Set;
  *
  * <pre>
  *   create      ABSENT -> CREATING -> RUNNING
- *   node start  ABSENT -> RECOVERING -> RUNNING
+ *   node start  ABSENT -> PASSIVATED, or ABSENT -> QUEUED -> RECOVERING -> RUNNING
+ *   idle        RUNNING -> PASSIVATING -> PASSIVATION_STOPPING -> RELEASING -> PASSIVATED
+ *   activate    PASSIVATED -> ACTIVATING -> RUNNING
  *   no events   RECOVERING -> EMPTY -> DELETING -> ABSENT
  *   failure     RUNNING -> RESTARTED, or RUNNING -> RESTART_BACKOFF -> RECOVERING
  *   drop        RUNNING -> DROPPING -> DROP_RECORDED or DROP_STOPPED -> DELETING -> ABSENT
@@ -21,6 +23,18 @@ enum ReplicaLifecycle {
   ABSENT,
   /** The creation is being written to the ledger. */
   CREATING,
+  /** The replica has files from an earlier run, and waits for its turn to recover. */
+  QUEUED,
+  /** The actor was asked to stop because it is idle. */
+  PASSIVATING,
+  /** The actor has agreed to stop, and its published state is final. */
+  PASSIVATION_STOPPING,
+  /** The files are being synced and closed, and the row is being written to the inventory file. */
+  RELEASING,
+  /** The replica is published and readable, but has no actor. */
+  PASSIVATED,
+  /** The actor of a passivated replica is replaying its events. The replica remains published. */
+  ACTIVATING,
   /** The actor is replaying events that may exist from an earlier run. */
   RECOVERING,
   /** The actor is running. If it could not read its events, it keeps retrying. */
@@ -50,13 +64,18 @@ enum ReplicaLifecycle {
 
   private Set<ReplicaLifecycle> successors() {
     return switch (this) {
-      case ABSENT -> EnumSet.of(CREATING, RECOVERING, RECORDING_LOSS);
+      case ABSENT -> EnumSet.of(CREATING, QUEUED, PASSIVATED, RECOVERING, RECORDING_LOSS);
+      case PASSIVATING -> EnumSet.of(PASSIVATION_STOPPING, RESTARTED, DROPPING, QUARANTINE_STOPPING);
+      case PASSIVATION_STOPPING -> EnumSet.of(RELEASING);
+      case RELEASING -> EnumSet.of(PASSIVATED);
+      case PASSIVATED -> EnumSet.of(ACTIVATING);
+      case ACTIVATING -> EnumSet.of(RUNNING, EMPTY, RESTART_BACKOFF, DROPPING, QUARANTINE_STOPPING);
       case CREATING -> EnumSet.of(RUNNING);
       case RECOVERING ->
           EnumSet.of(RUNNING, EMPTY, RESTARTED, RECOVERY_BACKOFF, DROPPING, QUARANTINE_STOPPING);
-      case RUNNING -> EnumSet.of(EMPTY, RESTARTED, RESTART_BACKOFF, DROPPING, QUARANTINE_STOPPING);
-      case RESTARTED -> EnumSet.of(RESTARTED, DROPPING, QUARANTINE_STOPPING);
-      case RECOVERY_BACKOFF, RESTART_BACKOFF -> EnumSet.of(RECOVERING);
+      case RUNNING -> EnumSet.of(PASSIVATING, EMPTY, RESTARTED, RESTART_BACKOFF, DROPPING, QUARANTINE_STOPPING);
+      case RESTARTED -> EnumSet.of(PASSIVATING, RESTARTED, DROPPING, QUARANTINE_STOPPING);
+      case QUEUED, RECOVERY_BACKOFF, RESTART_BACKOFF -> EnumSet.of(RECOVERING);
       case EMPTY -> EnumSet.of(DELETING, RESTARTED, QUARANTINE_STOPPING);
       case DROPPING -> EnumSet.of(DROP_RECORDED, DROP_STOPPED);
       case DROP_RECORDED, DROP_STOPPED -> EnumSet.of(DELETING);
@@ -80,7 +99,10 @@ enum ReplicaLifecycle {
       case RECOVERING -> wasPublished ? RESTARTED : RECOVERY_BACKOFF;
       case RUNNING -> wasPublished ? RESTARTED : RESTART_BACKOFF;
       case EMPTY -> wasPublished ? RESTARTED : DELETING;
-      case RESTARTED -> RESTARTED;
+      case RESTARTED, PASSIVATING -> RESTARTED;
+      case PASSIVATION_STOPPING -> RELEASING;
+      // The published state predates this actor, so it does not prove that the files still exist.
+      case ACTIVATING -> RESTART_BACKOFF;
       case DROPPING -> DROP_STOPPED;
       case DROP_RECORDED -> DELETING;
       case QUARANTINE_STOPPING -> QUARANTINING;
@@ -101,8 +123,27 @@ enum ReplicaLifecycle {
     return switch (this) {
       case RECOVERING, RUNNING, RESTARTED, EMPTY, DROPPING, DROP_RECORDED, QUARANTINE_STOPPING ->
           true;
+      case PASSIVATING, PASSIVATION_STOPPING, ACTIVATING -> true;
       default -> false;
     };
+  }
+
+  /** Whether the node has the replica, so that messages are delivered now or after activation. */
+  boolean acceptsMessages() {
+    return hasActor() || buffersMessages();
+  }
+
+  /** Whether messages have to wait for the next actor. */
+  boolean buffersMessages() {
+    return this == QUEUED || this == PASSIVATED || isBeingPassivated();
+  }
+
+  boolean isBeingPassivated() {
+    return this == PASSIVATING || this == PASSIVATION_STOPPING || this == RELEASING;
+  }
+
+  boolean isReplaying() {
+    return this == RECOVERING || this == ACTIVATING;
   }
 
   /** Whether the replica's existence is undecided, so that surveys and claims get no reply. */
@@ -121,6 +162,6 @@ enum ReplicaLifecycle {
 
   /** Whether the node's startup check must wait for this replica. */
   boolean isPendingRecovery() {
-    return this == RECOVERING || this == RECOVERY_BACKOFF;
+    return this == QUEUED || this == RECOVERING || this == RECOVERY_BACKOFF;
   }
 }

@@ -69,6 +69,14 @@ public final class ReplicaState extends StoredReplicaState {
     entries.sortKeys(log().committed());
   }
 
+  /** Restores what a replica knew before its activation, if the recovered log is the same. */
+  void inherit(PublishedReplica passivated) {
+    if (passivated.replica().equals(log().self()) && passivated.log().equals(log().log())) {
+      log().restoreCommitted(passivated.committed());
+      entries.inherit(passivated.stored());
+    }
+  }
+
   void erased(Map<Long, Long> bytes) {
     entries = entries.without(bytes);
   }

@@ -186,11 +186,20 @@ final class BlobHostTest extends NodesWithBlobs {
   }
 
   @Test
-  void directoriesAreSyncedAtStartup() throws IOException {
+  void aDirectoryOfAnEarlierProcessIsSyncedOnceBeforeItsBlobsCount() throws IOException {
+    BlobFiles earlier = new BlobFiles(root);
+    earlier.clearIncoming();
+    SpooledBlob spooled = receive(earlier, random(BLOCK));
+    String name = spooled.value().name();
+    Files.createDirectories(earlier.directoryOf(CHUNK));
+    Files.copy(earlier.incoming(name), earlier.fileOf(CHUNK, name));
+
     FaultyDisk disk = new FaultyDisk();
     BlobFiles files = new BlobFiles(root, disk);
-    Files.createDirectories(files.directoryOf(CHUNK));
-    files.syncDirectories();
+    files.syncRoot();
+    assertThat(disk.forced()).containsExactly(root);
+    assertThat(files.holds(CHUNK, spooled.value())).isTrue();
+    assertThat(files.holds(CHUNK, spooled.value())).isTrue();
     assertThat(disk.forced()).containsExactlyInAnyOrder(root, files.directoryOf(CHUNK));
   }
 

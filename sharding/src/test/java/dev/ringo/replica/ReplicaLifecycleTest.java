@@ -62,7 +62,7 @@ final class ReplicaLifecycleTest {
   @Test
   void aReplicaThatMayHaveDataIsNeverReportedAsMissing() {
     assertThat(ReplicaLifecycle.values())
-        .filteredOn(state -> !state.hasActor() && !state.withholdsReplies())
+        .filteredOn(state -> !state.acceptsMessages() && !state.withholdsReplies())
         .containsExactly(ABSENT, DROP_STOPPED, DELETING);
   }
 

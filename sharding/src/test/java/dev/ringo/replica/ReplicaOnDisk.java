@@ -66,6 +66,7 @@ public abstract class ReplicaOnDisk {
   public ActorTestKit testKit;
   public NavigableMap<ChunkId, PublishedReplica> published;
   public ActorRef<ReplicaHost.Command> host;
+  public Set<ChunkId> active;
   public BlobFiles files;
   public StorageLimit limit;
   public TestProbe<BlobHost.Command> valueHost;
@@ -75,6 +76,7 @@ public abstract class ReplicaOnDisk {
     testKit = systemOn(directory, settings());
     published = new ConcurrentSkipListMap<>();
     Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
+    active = ConcurrentHashMap.newKeySet();
     files = new BlobFiles(directory);
     valueHost = testKit.createTestProbe();
     Optional<LocalBlobs> values = Optional.of(new LocalBlobs(files, valueHost.ref()));
@@ -82,7 +84,7 @@ public abstract class ReplicaOnDisk {
     host =
         testKit.spawn(
             ReplicaHost.create(
-                new NodeResources(STORE, published, limit, values),
+                new NodeResources(STORE, published, limit, values, active),
                 Set.of(),
                 doubted,
                 this::isRetired));
@@ -107,6 +109,7 @@ public abstract class ReplicaOnDisk {
                     "ringo.journal.directory",
                     directory.toString()))
             .withFallback(ConfigFactory.parseMap(settings))
+            .withFallback(ConfigFactory.parseString("ringo.store.passivate-closed-after = 1 h"))
             .withFallback(ConfigFactory.load()));
   }
 

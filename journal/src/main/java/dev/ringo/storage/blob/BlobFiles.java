@@ -1,5 +1,6 @@
 package dev.ringo.storage.blob;
 
+import java.util.Map;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Disk;
@@ -46,6 +47,7 @@ public final class BlobFiles {
   public static final long RESERVED_BYTES = 64 * 1024 * 1024;
 
   private static final int MAX_ERASED = 10_000;
+  private static final int MAX_TRACKED_DIRECTORIES = 10_000;
 
   /** Gives a file its final name. If this fails or returns false, the name does not exist. */
   public interface Naming {
@@ -64,6 +66,12 @@ public final class BlobFiles {
   /** Directories in which an entry was erased whose blob is not known. */
   private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
 
+  /** Directories that this process has synced. The previous one may have left others unsynced. */
+  private final Set<Path> syncedDirectories = ConcurrentHashMap.newKeySet();
+
+  /** When the recently written directories last received a blob. */
+  private final Map<Path, Instant> lastWrites = new ConcurrentHashMap<>();
+
   public BlobFiles(Path root) {
     this(root, new FileAccess());
   }
@@ -73,12 +81,29 @@ public final class BlobFiles {
     this.access = access;
   }
 
-  /** Syncs the directories, which the previous process may have left unsynced. */
-  public void syncDirectories() throws IOException {
-    for (Path directory : chunkDirectories()) {
-      access.forceDirectory(directory);
-    }
+  /** Syncs the node's directory, which the previous process may have left unsynced. */
+  public void syncRoot() throws IOException {
     access.forceDirectory(root);
+  }
+
+  private void sync(Path directory) throws IOException {
+    access.forceDirectory(directory);
+    if (syncedDirectories.size() >= MAX_TRACKED_DIRECTORIES) {
+      syncedDirectories.clear();
+    }
+    syncedDirectories.add(directory);
+  }
+
+  private void recordWrite(Path file) {
+    if (lastWrites.size() < MAX_TRACKED_DIRECTORIES) {
+      lastWrites.put(file.getParent(), Instant.now());
+    }
+  }
+
+  /** Returns the directories that received a blob since a time, and forgets the others. */
+  Set<Path> directoriesWrittenSince(Instant since) {
+    lastWrites.values().removeIf(since::isAfter);
+    return Set.copyOf(lastWrites.keySet());
   }
 
   /** Deletes the blobs that the previous process was receiving, as their clients are gone. */
@@ -126,6 +151,7 @@ public final class BlobFiles {
   public PartFile openPart(ChunkId chunk, BlobRef blob) throws IOException {
     Path file = fileOf(chunk, blob.name());
     touch(partOf(file));
+    recordWrite(file);
     return PartFile.open(access, file, blob);
   }
 
@@ -153,6 +179,7 @@ public final class BlobFiles {
    * until its directory is synced.
    */
   public boolean name(Path file, Naming naming) throws IOException {
+    recordWrite(file);
     boolean isNew = unsynced.add(file);
     boolean isNamed = false;
     try {
@@ -166,7 +193,7 @@ public final class BlobFiles {
       return false;
     }
     try {
-      access.forceDirectory(file.getParent());
+      sync(file.getParent());
     } catch (IOException e) {
       // If the file cannot be deleted either, it still counts as missing.
       Files.deleteIfExists(file);
@@ -194,6 +221,9 @@ public final class BlobFiles {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
       if (found.size() != blob.length() || unsynced.contains(file)) {
         return false;
+      }
+      if (!syncedDirectories.contains(file.getParent())) {
+        sync(file.getParent());
       }
       if (found
           .lastModifiedTime()

@@ -26,6 +26,9 @@ public final class OrphanBlobCleaner {
   /** Maximum number of replicas that one cleanup reads: each is a whole chunk of data. */
   public static final int MAX_REPLICAS_PER_RUN = 16;
 
+  /** Maximum number of directories without recent writes that one cleanup lists. */
+  public static final int MAX_IDLE_DIRECTORIES_PER_RUN = 128;
+
   private static final Duration INTERVAL = Duration.ofMinutes(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(OrphanBlobCleaner.class);
@@ -41,7 +44,7 @@ public final class OrphanBlobCleaner {
   /** When each chunk's files were last compared with its entries. Files that were old then stay. */
   private final Map<Path, Instant> lastCompared = new HashMap<>();
 
-  /** The last directory whose entries were read; the next cleanup begins after it. */
+  /** The last directory that was listed in its turn; the next cleanup begins after it. */
   private Path last = Path.of("");
 
   public OrphanBlobCleaner(Names names) {
@@ -67,13 +70,22 @@ public final class OrphanBlobCleaner {
       int read = 0;
       List<Path> directories = files.chunkDirectories();
       lastCompared.keySet().retainAll(Set.copyOf(directories));
+      Set<Path> recent = files.directoriesWrittenSince(now.minus(GRACE_PERIOD.multipliedBy(2)));
+      int listed = 0;
       for (Path directory : fromLast(directories)) {
-        if (files.takeCleanupRequest(directory)) {
+        if (read == MAX_REPLICAS_PER_RUN) {
+          break;
+        }
+        boolean isRequested = files.takeCleanupRequest(directory);
+        if (isRequested) {
           lastCompared.remove(directory);
         }
-        if (read < MAX_REPLICAS_PER_RUN && isDue(directory, now)) {
-          read++;
+        boolean hasTurn = listed++ < MAX_IDLE_DIRECTORIES_PER_RUN;
+        if (hasTurn) {
           last = directory;
+        }
+        if ((hasTurn || isRequested || recent.contains(directory)) && isDue(directory, now)) {
+          read++;
           cleanOrLog(files, directory, now);
         }
       }

@@ -23,7 +23,7 @@ final class ArrivalTimes {
   /** Entries before {@code index} had arrived at {@code nanos}; the others had not. */
   private record Mark(long nanos, long index) {}
 
-  private final Deque<Mark> marks = new ArrayDeque<>();
+  private final Deque<Mark> marks = new ArrayDeque<>(1);
   private long lastNanos;
 
   /** Records that the entries from an index on arrive at a time. */
@@ -37,6 +37,15 @@ final class ArrivalTimes {
       downsample(nanos);
     }
     lastNanos = nanos;
+  }
+
+  /** Takes over the times of an earlier instance of the same log, which no longer changes. */
+  synchronized void inherit(ArrivalTimes earlier) {
+    if (!earlier.marks.isEmpty()) {
+      marks.clear();
+      marks.addAll(earlier.marks);
+      lastNanos = earlier.lastNanos;
+    }
   }
 
   /** Removes marks that are too close together for their age. Even after years, 200 are left. */

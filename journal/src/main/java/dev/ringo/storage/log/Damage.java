@@ -114,6 +114,12 @@ public final class Damage {
     return entries.size() + gaps.size();
   }
 
+  /** Adds the damaged entries that were found in an earlier instance of the same log. */
+  void inherit(Damage earlier) {
+    earlier.entries.forEach(this::add);
+    lastRequested = earlier.lastRequested;
+  }
+
   Damage upTo(long last) {
     Damage shorter = new Damage();
     shorter.entries.addAll(entries.headSet(last, true));

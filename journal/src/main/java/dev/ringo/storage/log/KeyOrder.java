@@ -284,6 +284,10 @@ final class KeyOrder {
     }
   }
 
+  boolean isSorting() {
+    return isSorting.get();
+  }
+
   /** Whether enough keys are sorted for a search. If not, sorting is in progress. */
   boolean isReady(Supplier<LogScan> log, long upTo) {
     if (data.isPresent() && !isInFile && !isSorting.get()) {

@@ -101,17 +101,27 @@ public final class SealedIndexStore {
 
   /** Deletes the damaged files. The replica rebuilds them when it starts again. */
   public void discard() {
-    LOG.warn("{} is damaged and will be rebuilt", file);
-    delete();
+    index = Optional.empty();
+    discard(data);
+  }
+
+  /** Deletes the damaged files of a replica that has no actor. */
+  static void discard(EntryFile data) {
+    LOG.warn("{} is damaged and will be rebuilt", data.sibling(IndexFile.NAME));
+    deleteOrLog(data);
   }
 
   /** Deletes the files, which the replica rebuilds when it starts again. */
   public void delete() {
     index = Optional.empty();
+    deleteOrLog(data);
+  }
+
+  private static void deleteOrLog(EntryFile data) {
     try {
       delete(data);
     } catch (IOException e) {
-      LOG.warn("{} cannot be deleted: {}", file, e.toString());
+      LOG.warn("{} cannot be deleted: {}", data.sibling(IndexFile.NAME), e.toString());
     }
   }
 }

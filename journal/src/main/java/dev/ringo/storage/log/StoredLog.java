@@ -1,5 +1,6 @@
 package dev.ringo.storage.log;
 
+import dev.ringo.journal.OpenFiles;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
@@ -56,7 +57,10 @@ public final class StoredLog implements LocalLog {
   private volatile LogRuns runs;
   private volatile long entries;
   private volatile long entryBytes;
+
+  /** Null if the log is passivated; see {@link #keys()}. */
   private final KeyOrder keys;
+
   private final Damage damage;
   private final ArrivalTimes arrivals;
 
@@ -121,9 +125,88 @@ public final class StoredLog implements LocalLog {
 
   /** Returns a snapshot, which omits the index of the entries up to the seal. */
   public ReplicaSnapshot snapshot(ReplicaLog.Snapshot log) {
-    long[] offsets =
-        LongStream.range(log.end().seal(), index.size()).map(s -> index.offset((int) s)).toArray();
-    return new ReplicaSnapshot(log, runs, entries, entryBytes, offsets);
+    return new ReplicaSnapshot(log, runs, entries, entryBytes, offsetsAfter(log.end().seal()));
+  }
+
+  private long[] offsetsAfter(long seal) {
+    return LongStream.range(seal, index.size()).map(slot -> index.offset((int) slot)).toArray();
+  }
+
+  /**
+   * Returns a read-only log that opens its files when entries are read, which blocks.
+   *
+   * @param cache limits the number of loaded logs
+   * @param onFailure called by any thread if the files do not match the summary or are damaged, so
+   *     that the replica has to be recovered
+   */
+  public static StoredLog passivated(
+      LogSummary summary, EntryFile data, OpenFiles cache, Runnable onFailure) {
+    data.pin(summary.dataFileId());
+    StoredLog log =
+        new StoredLog(
+            new FileEntries(data),
+            summary.isIndexed(),
+            new LazyIndex(summary, data, cache, onFailure),
+            summary.runs(),
+            summary.entries(),
+            summary.entryBytes(),
+            null,
+            new Damage(),
+            new ArrivalTimes());
+    log.knownTimes = summary.times();
+    return log;
+  }
+
+  /**
+   * Summarizes a log on disk that has no lost entries and whose replica has stopped. May block.
+   *
+   * @throws DamagedEntryException if the index file is damaged; it is then deleted
+   */
+  public LogSummary summarize(long dataBytes) {
+    try {
+      return new LogSummary(
+          dataFileId(),
+          dataBytes,
+          runs,
+          entries,
+          entryBytes,
+          loadTimes().orElseThrow(),
+          index.size(),
+          isIndexed,
+          index instanceof IndexFile file
+              ? Optional.of(offsetsAfter(file.entries()))
+              : Optional.empty());
+    } catch (DamagedEntryException e) {
+      store.journalFile().ifPresent(SealedIndexStore::discard);
+      throw e;
+    }
+  }
+
+  /**
+   * Takes over what only memory holds from an earlier instance of the same log, and releases that
+   * instance's file. Must be called before this log is published.
+   */
+  public void inherit(StoredLog earlier) {
+    damage.inherit(earlier.damage);
+    arrivals.inherit(earlier.arrivals);
+    if (index instanceof IndexFile) {
+      knownTimes = earlier.knownTimes;
+    }
+    earlier.store.journalFile().ifPresent(EntryFile::release);
+  }
+
+  public boolean isPassivated() {
+    return index instanceof LazyIndex;
+  }
+
+  /** Whether entries can be read without loading the index first. */
+  public boolean isLoaded() {
+    return !(index instanceof LazyIndex lazy) || lazy.isLoaded();
+  }
+
+  /** Whether the index is in its file, and the file of sorted keys is not being written. */
+  public boolean areDerivedFilesWritten() {
+    return index instanceof IndexFile && !keys.isSorting();
   }
 
   /** Returns the index of all entries, if it is in memory and no entry is lost. */
@@ -273,7 +356,7 @@ public final class StoredLog implements LocalLog {
   /** Returns the selected entries between two indexes. May fail if one of them is damaged. */
   public Found find(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
     if (selection.kind() == Selection.Kind.KEYS) {
-      return keys.find(scan(MAX_READ_BYTES), selection, upTo, maxEntries, maxBytes);
+      return keys().find(scan(MAX_READ_BYTES), selection, upTo, maxEntries, maxBytes);
     }
     TimeSpan times = selection.times();
     // The timestamp of a lost entry is unknown, so the scan must not skip it.
@@ -297,7 +380,7 @@ public final class StoredLog implements LocalLog {
 
   /** Whether the keys are sorted. If not, sorting is in progress. */
   public boolean hasSortedKeys(long upTo) {
-    return keys.isReady(() -> scan(MAX_READ_BYTES), upTo);
+    return keys().isReady(() -> scan(MAX_READ_BYTES), upTo);
   }
 
   /**
@@ -306,14 +389,22 @@ public final class StoredLog implements LocalLog {
    * @param upTo index of an entry that is committed
    */
   public void sortKeys(long upTo) {
-    if (isIndexed && !isDamaged()) {
+    if (isIndexed && !isDamaged() && !isPassivated()) {
       keys.sort(() -> scan(MAX_READ_BYTES), upTo);
     }
   }
 
   /** Stops sorting keys and writing files in the background. */
   public void close() {
-    keys.close();
+    if (index instanceof LazyIndex lazy) {
+      lazy.close();
+    } else {
+      keys.close();
+    }
+  }
+
+  private KeyOrder keys() {
+    return index instanceof LazyIndex lazy ? lazy.keys() : keys;
   }
 
   private void checkKeysAreKnown() {

@@ -151,7 +151,7 @@ final class Repairer {
 
   private void repair(Repair repair, RepairRound round) {
     String id = Replica.persistenceIdOf(repair.replica().info().id()).id();
-    long file = FileJournal.fileId(system, id);
+    long file = repair.replica().dataFileId();
     long erasures = erased.generation();
     // An erasure skips damaged entries, so none may run between the fetch and the write.
     Optional<String> failure =

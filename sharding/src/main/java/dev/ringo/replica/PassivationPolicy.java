@@ -1,0 +1,46 @@
+package dev.ringo.replica;
+
+import java.util.Collections;
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.List;
+import dev.ringo.storage.log.StoredLog;
+
+/**
+ * Decides when an unclaimed replica of a domain on disk is passivated.
+ *
+ * @param closedAfter the idle time of a closed replica
+ * @param openAfter the idle time of an open replica
+ */
+record PassivationPolicy(Duration closedAfter, Duration openAfter) {
+
+  /** An open replica is replayed when it is next used, which must take only milliseconds. */
+  private static final long MAX_OPEN_BYTES = 4L * 1024 * 1024;
+
+  private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(20);
+  private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /** Reads the section {@code ringo.store}. */
+  static PassivationPolicy from(Config store) {
+    return new PassivationPolicy(
+        store.getDuration("passivate-closed-after"), store.getDuration("passivate-open-after"));
+  }
+
+  Duration checkInterval() {
+    Duration shortest = Collections.min(List.of(closedAfter, openAfter, MAX_CHECK_INTERVAL));
+    return Collections.max(List.of(shortest, MIN_CHECK_INTERVAL));
+  }
+
+  boolean isDue(PublishedReplica replica, Duration idle) {
+    return idle.compareTo(replica.isClosed() ? closedAfter : openAfter) >= 0 && allows(replica);
+  }
+
+  /** A row records neither damage nor lag, so such replicas stay active until they are repaired. */
+  static boolean allows(PublishedReplica replica) {
+    StoredLog log = replica.stored();
+    if (log.isDamaged() || replica.lag() > 0 || replica.log().last() == 0) {
+      return false;
+    }
+    return replica.isClosed() ? log.areDerivedFilesWritten() : log.entryBytes() <= MAX_OPEN_BYTES;
+  }
+}

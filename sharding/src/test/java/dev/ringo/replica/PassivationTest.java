@@ -1,0 +1,319 @@
+package dev.ringo.replica;
+
+import java.util.ArrayList;
+import org.awaitility.Awaitility;
+import dev.ringo.replication.Batch;
+import java.util.concurrent.Callable;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.format.DamagedEntryException;
+import java.time.Duration;
+import dev.ringo.replication.Epoch;
+import dev.ringo.journal.FileJournal;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.Files;
+import dev.ringo.format.Frame;
+import java.io.IOException;
+import java.util.List;
+import dev.ringo.replication.LogPosition;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.StandardOpenOption;
+import dev.ringo.storage.log.StoredLog;
+import org.junit.jupiter.api.Test;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.format.TimeSpan;
+import org.junit.jupiter.params.provider.ValueSource;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Replicas without an actor: reads, activation, and the node's start from the inventory file. */
+final class PassivationTest extends ReplicaOnDisk {
+
+  private static final Epoch LATER = new Epoch(4, 7);
+
+  private String idleTime = "0 s";
+
+  @Override
+  public Map<String, String> settings() {
+    return Map.of(
+        "ringo.store.passivate-closed-after", idleTime, "ringo.store.passivate-open-after", idleTime);
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().pollInterval(Duration.ofMillis(5)).atMost(LIMIT).until(condition);
+  }
+
+  private Path file(String name) {
+    return directory.resolve(CHUNK.id().directoryName()).resolve(name);
+  }
+
+  private PublishedReplica replica() {
+    return published.get(CHUNK.id());
+  }
+
+  private static Protocol.Claim claimOf(ChunkInfo chunk, Epoch epoch) {
+    return new Protocol.Claim(
+        REPLICA, epoch, chunk, ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
+  }
+
+  /** Commits three entries, after truncating another, and returns the claimant. */
+  private TestProbe<Replica.ClaimReply> write(ChunkInfo chunk, boolean close) {
+    TestProbe<Replica.ClaimReply> claimant = testKit.createTestProbe();
+    Epoch first = new Epoch(1, 7);
+    replicate(claimant, chunk, List.of(new Batch(first, 1, 1, Batch.Kind.DATA, entry("a", "lost"))), 0);
+    List<Batch> batches = new ArrayList<>();
+    batches.add(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, entry("a", "1")));
+    batches.add(new Batch(EPOCH, 2, 1, Batch.Kind.DATA, entry("b", "the second")));
+    batches.add(new Batch(EPOCH, 3, 1, Batch.Kind.DATA, entry("a", "3")));
+    if (close) {
+      batches.add(new Batch(EPOCH, 4, 1, Batch.Kind.SEAL, Frame.control(Frame.SEAL, new byte[0])));
+      batches.add(new Batch(EPOCH, 5, 1, Batch.Kind.NEXT, Frame.control(Frame.NEXT, new byte[0])));
+    }
+    replicate(claimant, chunk, batches, batches.size());
+    return claimant;
+  }
+
+  private void replicate(
+      TestProbe<Replica.ClaimReply> claimant, ChunkInfo chunk, List<Batch> batches, long committed) {
+    ask(Optional.empty());
+    Epoch epoch = batches.get(0).epoch();
+    host.tell(new ReplicaHost.ClaimReplica(claimOf(chunk, epoch), claimant.ref()));
+    TestProbe<Replica.AppendReply> replies = testKit.createTestProbe();
+    Protocol.Append append = new Protocol.Append(epoch, LogPosition.ORIGIN, batches, committed);
+    claimant.receiveMessage(LIMIT).replica().tell(new Replica.Append(append, replies.ref()));
+    assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Protocol.Accepted.class);
+  }
+
+  private void awaitPassivated(int count) {
+    await(() -> published.values().stream().filter(one -> one.stored().isPassivated()).count() == count);
+  }
+
+  private void passivate(boolean close) {
+    write(CHUNK, close).stop();
+    awaitPassivated(1);
+  }
+
+  /** Starts the node so that every actor that it starts remains visible. */
+  private void startWithoutPassivation() {
+    idleTime = "1 h";
+    start();
+    ask(Optional.empty());
+  }
+
+  private void corrupt(Path file, long offset) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[(int) offset] ^= 0x55;
+    bytes[(int) offset + 1] ^= 0x55;
+    Files.write(file, bytes, StandardOpenOption.WRITE);
+  }
+
+  private void corruptSecondEntry() throws IOException {
+    Path data = file("data");
+    corrupt(data, Files.readString(data, StandardCharsets.ISO_8859_1).indexOf("the second"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anIdleReplicaIsReadWithoutAnActorAndKeepsItsCommitIndex(boolean close) {
+    passivate(close);
+    assertThat(limit.stored()).isZero();
+    assertThat(FileJournal.filesInUse(testKit.system())).as("only the ledger").isOne();
+    stop();
+    startWithoutPassivation();
+
+    assertThat(replica().times()).contains(new TimeSpan(1_000, 1_001));
+    assertThat(replica().entries().entries()).isEqualTo(3);
+    assertThat(replica().stored().isLoaded()).isFalse();
+    assertThat(valuesOf("a")).containsExactly("1", "3");
+    assertThat(read(Optional.empty(), "a").frames()).hasSize(2);
+    assertThat(replica().stored().hasSortedKeys(3)).isTrue();
+    assertThat(active).isEmpty();
+
+    assertThat(claim(REPLICA, new Epoch(2, 7)).reply()).isInstanceOf(Protocol.ClaimRefused.class);
+    assertThat(active).containsExactly(CHUNK.id());
+    assertThat(replica().committed()).isEqualTo(close ? 5 : 3);
+    assertThat(replica().times()).contains(new TimeSpan(1_000, 1_001));
+  }
+
+  @Test
+  void aReplicaStaysActiveWhileItsClaimantLives() {
+    TestProbe<Replica.ClaimReply> claimant = write(CHUNK, false);
+    write(CHUNK.at(1), true).stop();
+    await(() -> published.get(CHUNK.at(1).id()).stored().isPassivated());
+    assertThat(active).containsExactly(CHUNK.id());
+    claimant.stop();
+    awaitPassivated(2);
+  }
+
+  @Test
+  void aStartOpensNoPassivatedReplicaAndReadsLoadABoundedNumber() throws IOException {
+    int count = 100;
+    for (int i = 0; i < count; i++) {
+      write(CHUNK.at(i), i < 5).stop();
+    }
+    awaitPassivated(count);
+    stop();
+    Path events = directory.resolve("start.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileRead").withoutThreshold().withoutStackTrace();
+      recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
+      recording.start();
+      startWithoutPassivation();
+      recording.dump(events);
+    }
+    List<String> accessed =
+        RecordingFile.readAllEvents(events).stream()
+            .map(event -> String.valueOf(event.getString("path")))
+            .filter(path -> path.startsWith(directory.toString()))
+            .distinct()
+            .toList();
+    assertThat(accessed).anyMatch(path -> path.endsWith(InventoryFile.NAME));
+    assertThat(accessed)
+        .as("only the last replicas, which the commit log still names")
+        .filteredOn(path -> path.contains(ChunkId.DIRECTORY_PREFIX))
+        .allMatch(path -> path.endsWith("data"))
+        .hasSizeLessThan(count - 25);
+    assertThat(published).hasSize(count);
+    assertThat(published.values()).noneMatch(one -> one.stored().isLoaded());
+
+    published.values().forEach(one -> assertThat(one.stored().read(1, 3, 1_000)).hasSize(1));
+    assertThat(published.values())
+        .filteredOn(one -> !one.isClosed() && one.stored().isLoaded())
+        .hasSize(PassivatedReplicas.MAX_LOADED_OPEN);
+    assertThat(active).isEmpty();
+    assertThat(FileJournal.filesInUse(testKit.system())).as("only the ledger").isOne();
+
+    stop();
+    Path inventory = directory.resolve(InventoryFile.NAME);
+    corrupt(inventory, Files.size(inventory) / 2);
+    idleTime = "0 s";
+    start();
+    awaitPassivated(count);
+    assertThat(new InventoryFile(directory, chunk -> true).read()).hasSize(count);
+  }
+
+  @Test
+  void aClaimDuringPassivationIsAnsweredAndTheReplicaStaysReadable() {
+    write(CHUNK, true).stop();
+    for (int round = 0; round < 20; round++) {
+      TestProbe<Replica.ClaimReply> claimant = testKit.createTestProbe();
+      long deadline = System.nanoTime() + LIMIT.toNanos();
+      // The actor has just stopped when this loop ends, and its files are being released.
+      while (!active.isEmpty() && System.nanoTime() - deadline < 0) {
+        assertThat(valuesOf("a")).containsExactly("1", "3");
+      }
+      assertThat(active).isEmpty();
+      host.tell(new ReplicaHost.ClaimReplica(claimOf(CHUNK, new Epoch(4 + round, 7)), claimant.ref()));
+      assertThat(valuesOf("a")).containsExactly("1", "3");
+      assertThat(claimant.receiveMessage(LIMIT).reply()).isInstanceOf(Protocol.Granted.class);
+      claimant.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGrantAfterTheRowSurvivesARestart(boolean isOnlyInCommitLog) throws IOException {
+    passivate(true);
+    byte[] before = Files.readAllBytes(file("data"));
+    FileTime modified = Files.getLastModifiedTime(file("data"));
+    claim(REPLICA, LATER);
+    stop();
+    if (isOnlyInCommitLog) {
+      Files.write(file("data"), before);
+    }
+    Files.setLastModifiedTime(file("data"), modified);
+    startWithoutPassivation();
+    assertThat(replica().promised()).isEqualTo(LATER);
+  }
+
+  @Test
+  void aRowIsIgnoredAfterAnErasureThatTheReplicaDidNotSee() throws IOException {
+    passivate(false);
+    FileJournal.clearCommitLog(testKit.system()).toCompletableFuture().join();
+    FileJournal.erase(
+        testKit.system(), CHUNK.id().directoryName(), frame -> frame.key()[0] == 'a', found -> {});
+    stop();
+    startWithoutPassivation();
+    assertThat(replica().entries().entries()).isOne();
+  }
+
+  @Test
+  void aRowIsIgnoredAfterItsDirectoryHasChanged() throws IOException {
+    passivate(true);
+    stop();
+    Files.move(file("index"), file("keys.new"));
+    startWithoutPassivation();
+    await(() -> Files.exists(file("index")));
+    assertThat(file("keys.new")).doesNotExist();
+  }
+
+  @Test
+  void aReplicaWhoseFilesVanishWhilePassivatedIsNeverRecreated() throws IOException {
+    passivate(true);
+    Files.delete(file("data"));
+    assertThat(claim(REPLICA, new Epoch(2, 7)).reply()).isInstanceOf(Protocol.ReplicaGone.class);
+    assertThat(published).isEmpty();
+  }
+
+  @Test
+  void aDamagedIndexFileIsRebuilt() throws IOException {
+    passivate(true);
+    for (long offset : List.of(10L, Files.size(file("index")) - 3)) {
+      StoredLog before = replica().stored();
+      corrupt(file("index"), offset);
+      assertThatThrownBy(before::checkIndex).isInstanceOf(DamagedEntryException.class);
+      await(() -> !replica().stored().equals(before) && replica().stored().isPassivated());
+      assertThat(valuesOf("a")).containsExactly("1", "3");
+      assertThat(replica().stored().isDamaged()).isFalse();
+      restart();
+      awaitPassivated(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void damageThatAReadFindsIsKnownAfterActivation(boolean close) throws IOException {
+    passivate(close);
+    corruptSecondEntry();
+    assertThat(read("b").status()).isEqualTo(ReadStatus.DAMAGED);
+    await(() -> replica().stored().isDamaged());
+    claim(REPLICA, LATER);
+    assertThat(replica().stored().damage().entries()).containsExactly(2L);
+    assertThat(valuesOf("a")).containsExactly("1", "3");
+  }
+
+  @Test
+  void aDroppedReplicaDoesNotReturnFromItsRow() {
+    passivate(true);
+    host.tell(new ReplicaHost.DropReplica(REPLICA, CHUNK.id(), EPOCH));
+    await(() -> !FileJournal.mayHaveEvents(testKit.system(), CHUNK.id().directoryName()));
+    stop();
+    startWithoutPassivation();
+    assertThat(published).isEmpty();
+  }
+
+  @Test
+  void theInventoryFileIsCompacted() throws IOException {
+    passivate(true);
+    Path path = directory.resolve(InventoryFile.NAME);
+    long rowBytes = Files.size(path);
+    InventoryFile file = new InventoryFile(directory, chunk -> true);
+    InventoryRow row = file.read().get(CHUNK.id());
+    for (int i = 0; i < 3 * InventoryFile.MIN_OBSOLETE_ROWS; i++) {
+      file.append(row);
+    }
+    assertThat(Files.size(path) / rowBytes).isLessThanOrEqualTo(InventoryFile.MIN_OBSOLETE_ROWS + 2);
+    assertThat(file.read()).containsOnlyKeys(CHUNK.id());
+  }
+}
