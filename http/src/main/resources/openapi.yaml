@@ -66,6 +66,10 @@ paths:
       summary: Lists domains and tables, as NDJSON with an end marker
       parameters:
         - $ref: '#/components/parameters/sizes'
+        - name: name
+          in: query
+          description: Lists only this domain or table
+          schema: {type: string}
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -425,6 +429,9 @@ paths:
   /mon/ring/health:
     get:
       summary: Returns the cluster's health state, a summary, counters and advice
+      description: >-
+        `index` has `indexed`, `pending`, `entries` and `bytes`, summed over the nodes. `rebuild` has `replicas_left`,
+        `bytes_left`, `bytes_per_second` and, while there is progress, `seconds_left`.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -518,6 +525,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/id'
+        - $ref: '#/components/parameters/chunks'
         - $ref: '#/components/parameters/detail'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -532,6 +540,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/id'
+        - $ref: '#/components/parameters/chunks'
         - $ref: '#/components/parameters/detail'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -1095,6 +1104,11 @@ components:
       description: 'The entries of that chunk in the earlier proof'
       schema:
         type: integer
+    chunks:
+      name: chunks
+      in: query
+      description: With `name`, lists only the chunks in this inclusive range, such as `100-199`
+      schema: {type: string}
     detail:
       in: query
       name: detail

@@ -89,3 +89,22 @@ test('a page of another site cannot create a domain', async (t) => {
   }
   assert.doesNotMatch(await (await fetch(`${url}/mon/data`)).text(), /stolen/);
 });
+
+test('ten thousand chunks are paged, and background work shows its progress', async (t) => {
+  const health = await (await fetch(`${url}/mon/ring/health`)).json();
+  const rebuild = { replicas_left: 40, bytes_left: 4e9, bytes_per_second: 2e7, seconds_left: 200 };
+  const domain = JSON.stringify({ domain: 'big', path: 'big', id: '0', replicas: 3, chunks: 10000, entries: 1e9, size: 1e12 });
+  const page = await open(t, PHONE);
+  await page.route(/mon\/ring\/health/, (route) => route.fulfill({ json: { ...health, rebuild, index: { indexed: 1, pending: 3 } } }));
+  await page.route(/mon\/data\?size/, (route) => route.fulfill({ body: `${domain}\n{"end":true,"domains":1}\n` }));
+  await page.route(/mon\/data\/big/, (route) => route.fulfill({ body: '{"end":true}\n' }));
+  await page.route(/mon\/domains\/domain/, (route) => route.fulfill({ json: [] }));
+  await page.reload();
+  await page.getByText('40 replicas (4.0 GB) left, 20 MB/s, about 3 minutes to go').waitFor();
+  await page.getByText('1 of 4 sealed replicas done').waitFor();
+  await page.getByRole('link', { name: 'big' }).click();
+  await Promise.all([page.waitForRequest(/chunks=9990-9999/), page.getByText('Replica placement').click()]);
+  await Promise.all([page.waitForRequest(/chunks=9980-9989/), page.getByRole('button', { name: 'Earlier' }).click()]);
+  await isAccessible(page, 'many chunks');
+  await fits(page);
+});

@@ -8,6 +8,7 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.cluster.ddata.GSet;
+import akka.cluster.ddata.Key;
 import akka.cluster.ddata.ReplicatedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
@@ -62,6 +63,7 @@ public final class Catalog extends CatalogView implements Extension {
   private final Duration majorityTimeout;
   private final ClusterView nodes;
   private final ClusterClock clock;
+  private final PendingEntries pending = new PendingEntries();
 
   /** Present on storage nodes only. */
   private final Optional<SharedData> shared;
@@ -185,7 +187,10 @@ public final class Catalog extends CatalogView implements Extension {
   public void publish(ChunkInfo info, long chunks) {
     CatalogEntry entry = CatalogEntry.of(info, chunks);
     if (isListed(info) && isStoredLocally() && learn(entry)) {
-      update(entry, Replicator.writeLocal());
+      Key<Bucket> key = SharedKeys.DOMAINS.of(entry.domain());
+      if (pending.add(key, entry)) {
+        update(key, Replicator.writeLocal(), bucket -> pending.drainInto(key, bucket));
+      }
     }
   }
 
@@ -200,22 +205,19 @@ public final class Catalog extends CatalogView implements Extension {
     }
     // Even if this node knows the domain already, the others may not.
     learn(entry);
-    return update(entry, new WriteMajority(majorityTimeout));
+    return update(
+        SharedKeys.DOMAINS.of(entry.domain()),
+        new WriteMajority(majorityTimeout),
+        bucket -> bucket.with(entry));
   }
 
   private static boolean isListed(ChunkInfo info) {
     return !info.isTable() || info.number() == 0;
   }
 
-  private CompletionStage<Boolean> update(CatalogEntry entry, WriteConsistency consistency) {
-    return shared
-        .orElseThrow()
-        .update(
-            SharedKeys.DOMAINS.of(entry.domain()),
-            Bucket.EMPTY,
-            consistency,
-            majorityTimeout,
-            bucket -> bucket.with(entry));
+  private CompletionStage<Boolean> update(
+      Key<Bucket> key, WriteConsistency consistency, Function<Bucket, Bucket> change) {
+    return shared.orElseThrow().update(key, Bucket.EMPTY, consistency, majorityTimeout, change);
   }
 
   /**

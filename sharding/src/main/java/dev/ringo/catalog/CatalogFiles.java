@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,10 +46,8 @@ final class CatalogFiles extends AbstractActor {
 
   private final Map<String, PolicySet> policies = new TreeMap<>();
 
-  /**
-   * The text that this process last wrote to each file. Akka also stores data that it only read.
-   */
-  private final Map<Path, String> lastWritten = new HashMap<>();
+  /** The files whose last write by this process succeeded. */
+  private final Set<Path> upToDate = new HashSet<>();
 
   private CatalogFiles(Path directory) {
     this.deletedFile = directory.resolve("deleted");
@@ -133,20 +132,20 @@ final class CatalogFiles extends AbstractActor {
   @SuppressWarnings("unchecked")
   private boolean write(String key, ReplicatedData data) {
     if (data instanceof PolicySet set) {
-      policies.put(key, set);
-      return write(policyFile, policies);
+      return write(policyFile, policies, key, set);
     }
-    deleted.put(key, new TreeSet<>(((GSet<String>) data).getElements()));
-    return write(deletedFile, deleted);
+    return write(deletedFile, deleted, key, new TreeSet<>(((GSet<String>) data).getElements()));
   }
 
-  private boolean write(Path file, Map<String, ?> content) {
+  private <T> boolean write(Path file, Map<String, T> content, String key, T value) {
+    // Akka also stores data that it only read.
+    if (value.equals(content.put(key, value)) && upToDate.contains(file)) {
+      return true;
+    }
+    upToDate.remove(file);
     try {
-      String text = JSON.writeValueAsString(content);
-      if (!text.equals(lastWritten.remove(file))) {
-        CheckedFile.replace(file, text);
-      }
-      lastWritten.put(file, text);
+      CheckedFile.replace(file, JSON.writeValueAsString(content));
+      upToDate.add(file);
       return true;
     } catch (IOException e) {
       LOG.warn("{} cannot be written: {}", file, e.toString());

@@ -3,6 +3,7 @@ package dev.ringo.catalog;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** The catalog as one node knows it, sorted by name. Thread-safe. */
@@ -20,6 +22,7 @@ class CatalogView {
   private final ConcurrentNavigableMap<String, CatalogEntry> byName = new ConcurrentSkipListMap<>();
 
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
+  private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
 
   /** How many times each user-visible name has been deleted. */
   private final Map<DomainName, Integer> deletions = new ConcurrentHashMap<>();
@@ -65,11 +68,32 @@ class CatalogView {
     chunks.forEach(
         chunk -> {
           if (known.isExpired(chunk)) {
-            byChunk.remove(entry.chunk(chunk));
+            unlist(entry.chunk(chunk));
           } else if (chunk < entry.chunks()) {
-            byChunk.put(entry.chunk(chunk), entry.domain());
+            list(entry.chunk(chunk), entry.domain());
           }
         });
+  }
+
+  private void list(ChunkId chunk, DomainName domain) {
+    if (byChunk.put(chunk, domain) == null) {
+      chunkListeners.forEach(listener -> listener.accept(chunk));
+    }
+  }
+
+  private void unlist(ChunkId chunk) {
+    if (byChunk.remove(chunk) != null) {
+      chunkListeners.forEach(listener -> listener.accept(chunk));
+    }
+  }
+
+  /**
+   * Calls a listener for each of the {@link #chunks}, and then for each chunk that is added to them
+   * or removed. The listener runs under the catalog's lock and must not block.
+   */
+  public synchronized void subscribeToChunks(Consumer<ChunkId> listener) {
+    chunkListeners.add(listener);
+    byChunk.keySet().forEach(listener);
   }
 
   /** Merges an update into a domain's retention policy. */
@@ -119,7 +143,7 @@ class CatalogView {
         .ifPresent(
             entry -> {
               byName.remove(internalName.baseName().latin1(), entry);
-              LongStream.range(0, entry.chunks()).mapToObj(entry::chunk).forEach(byChunk::remove);
+              LongStream.range(0, entry.chunks()).mapToObj(entry::chunk).forEach(this::unlist);
             });
   }
 

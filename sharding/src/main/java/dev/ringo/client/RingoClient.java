@@ -12,6 +12,7 @@ import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.IncomingBlob;
@@ -250,7 +251,13 @@ public interface RingoClient {
   CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout);
 
   /** Returns the replicas of a domain's chunks on all nodes that respond in time. */
-  CompletionStage<List<ChunkStatus>> replicasOf(DomainName domain, Duration timeout);
+  default CompletionStage<List<ChunkStatus>> replicasOf(DomainName domain, Duration timeout) {
+    return replicasOf(domain, ChunkSpan.ALL, timeout);
+  }
+
+  /** Returns the replicas of some of a domain's chunks on all nodes that respond in time. */
+  CompletionStage<List<ChunkStatus>> replicasOf(
+      DomainName domain, ChunkSpan chunks, Duration timeout);
 
   /**
    * Returns the puts and gets that each node received from clients in its most recent completed

@@ -3,46 +3,76 @@ package dev.ringo.monitoring;
 import dev.ringo.ring.ChunkId;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The known chunks of which a node has no replica, as a bitmap of hashes. A bit that all nodes set
- * stands for a lost chunk, however many replicas are moving. A lost chunk is overlooked if it
- * shares its bit with a chunk that has a replica: the probability is 1 in 130 with 1,000 chunks,
- * and 1 in 2 with 90,000.
+ * The known chunks of which a node has no replica. A chunk that is absent on all nodes is lost,
+ * however many replicas are moving.
  *
- * @param words the bitmap as {@link BitSet#toLongArray} gives it, at most 16 KiB
+ * <p>Chunks are divided into 256 groups by hash. If all nodes know the same chunks of a group, its
+ * count is exact. Otherwise, as just after a chunk was created, a bitmap of hashes gives a lower
+ * bound: it overlooks a lost chunk that shares its bit with a chunk that has a replica.
+ *
+ * @param words the bitmap of hashes as {@link BitSet#toLongArray} gives it, at most 16 KiB
+ * @param groups the groups with absent chunks; none from a node of an earlier release
  */
-public record AbsentChunks(List<Long> words) {
+public record AbsentChunks(List<Long> words, List<Group> groups) {
 
-  public static final AbsentChunks NONE = new AbsentChunks(List.of());
+  public static final AbsentChunks NONE = new AbsentChunks(List.of(), List.of());
 
-  private static final int BITS = 1 << 17;
+  static final int GROUPS = 256;
+  static final int BITS_PER_GROUP = 512;
 
-  static BitSet bitsOf(Collection<ChunkId> chunks) {
-    BitSet bits = new BitSet();
-    chunks.forEach(chunk -> bits.set(bitOf(chunk)));
-    return bits;
+  /**
+   * The absent chunks of one group.
+   *
+   * @param digest identifies the set of the group's known chunks
+   * @param words a bit for each of these chunks, in the order of their ids
+   */
+  public record Group(int number, long digest, List<Long> words) {}
+
+  public AbsentChunks {
+    groups = Objects.requireNonNullElse(groups, List.of());
   }
 
   static int bitOf(ChunkId chunk) {
-    return Math.floorMod(chunk.position().low(), BITS);
+    return Math.floorMod(chunk.position().low(), GROUPS * BITS_PER_GROUP);
   }
 
-  static AbsentChunks of(BitSet bits) {
-    return new AbsentChunks(Arrays.stream(bits.toLongArray()).boxed().toList());
+  static List<Long> wordsOf(BitSet bits) {
+    return Arrays.stream(bits.toLongArray()).boxed().toList();
   }
 
-  /** Returns a lower bound on the number of chunks that are absent on all of these nodes. */
+  /** Counts the chunks that are absent on all of these nodes. Never counts too many. */
   static int onAll(List<AbsentChunks> nodes) {
-    List<BitSet> bitmaps = nodes.stream().map(AbsentChunks::bits).toList();
-    BitSet common = bitmaps.isEmpty() ? new BitSet() : bitmaps.get(0);
-    bitmaps.forEach(common::and);
-    return common.cardinality();
+    BitSet hashes = intersection(nodes.stream().map(AbsentChunks::words));
+    Map<Integer, List<Group>> byNumber =
+        nodes.stream()
+            .flatMap(node -> node.groups.stream())
+            .collect(Collectors.groupingBy(Group::number));
+    int exact = 0;
+    for (List<Group> reports : byNumber.values()) {
+      Group first = reports.get(0);
+      if (reports.size() == nodes.size()
+          && reports.stream().allMatch(group -> group.digest() == first.digest())) {
+        exact += intersection(reports.stream().map(Group::words)).cardinality();
+        hashes.clear(first.number() * BITS_PER_GROUP, (first.number() + 1) * BITS_PER_GROUP);
+      }
+    }
+    return exact + hashes.cardinality();
   }
 
-  private BitSet bits() {
-    return BitSet.valueOf(words.stream().mapToLong(Long::longValue).toArray());
+  private static BitSet intersection(Stream<List<Long>> bitmaps) {
+    List<BitSet> all =
+        bitmaps
+            .map(words -> BitSet.valueOf(words.stream().mapToLong(Long::longValue).toArray()))
+            .toList();
+    BitSet common = all.isEmpty() ? new BitSet() : all.get(0);
+    all.forEach(common::and);
+    return common;
   }
 }

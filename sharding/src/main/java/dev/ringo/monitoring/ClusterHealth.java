@@ -53,7 +53,9 @@ public record ClusterHealth(
     List<Moving> moving,
     List<MissingNode> missingNodes,
     boolean onDisk,
-    Map<State, Instant> badSince) {
+    Map<State, Instant> badSince,
+    IndexProgress index,
+    RebuildProgress rebuild) {
 
   /** The states, from good to bad. */
   public enum State {
@@ -134,7 +136,11 @@ public record ClusterHealth(
         moving(members),
         missingNodes,
         reports.stream().anyMatch(report -> report.disk().totalBytes() > 0),
-        badSince(reports));
+        badSince(reports),
+        reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
+        reports.stream()
+            .map(NodeHealth::rebuild)
+            .reduce(RebuildProgress.NONE, RebuildProgress::plus));
   }
 
   public State state() {

@@ -22,4 +22,8 @@ public record DomainSize(DomainName domain, long entries, long bytes, long chunk
     return new DomainSize(
         domain, entries + others.entries, bytes + others.bytes, chunks + others.chunks);
   }
+
+  DomainSize minus(DomainSize part) {
+    return new DomainSize(domain, entries - part.entries, bytes - part.bytes, chunks - part.chunks);
+  }
 }

@@ -2,181 +2,197 @@ package dev.ringo.monitoring;
 
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.monitoring.ReplicaHealth.Flag;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
-import java.util.BitSet;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
-/** Aggregates the states of one node's replicas. */
+/**
+ * Running totals over the states of one node's replicas. A refresh visits only the replicas that
+ * changed or are unsettled, and all of them after a change of the topology. Only {@link #changed}
+ * is thread-safe.
+ */
 final class HealthAggregator {
 
-  private static final Comparator<CatchUpProgress> BY_LAG =
-      Comparator.comparingLong(CatchUpProgress::behind);
-
   private final NodeId self;
-  private final Ring ring;
-  private final Predicate<ReplicaId> isReachable;
-  private final Set<ChunkId> owned;
-  private final long known;
-  private final BitSet absent;
-  private final BitSet held = new BitSet();
-  private final Predicate<PublishedReplica> isLagging;
-  private final Predicate<PublishedReplica> mayBeAbandoned;
-  private final PriorityQueue<CatchUpProgress> moving = new PriorityQueue<>(BY_LAG);
-  private int chunks;
-  private int incomplete;
-  private int unavailable;
-  private int forced;
-  private int targetReplicas;
-  private int catchingUp;
-  private int leaving;
-  private int misplacedOwners;
-  private long behind;
+  private final HealthSource source;
+  private final Set<ChunkId> changed = new ConcurrentSkipListSet<>();
+  private final Map<ChunkId, ReplicaHealth> replicas = new HashMap<>();
 
-  /**
-   * Creates an empty aggregate.
-   *
-   * @param known the chunks in the catalog, which are read now: a new chunk has replicas before the
-   *     catalog lists it
-   * @param isReachable whether a replica can be reached
-   * @param owned chunks whose owners run on this node
-   * @param isLagging whether a replica has lagged for longer than replication normally takes
-   * @param mayBeAbandoned whether the other replicas may have continued without a replica
-   */
-  HealthAggregator(
-      NodeId self,
-      Ring ring,
-      Set<ChunkId> known,
-      Predicate<ReplicaId> isReachable,
-      Set<ChunkId> owned,
-      Predicate<PublishedReplica> isLagging,
-      Predicate<PublishedReplica> mayBeAbandoned) {
+  /** The replicas whose contribution can change without a call of {@link #changed}. */
+  private final Map<ChunkId, ReplicaHealth> unsettled = new LinkedHashMap<>();
+
+  private final Map<Flag, Integer> counts = new EnumMap<>(Flag.class);
+
+  /** The number of represented chunks for each replication factor. */
+  private final NavigableMap<Integer, Integer> targets = new TreeMap<>();
+
+  private final ChunkPresence presence = new ChunkPresence();
+  private final RebuildMeter rebuild = new RebuildMeter();
+  private final SizeTotals sizes;
+  private Topology topology = new Topology(Ring.of(Map.of(), 1), Map.of());
+  private Set<ChunkId> unread = Set.of();
+  private long refreshedNanos;
+
+  HealthAggregator(NodeId self, HealthSource source) {
     this.self = self;
-    this.ring = ring;
-    this.known = known.size();
-    this.absent = AbsentChunks.bitsOf(known);
-    this.isReachable = isReachable;
-    this.owned = owned;
-    this.isLagging = isLagging;
-    this.mayBeAbandoned = mayBeAbandoned;
+    this.source = source;
+    this.sizes = new SizeTotals(source::replicaOf);
   }
 
-  void add(PublishedReplica replica) {
-    ChunkId chunk = replica.info().id();
-    boolean wanted = ring.placement(chunk, replica.info().replicationFactor()).contains(self);
-    boolean isMember = replica.replicas().contains(replica.replica());
-    if (representsChunk(replica, isReachable)) {
-      countChunk(replica);
+  /** Records that the source's state of a chunk has changed, other than by an ordinary append. */
+  void changed(ChunkId chunk) {
+    changed.add(chunk);
+  }
+
+  /** Brings the totals up to date. */
+  void refresh(Topology current, long nowNanos) {
+    Set<ChunkId> due = new HashSet<>((current.isSameAs(topology) ? unsettled : replicas).keySet());
+    topology = current;
+    due.addAll(unread);
+    unread = source.unread();
+    due.addAll(unread);
+    // A mark is removed before the state is read, so that no concurrent change is lost.
+    for (ChunkId chunk : changed) {
+      changed.remove(chunk);
+      due.add(chunk);
     }
-    // A replica that is catching up is useless without a source replica.
-    if (isMember || replica.replicas().members().stream().anyMatch(isReachable)) {
-      held.set(AbsentChunks.bitOf(chunk));
+    due.forEach(this::update);
+    refreshedNanos = nowNanos;
+    rebuild.sample(nowNanos);
+  }
+
+  private void update(ChunkId chunk) {
+    // The catalog is read first, because a new chunk has replicas before it is listed.
+    boolean isKnown = source.isKnown(chunk);
+    Optional<ReplicaHealth> before = remove(chunk);
+    Optional<ReplicaHealth> after =
+        source.replicaOf(chunk).map(replica -> add(chunk, replica, isKnown));
+    boolean isUseful = after.filter(health -> health.is(Flag.USEFUL)).isPresent();
+    presence.update(chunk, isKnown, isUseful || unread.contains(chunk));
+    before
+        .filter(health -> isKnown && health.is(Flag.REPRESENTATIVE))
+        .ifPresent(health -> rebuild.completed(health.bytes() * rebuilt(health, after)));
+  }
+
+  /** Returns how many replicas of a chunk were completed. A node that returns completes none. */
+  private static int rebuilt(ReplicaHealth before, Optional<ReplicaHealth> after) {
+    if (after.isEmpty()) {
+      // A leaving replica is dropped once all assigned nodes have theirs.
+      return before.is(Flag.LEAVING) ? before.toRebuild() : 0;
     }
-    boolean lagging = isLagging.test(replica);
-    behind += replica.lag();
-    if (isMember && (lagging || mayBeAbandoned.test(replica))) {
-      incomplete++;
+    return after.get().replicas().equals(before.replicas())
+        ? 0
+        : Math.max(0, before.toRebuild() - after.get().toRebuild());
+  }
+
+  private ReplicaHealth add(ChunkId chunk, PublishedReplica replica, boolean isKnown) {
+    ReplicaHealth health = ReplicaHealth.of(chunk, replica, topology, source);
+    replicas.put(chunk, health);
+    // The catalog does not announce the deletion or expiry of a chunk that it does not list.
+    if (health.isUnsettled() || !isKnown) {
+      unsettled.put(chunk, health);
     }
-    if (!wanted) {
-      leaving++;
-    } else if (!isMember || lagging) {
-      countCatchingUp(replica);
+    if (health.is(Flag.REPRESENTATIVE) && !source.isExpired(replica.info())) {
+      sizes.add(chunk, replica);
     }
-    if (owned.contains(chunk) && !ring.isEmpty() && !ring.ownerOf(chunk.shard()).equals(self)) {
-      misplacedOwners++;
+    addToTotals(health, 1);
+    return health;
+  }
+
+  private Optional<ReplicaHealth> remove(ChunkId chunk) {
+    ReplicaHealth health = replicas.remove(chunk);
+    if (health != null) {
+      unsettled.remove(chunk);
+      sizes.remove(chunk, health.info());
+      addToTotals(health, -1);
+    }
+    return Optional.ofNullable(health);
+  }
+
+  private void addToTotals(ReplicaHealth health, int sign) {
+    health.flags().forEach(flag -> counts.merge(flag, sign, Integer::sum));
+    if (health.is(Flag.REPRESENTATIVE)) {
+      targets.merge(health.targetReplicas(), sign, Integer::sum);
+      targets.remove(health.targetReplicas(), 0);
+      rebuild.addBacklog(sign * health.toRebuild(), health.bytes());
     }
   }
 
-  /** Adds replicas that exist on this node and were not read yet, perhaps as the disk fails. */
-  void addUnread(Set<ChunkId> replicas) {
-    incomplete += replicas.size();
-    catchingUp += replicas.size();
-    held.or(AbsentChunks.bitsOf(replicas));
+  private int count(Flag flag) {
+    return counts.getOrDefault(flag, 0);
   }
 
-  /**
-   * Whether a replica represents its chunk in the totals, as the first reachable one. A node that
-   * is shutting down sees no members, so its replicas represent nothing.
-   */
-  static boolean representsChunk(PublishedReplica replica, Predicate<ReplicaId> isReachable) {
-    return replica.replicas().members().stream()
-        .filter(isReachable)
-        .min(Comparator.naturalOrder())
-        .filter(replica.replica()::equals)
-        .isPresent();
+  SizeTotals sizes() {
+    return sizes;
   }
 
-  private void countChunk(PublishedReplica replica) {
-    ReplicaSet replicas = replica.replicas();
-    boolean isEverywhere = replica.info().replicationFactor() == ChunkInfo.ALL;
-    int wanted = isEverywhere ? ring.nodes().size() : replica.info().replicationFactor();
-    long reachable = replicas.members().stream().filter(isReachable).count();
-    chunks++;
-    targetReplicas = Math.max(targetReplicas, wanted);
-    if (reachable < wanted) {
-      incomplete++;
-    }
-    if (replica.hadForcedRecovery()) {
-      forced++;
-    }
-    if (reachable < replicas.majority() && !replica.isClosed()) {
-      unavailable++;
-    }
+  /** A replica that cannot be read may be outdated, and of any domain. */
+  OutdatedReplicas outdated() {
+    return unread.isEmpty()
+        ? OutdatedReplicas.of(
+            unsettled.values().stream()
+                .filter(health -> health.is(Flag.OUTDATED))
+                .map(ReplicaHealth::info)
+                .filter(info -> !info.isTable() && !source.isExpired(info))
+                .map(ChunkInfo::domain))
+        : OutdatedReplicas.UNKNOWN;
   }
 
-  private void countCatchingUp(PublishedReplica replica) {
-    catchingUp++;
-    moving.add(new CatchUpProgress(replica.info(), replica.log().last(), replica.lag()));
-    if (moving.size() > NodeHealth.MAX_MOVING) {
-      moving.poll();
-    }
-  }
-
-  /**
-   * Returns the chunks of which this node has a useful replica, as bits of {@link AbsentChunks}.
-   */
-  BitSet held() {
-    return held;
-  }
-
-  /**
-   * Counts the chunks of the previous aggregate as present. Otherwise a single replica that moves
-   * between the reports of two nodes could be absent in both, on the client's second check as well.
-   */
-  void addHeldBefore(BitSet before) {
-    absent.andNot(before);
-  }
-
-  NodeHealth toHealth(List<MissingNode> missingNodes, StoreHealth.Report disk) {
-    absent.andNot(held);
-    List<CatchUpProgress> worst = moving.stream().sorted(BY_LAG.reversed()).toList();
+  /** Returns the totals as of the last refresh. */
+  NodeHealth toHealth(
+      List<MissingNode> missingNodes, StoreHealth.Report disk, IndexProgress index) {
     return new NodeHealth(
-        known,
-        chunks,
-        incomplete,
-        unavailable,
-        forced,
-        targetReplicas,
-        catchingUp,
-        leaving,
-        misplacedOwners,
-        behind,
-        worst,
+        presence.known(),
+        count(Flag.REPRESENTATIVE),
+        count(Flag.UNDER_REPLICATED) + count(Flag.INCOMPLETE) + unread.size(),
+        count(Flag.UNAVAILABLE),
+        count(Flag.FORCED),
+        targets.isEmpty() ? 0 : targets.lastKey(),
+        count(Flag.CATCHING_UP) + unread.size(),
+        count(Flag.LEAVING),
+        misplacedOwners(),
+        unsettled.values().stream().mapToLong(health -> health.progress().behind()).sum(),
+        furthestBehind(),
         missingNodes,
         disk,
         Map.of(),
         OutdatedReplicas.NONE,
-        AbsentChunks.of(absent));
+        presence.report(refreshedNanos),
+        index,
+        rebuild.sample(refreshedNanos));
+  }
+
+  private int misplacedOwners() {
+    Ring ring = topology.ring();
+    return (int)
+        source.owned().stream()
+            .filter(chunk -> !ring.isEmpty() && !ring.ownerOf(chunk.shard()).equals(self))
+            .filter(replicas::containsKey)
+            .count();
+  }
+
+  private List<CatchUpProgress> furthestBehind() {
+    return unsettled.values().stream()
+        .filter(health -> health.is(Flag.CATCHING_UP))
+        .map(ReplicaHealth::progress)
+        .sorted(Comparator.comparingLong(CatchUpProgress::behind).reversed())
+        .limit(NodeHealth.MAX_MOVING)
+        .toList();
   }
 }

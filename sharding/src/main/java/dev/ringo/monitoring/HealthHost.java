@@ -7,26 +7,20 @@ import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Membership;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
-import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * The actor that reports the state of this node's replicas. It caches a report for at least 250 ms,
@@ -61,18 +55,10 @@ public final class HealthHost {
    */
   public record GetSizes(Optional<DomainName> after, DomainName last, ActorRef<DomainSizes> replyTo)
       implements HealthRequest {
-
-    private boolean covers(DomainName domain) {
-      String name = domain.baseName().latin1();
-      return after.filter(before -> name.compareTo(before.baseName().latin1()) <= 0).isEmpty()
-          && name.compareTo(last.baseName().latin1()) <= 0;
-    }
-
     @Override
     public void respond(HealthHost host) {
-      replyTo.tell(
-          new DomainSizes(
-              host.sizes.get(false).stream().filter(size -> covers(size.domain())).toList()));
+      host.refresh();
+      replyTo.tell(new DomainSizes(host.totals.sizes().between(after, last)));
     }
   }
 
@@ -82,11 +68,9 @@ public final class HealthHost {
     @Override
     public void respond(HealthHost host) {
       long chunks = host.catalog.find(internalName).map(CatalogEntry::chunks).orElse(0L);
-      Stream<PublishedReplica> replicas =
-          LongStream.range(first, chunks)
-              .mapToObj(number -> host.local.replicaOf(ChunkId.of(number, internalName)))
-              .flatMap(Optional::stream);
-      replyTo.tell(new DomainSizes(host.sizesOf(replicas)));
+      host.refresh();
+      replyTo.tell(
+          new DomainSizes(host.totals.sizes().of(internalName, first, chunks).stream().toList()));
     }
   }
 
@@ -95,42 +79,56 @@ public final class HealthHost {
   private static final long MIN_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int CACHE_TIME_FACTOR = 20;
 
-  /** Time within which a client rechecks missing chunks. */
-  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** Lag and the rate of a rebuild are measured even while nobody asks for them. */
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
+
+  private enum Refresh implements HealthRequest {
+    INSTANCE;
+
+    @Override
+    public void respond(HealthHost host) {
+      host.refresh();
+    }
+  }
 
   private final ClusterView view;
   private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final StoreHealth store;
-  private final NodeId self;
   private final LaggingReplicas lagging = new LaggingReplicas();
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
-  private final Cached<List<DomainSize>> sizes = new Cached<>(this::sumSizes);
-  private BitSet heldBefore = new BitSet();
-  private long heldNanos;
+  private final HealthAggregator totals;
 
   private HealthHost(ActorSystem<?> system) {
     view = ClusterView.get(system);
     local = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     store = StoreHealth.get(system);
-    self = view.self().orElseThrow().id();
+    totals = new HealthAggregator(view.self().orElseThrow().id(), new LocalSource());
+    local.subscribe(totals::changed);
+    local.newer().subscribe(totals::changed);
+    local.longer().subscribe(totals::changed);
+    catalog.subscribeToChunks(totals::changed);
   }
 
   public static Behavior<HealthRequest> create() {
     return Behaviors.setup(
         context -> {
           HealthHost host = new HealthHost(context.getSystem());
-          return Behaviors.receiveMessage(
-              request -> {
-                request.respond(host);
-                return Behaviors.same();
+          return Behaviors.withTimers(
+              timers -> {
+                timers.startTimerWithFixedDelay(Refresh.INSTANCE, REFRESH_INTERVAL);
+                return Behaviors.receiveMessage(
+                    request -> {
+                      request.respond(host);
+                      return Behaviors.same();
+                    });
               });
         });
   }
 
-  /** A cached aggregate over all replicas, recomputed on demand when stale. */
+  /** A cached report, recomputed on demand when stale. */
   static final class Cached<T> {
 
     private final Supplier<T> sum;
@@ -153,69 +151,62 @@ public final class HealthHost {
     }
   }
 
-  private NodeHealth sum() {
-    Membership membership = view.membership();
+  private void refresh() {
     lagging.retainOnly(chunk -> local.replicaOf(chunk).isPresent());
-    HealthAggregator sum =
-        new HealthAggregator(
-            self,
-            membership.ring(),
-            catalog.chunks(),
-            member -> isReachable(membership, member),
-            local.owned().chunks(),
-            replica ->
-                lagging.isLagging(replica, System.nanoTime()) || local.longer().areAheadOf(replica),
-            local.newer()::mayBeMissedBy);
-    local.after(Optional.empty()).stream()
-        // Replicas of expired chunks count until all nodes know that these have expired.
-        .filter(replica -> !catalog.isDeleted(replica.info().domain()))
-        .forEach(sum::add);
-    Set<ChunkId> unread = store.unread(chunk -> local.replicaOf(chunk).isPresent());
-    sum.addUnread(unread);
-    if (System.nanoTime() - heldNanos < RECHECK_NANOS) {
-      sum.addHeldBefore(heldBefore);
-    }
-    heldBefore = sum.held();
-    heldNanos = System.nanoTime();
+    totals.refresh(Topology.of(view.membership()), System.nanoTime());
+  }
+
+  private NodeHealth sum() {
+    // Read first, so that the totals include all results of the comparison.
+    boolean isCompared = local.newer().isComplete();
+    refresh();
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
-    NodeHealth now = sum.toHealth(view.missingNodes(), disk.orDiskError(local.fullReason()));
-    return now.with(badSince.update(now.badStates(), Instant.now()), outdated(unread.size()));
+    NodeHealth now =
+        totals.toHealth(
+            view.missingNodes(),
+            disk.orDiskError(local.fullReason()),
+            IndexProgress.of(local.keyIndex().stats()));
+    return now.with(
+        badSince.update(now.badStates(), Instant.now()),
+        isCompared ? totals.outdated() : OutdatedReplicas.UNKNOWN);
   }
 
-  /** A replica that cannot be read may be outdated, and of any domain. */
-  private OutdatedReplicas outdated(int unread) {
-    return local.newer().isComplete() && unread == 0
-        ? OutdatedReplicas.of(
-            local.ofDomains().values().stream()
-                .filter(
-                    replica ->
-                        local.newer().isMissedBy(replica) && !catalog.isRemoved(replica.info()))
-                .map(replica -> replica.info().domain()))
-        : OutdatedReplicas.UNKNOWN;
-  }
+  private final class LocalSource implements HealthSource {
 
-  private List<DomainSize> sumSizes() {
-    return sizesOf(
-        local.after(Optional.empty()).stream()
-            .filter(replica -> !catalog.isRemoved(replica.info())));
-  }
+    /** Replicas of expired chunks count until all nodes know that these have expired. */
+    @Override
+    public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
+      return local.replicaOf(chunk).filter(replica -> !catalog.isDeleted(replica.info().domain()));
+    }
 
-  private List<DomainSize> sizesOf(Stream<PublishedReplica> replicas) {
-    Membership membership = view.membership();
-    Map<DomainName, DomainSize> sums = new HashMap<>();
-    replicas
-        .filter(
-            replica ->
-                HealthAggregator.representsChunk(
-                    replica, member -> isReachable(membership, member)))
-        .forEach(
-            replica ->
-                sums.merge(replica.info().domain(), DomainSize.of(replica), DomainSize::plus));
-    return List.copyOf(sums.values());
-  }
+    @Override
+    public boolean isKnown(ChunkId chunk) {
+      return catalog.chunks().contains(chunk);
+    }
 
-  private static boolean isReachable(Membership membership, ReplicaId member) {
-    return Long.valueOf(member.store()).equals(membership.stores().get(member.node()))
-        && membership.reachable().contains(member.node());
+    @Override
+    public boolean isExpired(ChunkInfo chunk) {
+      return catalog.isRemoved(chunk);
+    }
+
+    @Override
+    public boolean isLagging(PublishedReplica replica) {
+      return lagging.isLagging(replica, System.nanoTime()) || local.longer().areAheadOf(replica);
+    }
+
+    @Override
+    public boolean mayBeAbandoned(PublishedReplica replica) {
+      return local.newer().mayBeMissedBy(replica);
+    }
+
+    @Override
+    public Set<ChunkId> unread() {
+      return store.unread(chunk -> local.replicaOf(chunk).isPresent());
+    }
+
+    @Override
+    public Set<ChunkId> owned() {
+      return local.owned().chunks();
+    }
   }
 }

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -29,6 +30,7 @@ import java.util.Set;
  * @param behind total lag of the local replicas, in entries
  * @param moving the replicas with the highest lag, worst first
  * @param badSince when this node entered each of its current unhealthy states
+ * @param rebuild the replicas of the represented chunks that are still to be copied
  */
 public record NodeHealth(
     long known,
@@ -46,10 +48,18 @@ public record NodeHealth(
     StoreHealth.Report disk,
     Map<State, Instant> badSince,
     OutdatedReplicas outdated,
-    AbsentChunks absent)
+    AbsentChunks absent,
+    IndexProgress index,
+    RebuildProgress rebuild)
     implements ControlMessage {
 
   public static final int MAX_MOVING = 20;
+
+  /** Nodes of earlier releases report no progress. */
+  public NodeHealth {
+    index = Objects.requireNonNullElse(index, IndexProgress.NONE);
+    rebuild = Objects.requireNonNullElse(rebuild, RebuildProgress.NONE);
+  }
 
   /** Returns the unhealthy states that the replicas and the disk are in. */
   Set<State> badStates() {
@@ -83,7 +93,9 @@ public record NodeHealth(
         disk,
         times,
         replicas,
-        absent);
+        absent,
+        index,
+        rebuild);
   }
 
   /** A replica that is catching up, with the number of entries it has and is missing. */

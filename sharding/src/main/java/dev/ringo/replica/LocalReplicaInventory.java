@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.Collections;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -20,6 +19,8 @@ import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The replicas that this actor system stores; none if its member does not have the role for it. */
-public final class LocalReplicaInventory implements Extension {
+public final class LocalReplicaInventory implements Extension, PublishedReplicas {
 
   /** Equals the thread count of {@code ringo.store.dispatcher}. */
   private static final int DISK_READERS = 8;
@@ -133,7 +134,7 @@ public final class LocalReplicaInventory implements Extension {
     return chunk.map(last -> published.tailMap(last, false)).orElse(published).values();
   }
 
-  /** Returns a live view of this node's replicas of domains. */
+  @Override
   public NavigableMap<ChunkId, PublishedReplica> ofDomains() {
     return published.ofDomains();
   }
@@ -143,7 +144,7 @@ public final class LocalReplicaInventory implements Extension {
     return published.ofDomain(domain);
   }
 
-  /** Adds a listener for the lifetime of the node, and calls it for each existing replica. */
+  @Override
   public void subscribe(ReplicaListener listener) {
     published.subscribe(listener);
   }
@@ -161,6 +162,11 @@ public final class LocalReplicaInventory implements Extension {
   /** Returns the index over this node's closed replicas; it covers nothing before the start. */
   public SealedKeyIndex keyIndex() {
     return keyIndex;
+  }
+
+  @Override
+  public List<PublishedReplica> damaged() {
+    return published.damaged();
   }
 
   public OwnedLogs owned() {
@@ -198,6 +204,7 @@ public final class LocalReplicaInventory implements Extension {
     return replicaOf(chunk).filter(replica -> areInMemory());
   }
 
+  @Override
   public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
     return Optional.ofNullable(published.get(chunk));
   }

@@ -1,21 +1,25 @@
 package dev.ringo.replica;
 
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.StoredLog;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /**
  * The replicas of a node, with a separate view of the replicas of domains, whose files are scrubbed
  * and repaired. Thread-safe, if each replica is put and removed by one thread.
  */
-final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica> {
+final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica>
+    implements PublishedReplicas {
 
   private static final long serialVersionUID = 1L;
 
@@ -25,6 +29,9 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
   private final transient Map<DomainName, NavigableMap<Long, PublishedReplica>> byDomain =
       new ConcurrentHashMap<>();
   private final transient List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
+
+  /** The keys are the damaged replicas, and those that were repaired since the last query. */
+  private final transient Map<ChunkId, Boolean> damaged = new ConcurrentHashMap<>();
 
   @Override
   public PublishedReplica put(ChunkId chunk, PublishedReplica replica) {
@@ -41,6 +48,9 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
         });
     PublishedReplica previous = super.put(chunk, replica);
     if (previous == null || !isOrdinaryAppend(previous, replica)) {
+      if (replica.entries() instanceof StoredLog log) {
+        log.damage().onFound(() -> changed(chunk));
+      }
       changed(chunk);
     }
     return previous;
@@ -72,12 +82,30 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
     return removed;
   }
 
-  void subscribe(ReplicaListener listener) {
+  @Override
+  public void subscribe(ReplicaListener listener) {
     listeners.add(listener);
     keySet().forEach(listener::onChange);
   }
 
+  @Override
+  public List<PublishedReplica> damaged() {
+    damaged.keySet().forEach(this::updateDamaged);
+    return damaged.keySet().stream().map(this::get).filter(Objects::nonNull).toList();
+  }
+
+  /** Atomic, so that a check from before new damage was found cannot remove its mark. */
+  private void updateDamaged(ChunkId chunk) {
+    damaged.compute(
+        chunk,
+        (same, before) -> {
+          PublishedReplica replica = get(chunk);
+          return replica != null && replica.entries().damageCount() > 0 ? true : null;
+        });
+  }
+
   void changed(ChunkId chunk) {
+    updateDamaged(chunk);
     listeners.forEach(listener -> listener.onChange(chunk));
   }
 
@@ -92,7 +120,13 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
     return replica == null || isDeleted.test(replica.info().domain()) ? null : replica;
   }
 
-  NavigableMap<ChunkId, PublishedReplica> ofDomains() {
+  @Override
+  public NavigableMap<ChunkId, PublishedReplica> ofDomains() {
     return Collections.unmodifiableNavigableMap(ofDomains);
+  }
+
+  @Override
+  public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
+    return Optional.ofNullable(get(chunk));
   }
 }

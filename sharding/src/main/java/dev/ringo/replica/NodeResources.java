@@ -1,13 +1,12 @@
 package dev.ringo.replica;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.ring.ChunkId;
-import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The resources that the replicas of a node share.
@@ -20,14 +19,14 @@ import java.util.concurrent.CompletionStage;
  */
 record NodeResources(
     NodeStore store,
-    NavigableMap<ChunkId, PublishedReplica> published,
+    NodeReplicas published,
     StorageLimit limit,
     Optional<LocalBlobs> blobs,
     Set<ChunkId> active) {
 
   NodeResources(
       NodeStore store,
-      NavigableMap<ChunkId, PublishedReplica> published,
+      NodeReplicas published,
       StorageLimit limit,
       Optional<LocalBlobs> blobs) {
     this(store, published, limit, blobs, ConcurrentHashMap.newKeySet());

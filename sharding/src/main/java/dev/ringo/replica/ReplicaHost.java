@@ -17,9 +17,11 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -68,11 +70,22 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    * Asks for the replicas on this node in the order of their chunks' ids.
    *
    * @param of the domain whose replicas to list; empty for all replicas
+   * @param chunks the chunks to list. Nodes of earlier releases ignore it
    * @param after the chunk of the last replica in the previous reply; empty for the first replicas
    */
   public record ListReplicas(
-      Optional<DomainName> of, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo)
-      implements Command {}
+      Optional<DomainName> of, ChunkSpan chunks, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo)
+      implements Command {
+
+    public ListReplicas {
+      chunks = Objects.requireNonNullElse(chunks, ChunkSpan.ALL);
+    }
+
+    public ListReplicas(
+        Optional<DomainName> of, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo) {
+      this(of, ChunkSpan.ALL, after, replyTo);
+    }
+  }
 
   /** A page of replicas; {@code more} if others may follow. */
   public record ReplicaList(List<ReplicaStatus> replicas, boolean more) implements ControlMessage {
@@ -141,6 +154,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /**
    * The statistics of a node, in bytes; {@code replicas} is the number of its replicas, and {@code
    * owners} the number of chunks that owners on it serve.
+   *
+   * @param activeReplicas the replicas that have an actor; the others are passivated
    */
   public record NodeStats(
       long stored,
@@ -149,7 +164,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       int owners,
       long heap,
       StoreHealth.Report disk,
-      Optional<DiskForecast> forecast)
+      Optional<DiskForecast> forecast,
+      int activeReplicas)
       implements ControlMessage {}
 
   /** Makes the node write its promises again from memory, as their file is damaged. */

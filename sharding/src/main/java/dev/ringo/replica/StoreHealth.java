@@ -119,8 +119,8 @@ public final class StoreHealth implements Extension {
         (before, now) -> Stream.concat(now.stream(), before.stream()).limit(MAX_ROOTS).toList());
   }
 
-  public void keepRootsOf(Set<ChunkId> replicas) {
-    roots.keySet().retainAll(replicas);
+  public void forgetScrubs(ChunkId chunk) {
+    roots.remove(chunk);
   }
 
   /** Returns the results of the last scrubs of a replica, the newest first. */
@@ -201,8 +201,8 @@ public final class StoreHealth implements Extension {
         Math.max(0, disk.freeBytes() - reservedBytes), growth.bytesPerDay(Instant.now(), used));
   }
 
-  public Report report(LocalReplicaInventory local) {
-    return report(local.after(Optional.empty()));
+  public Report report(PublishedReplicas local) {
+    return report(local.damaged());
   }
 
   public Report report(Iterable<PublishedReplica> replicas) {

@@ -42,7 +42,9 @@ final class ClusterHealthTest {
         DISK,
         Map.of(),
         OutdatedReplicas.NONE,
-        AbsentChunks.NONE);
+        AbsentChunks.NONE,
+        IndexProgress.NONE,
+        RebuildProgress.NONE);
   }
 
   private static NodeHealth on(Report disk) {
@@ -62,7 +64,9 @@ final class ClusterHealthTest {
         disk,
         Map.of(),
         OutdatedReplicas.NONE,
-        AbsentChunks.NONE);
+        AbsentChunks.NONE,
+        IndexProgress.NONE,
+        RebuildProgress.NONE);
   }
 
   private static NodeHealth catchingUp(int replicas, long behind) {
@@ -87,7 +91,9 @@ final class ClusterHealthTest {
         DISK,
         Map.of(),
         OutdatedReplicas.NONE,
-        AbsentChunks.NONE);
+        AbsentChunks.NONE,
+        IndexProgress.NONE,
+        RebuildProgress.NONE);
   }
 
   private static MemberReport member(int number, boolean reachable, Optional<NodeHealth> health) {
@@ -169,7 +175,9 @@ final class ClusterHealthTest {
             DISK,
             Map.of(),
             OutdatedReplicas.NONE,
-            AbsentChunks.NONE);
+            AbsentChunks.NONE,
+            IndexProgress.NONE,
+            RebuildProgress.NONE);
     NodeHealth other = of(1, 0, 0, 0);
     assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
@@ -190,7 +198,9 @@ final class ClusterHealthTest {
             DISK,
             Map.of(),
             OutdatedReplicas.NONE,
-            AbsentChunks.NONE);
+            AbsentChunks.NONE,
+            IndexProgress.NONE,
+            RebuildProgress.NONE);
     says(
         health(forced, misses, other),
         State.UNDER_REPLICATED,
@@ -219,7 +229,9 @@ final class ClusterHealthTest {
             DISK,
             Map.of(),
             OutdatedReplicas.NONE,
-            AbsentChunks.NONE);
+            AbsentChunks.NONE,
+            IndexProgress.NONE,
+            RebuildProgress.NONE);
     ClusterHealth health =
         ClusterHealth.of(
             List.of(
@@ -266,7 +278,9 @@ final class ClusterHealthTest {
             DISK,
             Map.of(),
             OutdatedReplicas.NONE,
-            AbsentChunks.NONE);
+            AbsentChunks.NONE,
+            IndexProgress.NONE,
+            RebuildProgress.NONE);
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,

@@ -2,10 +2,13 @@ package dev.ringo.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
+import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
@@ -18,6 +21,8 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.StoredLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,15 +30,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sums over replicas, for domains of three replicas on a ring of three or four nodes. */
 final class HealthAggregatorTest {
 
   private static final Epoch EPOCH = new Epoch(1, 1);
+  private static final StoredLog LOG = append(new StoredLog(new MemoryEntries(), true, bytes -> {}));
 
   private final Set<ChunkId> known = new HashSet<>();
   private final Set<NodeId> down = new HashSet<>();
@@ -73,24 +82,87 @@ final class HealthAggregatorTest {
         closed ? last : 0,
         closed,
         0,
-        null);
+        LOG);
   }
 
-  private HealthAggregator emptySum(Ring ring, int node) {
-    return new HealthAggregator(
-        node(node),
-        ring,
-        known,
-        member -> !down.contains(member.node()),
-        Set.of(),
-        replica -> replica.lag() > 1_000,
-        givenUp::contains);
+  /** Appends an entry of 100 bytes. */
+  private static StoredLog append(StoredLog log) {
+    long index = log.entries() + 1;
+    byte[] frame = Frame.encode(new EntryId(index), 0, new byte[1], new byte[99 - Frame.OVERHEAD]);
+    log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), 0);
+    return log;
   }
 
-  private NodeHealth sum(Ring ring, int node, PublishedReplica... replicas) {
-    HealthAggregator sum = emptySum(ring, node);
-    List.of(replicas).forEach(sum::add);
-    return sum.toHealth(List.of(), StoreHealth.Report.NONE);
+  /** A node that counts how often its replicas are visited. */
+  private final class Node implements HealthSource {
+    final Map<ChunkId, PublishedReplica> replicas = new HashMap<>();
+    final Set<ChunkId> unread = new HashSet<>();
+    final Set<ChunkInfo> expired = new HashSet<>();
+    final HealthAggregator totals;
+    final Ring ring;
+    int visits;
+    long seconds;
+
+    Node(Ring ring, int number) {
+      this.ring = ring;
+      totals = new HealthAggregator(node(number), this);
+      known.forEach(totals::changed);
+    }
+
+    void put(PublishedReplica replica) {
+      replicas.put(replica.info().id(), replica);
+      totals.changed(replica.info().id());
+    }
+
+    NodeHealth health() {
+      Map<NodeId, Long> stores = new HashMap<>();
+      ring.nodes().stream().filter(id -> !down.contains(id)).forEach(id -> stores.put(id, 7L));
+      visits = 0;
+      totals.refresh(new Topology(ring, stores), Duration.ofSeconds(seconds).toNanos());
+      return totals.toHealth(List.of(), StoreHealth.Report.NONE, IndexProgress.NONE);
+    }
+
+    @Override
+    public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
+      visits++;
+      return Optional.ofNullable(replicas.get(chunk));
+    }
+
+    @Override
+    public boolean isKnown(ChunkId chunk) {
+      return known.contains(chunk);
+    }
+
+    @Override
+    public boolean isExpired(ChunkInfo chunk) {
+      return expired.contains(chunk);
+    }
+
+    @Override
+    public boolean isLagging(PublishedReplica replica) {
+      return replica.lag() > 1_000;
+    }
+
+    @Override
+    public boolean mayBeAbandoned(PublishedReplica replica) {
+      return givenUp.contains(replica);
+    }
+
+    @Override
+    public Set<ChunkId> unread() {
+      return Set.copyOf(unread);
+    }
+
+    @Override
+    public Set<ChunkId> owned() {
+      return Set.of();
+    }
+  }
+
+  private NodeHealth sum(Ring ring, int number, PublishedReplica... replicas) {
+    Node node = new Node(ring, number);
+    List.of(replicas).forEach(node::put);
+    return node.health();
   }
 
   private List<NodeHealth> ofAll(ChunkInfo info, boolean closed, int... up) {
@@ -158,7 +230,7 @@ final class HealthAggregatorTest {
             0,
             false,
             0,
-            null);
+            LOG);
     assertThat(sum(ring(3), 1, before).forced()).isZero();
     assertThat(sum(ring(3), 1, forced).forced()).isEqualTo(1);
   }
@@ -177,16 +249,16 @@ final class HealthAggregatorTest {
   @Test
   void anUnloadedReplicaCountsAsUnderReplicated() {
     known.add(chunk("d").id());
-    HealthAggregator sum = emptySum(ring(3), 1);
-    sum.addUnread(Set.of(chunk("d").id()));
-    NodeHealth health = sum.toHealth(List.of(), StoreHealth.Report.NONE);
+    Node sum = new Node(ring(3), 1);
+    sum.unread.addAll(Set.of(chunk("d").id()));
+    NodeHealth health = sum.health();
     assertThat(health.incomplete()).isEqualTo(1);
     assertThat(health.catchingUp()).isEqualTo(1);
     assertThat(health.absent()).isEqualTo(AbsentChunks.NONE);
 
-    HealthAggregator other = emptySum(ring(3), 1);
-    other.addUnread(Set.of(chunk("other").id()));
-    assertThat(cluster(List.of(other.toHealth(List.of(), StoreHealth.Report.NONE))).missing())
+    Node other = new Node(ring(3), 1);
+    other.unread.addAll(Set.of(chunk("other").id()));
+    assertThat(cluster(List.of(other.health())).missing())
         .isEqualTo(1);
   }
 
@@ -224,12 +296,13 @@ final class HealthAggregatorTest {
   @Test
   void aReplicaThatHasJustMovedAwayIsNotAbsentYet() {
     known.add(chunk("d").id());
-    HealthAggregator before = emptySum(ring(3), 1);
-    before.add(replica(chunk("d"), 1, List.of(1), 1, 1, false));
-    HealthAggregator now = emptySum(ring(3), 1);
-    now.addHeldBefore(before.held());
-    assertThat(now.toHealth(List.of(), StoreHealth.Report.NONE).absent())
-        .isEqualTo(AbsentChunks.NONE);
+    Node node = new Node(ring(3), 1);
+    node.put(replica(chunk("d"), 1, List.of(1), 1, 1, false));
+    node.health();
+    node.replicas.clear();
+    node.totals.changed(chunk("d").id());
+    assertThat(node.health().absent()).isEqualTo(AbsentChunks.NONE);
+    assertThat(AbsentChunks.onAll(List.of(node.health().absent()))).isEqualTo(1);
   }
 
   @Test
@@ -304,5 +377,116 @@ final class HealthAggregatorTest {
     assertThat(late.isLagging(replica, later)).isTrue();
     late.retainOnly(chunk -> false);
     assertThat(late.isLagging(replica, later)).isFalse();
+  }
+
+  /** Returns the first node, with closed replicas of the domain "d". */
+  private Node withChunks(int chunks, List<Integer> members) {
+    Node node = new Node(ring(3), 1);
+    for (int number = 0; number < chunks; number++) {
+      known.add(chunk("d").at(number).id());
+      node.put(replica(chunk("d").at(number), 1, members, 1, 1, true));
+    }
+    return node;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 10_000})
+  void onlyChangedReplicasAreVisited(int size) {
+    Node node = withChunks(size, List.of(1, 2, 3));
+    for (int i = 0; i < size; i++) {
+      known.add(chunk("idle" + i).id());
+      node.put(replica(chunk("idle" + i), 1, List.of(1, 2, 3), 1, 1, false));
+    }
+    node.health();
+    assertThat(node.health().chunks()).isEqualTo(2 * size);
+    DomainName name = DomainName.of("d");
+    assertThat(node.totals.sizes().between(Optional.empty(), name))
+        .containsExactly(new DomainSize(name, size, 100L * size, size));
+    assertThat(node.totals.sizes().of(name, 2, 5)).contains(new DomainSize(name, 3, 300, 3));
+    assertThat(node.visits).isZero();
+
+    node.put(replica(chunk("d"), 1, List.of(1, 2), 1, 1, true));
+    assertThat(node.health().incomplete()).isEqualTo(1);
+    assertThat(node.visits).isEqualTo(1);
+  }
+
+  @Test
+  void runningTotalsEqualARecount() {
+    Random random = new Random(1);
+    Ring ring = ring(4);
+    Node node = new Node(ring, 2);
+    for (int step = 0; step < 1000; step++) {
+      changeAtRandom(node, random);
+      node.seconds += 60;
+      Node recount = new Node(ring, 2);
+      node.replicas.values().forEach(recount::put);
+      recount.unread.addAll(node.unread);
+      recount.expired.addAll(node.expired);
+      assertThat(node.health()).as("step %d", step).isEqualTo(recount.health());
+      assertThat(node.totals.sizes().between(Optional.empty(), DomainName.of("z")))
+          .isEqualTo(recount.totals.sizes().between(Optional.empty(), DomainName.of("z")));
+    }
+  }
+
+  private void changeAtRandom(Node node, Random random) {
+    ChunkInfo info = chunk("d" + random.nextInt(3)).at(random.nextInt(4));
+    switch (random.nextInt(8)) {
+      case 0 -> toggle(down, node(1 + random.nextInt(4)));
+      case 1 -> toggle(node.unread, info.id());
+      case 2 -> {
+        toggle(known, info.id());
+        toggle(node.expired, info);
+        node.totals.changed(info.id());
+      }
+      case 3 -> {
+        node.replicas.remove(info.id());
+        node.totals.changed(info.id());
+      }
+      default -> {
+        List<Integer> members = List.of(1, 2, 3, 4).subList(random.nextInt(3), 4);
+        boolean isInSync = members.contains(2) && random.nextBoolean();
+        long committed = isInSync ? 1 : 2 + random.nextInt(1_000_000);
+        node.put(replica(info, 2, members, 1, committed, random.nextBoolean()));
+      }
+    }
+  }
+
+  private static <T> void toggle(Set<T> set, T element) {
+    if (!set.remove(element)) {
+      set.add(element);
+    }
+  }
+
+  @Test
+  void aRebuildHasABacklogARateAndATimeLeft() {
+    Node node = withChunks(10, List.of(1, 2));
+    assertThat(node.health().rebuild()).isEqualTo(new RebuildProgress(10, 1000, 0));
+    node.put(replica(chunk("d"), 1, List.of(1, 2, 3), 1, 1, true));
+    node.seconds = 5;
+    assertThat(node.health().rebuild()).isEqualTo(new RebuildProgress(9, 900, 20));
+    assertThat(node.health().rebuild().timeLeft()).contains(Duration.ofSeconds(45));
+    down.add(node(2));
+    assertThat(node.health().rebuild()).isEqualTo(new RebuildProgress(19, 1900, 20));
+    down.clear();
+    assertThat(node.health().rebuild()).isEqualTo(new RebuildProgress(9, 900, 20));
+    node.seconds = 35;
+    assertThat(node.health().rebuild().timeLeft()).isEmpty();
+  }
+
+  @Test
+  void everyLostChunkIsCountedAmong90000() {
+    ChunkPresence one = new ChunkPresence();
+    ChunkPresence other = new ChunkPresence();
+    for (int number = 0; number < 90_000; number++) {
+      ChunkId chunk = chunk("d").at(number).id();
+      one.update(chunk, true, number >= 500 && number % 2 == 0);
+      other.update(chunk, true, number >= 500 && number % 2 == 1);
+    }
+    assertThat(AbsentChunks.onAll(List.of(one.report(0), other.report(0)))).isEqualTo(500);
+
+    one.update(chunk("not yet known to the other").id(), true, true);
+    assertThat(AbsentChunks.onAll(List.of(one.report(0), other.report(0)))).isBetween(495, 500);
+    AbsentChunks earlierRelease = new AbsentChunks(other.report(0).words(), null);
+    assertThat(AbsentChunks.onAll(List.of(one.report(0), earlierRelease))).isBetween(200, 300);
   }
 }

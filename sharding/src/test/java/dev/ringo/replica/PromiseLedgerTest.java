@@ -95,7 +95,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     promiseTwice();
     damage();
     ScrubSettings settings = new ScrubSettings(Duration.ofDays(7), 1_000_000);
-    Scrubber.start(testKit.system(), published, Optional.empty(), settings, host);
+    Scrubber.start(testKit.system(), new NodeReplicas(), Optional.empty(), settings, host);
     Awaitility.await().atMost(LIMIT).until(() -> !snapshots().isEmpty());
     Awaitility.await().atMost(LIMIT).until(() -> Files.exists(promises().resolve("end")));
     stop();
@@ -109,7 +109,7 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     promiseTwice();
     zero(promises().resolve("data"), 0, 90);
     ScrubSettings settings = new ScrubSettings(Duration.ofDays(7), 1_000_000);
-    Scrubber.start(testKit.system(), published, Optional.empty(), settings, host);
+    Scrubber.start(testKit.system(), new NodeReplicas(), Optional.empty(), settings, host);
     Awaitility.await().atMost(LIMIT).until(() -> Files.exists(promises().resolve("end")));
     // A claim is answered only after its promise is on the disk.
     claim(REPLICA, new Epoch(7, 1));

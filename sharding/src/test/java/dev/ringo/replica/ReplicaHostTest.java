@@ -26,11 +26,9 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import java.time.Duration;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -45,7 +43,7 @@ final class ReplicaHostTest {
   @AutoClose("shutdownTestKit")
   private final ActorTestKit testkit = ActorTestKit.create();
 
-  private final NavigableMap<ChunkId, PublishedReplica> published = new ConcurrentSkipListMap<>();
+  private final NodeReplicas published = new NodeReplicas();
   private final Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
   private final ActorRef<ReplicaHost.Command> host =
       testkit.spawn(

@@ -45,7 +45,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +73,8 @@ public abstract class ReplicaOnDisk {
   @BeforeEach
   public void start() {
     testKit = systemOn(directory, settings());
-    published = new ConcurrentSkipListMap<>();
+    NodeReplicas replicas = new NodeReplicas();
+    published = replicas;
     Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
     active = ConcurrentHashMap.newKeySet();
     files = new BlobFiles(directory);
@@ -84,7 +84,7 @@ public abstract class ReplicaOnDisk {
     host =
         testKit.spawn(
             ReplicaHost.create(
-                new NodeResources(STORE, published, limit, values, active),
+                new NodeResources(STORE, replicas, limit, values, active),
                 Set.of(),
                 doubted,
                 this::isRetired));

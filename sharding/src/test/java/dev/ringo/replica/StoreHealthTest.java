@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.client.internal.UnmergedNodes;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -60,5 +62,19 @@ final class StoreHealthTest extends ReplicaOnDisk {
     assertThat(health.unreadable()).containsExactly(CHUNK.id());
     health.markIntact(CHUNK.id());
     assertThat(health.report(List.of()).diskError()).isEmpty();
+  }
+
+  @Test
+  void damageIsAnnouncedWhenItIsFound() {
+    append(EPOCH, 0, entry("k", "v"));
+    List<ChunkId> changes = new CopyOnWriteArrayList<>();
+    NodeReplicas replicas = (NodeReplicas) published;
+    replicas.subscribe(changes::add);
+    changes.clear();
+    published.get(CHUNK.id()).stored().damage().add(1);
+    assertThat(changes).contains(CHUNK.id());
+    assertThat(replicas.damaged()).hasSize(1);
+    published.get(CHUNK.id()).stored().check(1, 1);
+    assertThat(replicas.damaged()).isEmpty();
   }
 }

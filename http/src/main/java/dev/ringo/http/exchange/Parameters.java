@@ -8,6 +8,7 @@ import dev.ringo.client.ScanCursor;
 import dev.ringo.client.TableOptions;
 import dev.ringo.format.EntryId;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.ring.ChunkSpan;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -204,5 +205,18 @@ public final class Parameters {
     return read(
             "read", text -> text.equals("any") ? Optional.of(Read.ANY) : Optional.empty(), "'any'")
         .orElse(Read.CONFIRMED);
+  }
+
+  /** Returns the range of chunk numbers in {@code chunks}; all chunks without it. */
+  public ChunkSpan chunks() {
+    return read("chunks", Parameters::chunkSpan, "a range of chunk numbers, like 100-199")
+        .orElse(ChunkSpan.ALL);
+  }
+
+  private static Optional<ChunkSpan> chunkSpan(String text) {
+    String[] bounds = text.split("-", 2);
+    Optional<Long> last = number(bounds[bounds.length - 1]);
+    return number(bounds[0])
+        .flatMap(first -> last.filter(end -> end >= first).map(end -> new ChunkSpan(first, end)));
   }
 }

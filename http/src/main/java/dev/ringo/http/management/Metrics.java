@@ -9,6 +9,7 @@ import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.LoadTotals;
+import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.ReplicaHost.NodeStats;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
@@ -93,10 +94,33 @@ public final class Metrics {
           gauge("ringo_cluster_entries_behind", "Total replication lag in entries"),
           ClusterHealth::behind);
 
+  private final Map<Gauge, ToDoubleFunction<ClusterHealth>> progressGauges =
+      Map.of(
+          gauge("ringo_cluster_index_replicas", "Closed replicas in the key indexes"),
+          health -> health.index().indexed(),
+          gauge("ringo_cluster_index_pending_replicas", "Closed replicas that wait to be indexed"),
+          health -> health.index().pending(),
+          gauge("ringo_cluster_index_entries", "Entries in the key indexes"),
+          health -> health.index().entries(),
+          gauge("ringo_cluster_index_bytes", "Size of the key indexes"),
+          health -> health.index().bytes(),
+          gauge("ringo_cluster_rebuild_remaining_replicas", "Replicas left to copy"),
+          health -> health.rebuild().replicas(),
+          gauge("ringo_cluster_rebuild_remaining_bytes", "Size of the replicas left to copy"),
+          health -> health.rebuild().bytes(),
+          gauge("ringo_cluster_rebuild_bytes_per_second", "Rebuild rate in the last 30 seconds"),
+          health -> health.rebuild().bytesPerSecond(),
+          gauge("ringo_cluster_rebuild_remaining_seconds", "Time left, NaN without progress"),
+          health -> secondsLeft(health.rebuild()));
+
   private final Map<Gauge, ToDoubleFunction<NodeStats>> nodeGauges =
       Map.of(
           gauge("ringo_replicas", "Chunk replicas on this node"),
           NodeStats::replicas,
+          gauge("ringo_replicas_active", "Replicas on this node that have an actor"),
+          NodeStats::activeReplicas,
+          gauge("ringo_replicas_passivated", "Replicas on this node that are only on disk"),
+          stats -> Math.max(0, stats.replicas() - stats.activeReplicas()),
           gauge("ringo_owned_chunks", "Chunks that this node serves as the owner"),
           NodeStats::owners,
           gauge("ringo_stored_bytes", "Size of the replicas on this node"),
@@ -139,6 +163,12 @@ public final class Metrics {
         "Maximum bytes of values in flight",
         buffers,
         ByteBudget::limit);
+  }
+
+  private static double secondsLeft(RebuildProgress rebuild) {
+    return rebuild.replicas() == 0
+        ? 0
+        : rebuild.timeLeft().map(time -> (double) time.toSeconds()).orElse(Double.NaN);
   }
 
   private void buffered(
@@ -199,6 +229,7 @@ public final class Metrics {
       }
     }
     clusterGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
+    progressGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     node.ifPresent(
         stats -> nodeGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(stats))));
   }

@@ -18,6 +18,7 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.replica.TreeRoot;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
@@ -56,9 +57,10 @@ record ReplicaRequests(RingoClient client) {
     if (domain.isEmpty()) {
       parameters.refuse(ErrorCode.BAD_PARAMETER, Monitoring.nameMissing("a domain"));
     }
+    ChunkSpan chunks = parameters.chunks();
     return list(
         () ->
-            client.replicasOf(domain.get(), timeout).thenApply(replicas -> rows(replicas, detail)),
+            client.replicasOf(domain.get(), chunks, timeout).thenApply(replicas -> rows(replicas, detail)),
         timeout);
   }
 

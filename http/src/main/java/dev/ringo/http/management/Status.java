@@ -14,6 +14,7 @@ import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.Moving;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.DiskForecast;
 import dev.ringo.replica.ReplicaHost.NodeStats;
 import dev.ringo.replica.StoreHealth;
@@ -199,12 +200,24 @@ public record Status(RingoClient client, boolean isInsecure) {
             .filter(moving -> caller.mayRead(moving.replica().info().domain()))
             .map(Status::moving)
             .toList());
+    reply.put("index", health.index());
+    reply.put("rebuild", rebuild(health.rebuild()));
     if (isInsecure) {
       reply.put("insecure", true);
     }
     health.since().ifPresent(since -> reply.put("since", seconds(since)));
     health.advice().ifPresent(advice -> reply.put("advice", advice));
     return reply;
+  }
+
+  private static Map<String, Object> rebuild(RebuildProgress progress) {
+    Map<String, Object> fields =
+        Replies.object(
+            "replicas_left", progress.replicas(),
+            "bytes_left", progress.bytes(),
+            "bytes_per_second", progress.bytesPerSecond());
+    progress.timeLeft().ifPresent(time -> fields.put("seconds_left", time.toSeconds()));
+    return fields;
   }
 
   private static String seconds(Instant time) {

@@ -63,6 +63,7 @@ async function send(path, options = {}, timeoutMs = TIMEOUT_MS) {
     const response = await fetch(path, { cache: 'no-store', ...options, headers, signal: abort.signal });
     if (!response.ok) {
       const error = await parseError(response);
+      error.status = response.status;
       // Ignore sign-in attempts, and requests made with a previous token.
       if (response.status === 401 && !options.headers?.Authorization && token === sessionStorage.getItem(TOKEN)) {
         signOut();
@@ -76,7 +77,7 @@ async function send(path, options = {}, timeoutMs = TIMEOUT_MS) {
   }
 }
 
-const json = async (path) => (await send(path)).json();
+const json = async (path, timeoutMs) => (await send(path, {}, timeoutMs)).json();
 
 /** Keeps a token if the gateway accepts it. */
 export async function signIn(token) {
@@ -91,8 +92,8 @@ export const health = () => json('/mon/ring/health?timeout=2000');
 export const nodes = () => json('/mon/ring/nodes?detail&timeout=2000');
 export const lastMinute = () => json('/mon/ring/load?last=12&timeout=2000');
 export const lastHour = () => json('/mon/ring/load?hour&timeout=2000');
-export const replicasOf = (path) => json(`/mon/domains/domain?name=${path}&detail&timeout=3000`);
-export const replicasOn = (node) => json(`/mon/domains/node?name=${encode(node)}&detail&timeout=3000`);
+export const replicasOf = (path, first, last) => json(`/mon/domains/domain?name=${path}&chunks=${first}-${last}&detail&timeout=3000`);
+export const replicasOn = (node) => json(`/mon/domains/node?name=${encode(node)}&detail&timeout=3000`, READ_TIMEOUT_MS);
 
 /** Yields the lines of a response. An oversized line is truncated and ends the iteration. */
 async function* linesOf(response) {
@@ -135,6 +136,8 @@ export async function domains() {
   if (!isComplete) throw new ApiError('The list of domains was truncated.');
   return items;
 }
+
+export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&name=${path}`))).items[0];
 
 const kindOf = (domain) => (domain.table ? 'table' : 'data');
 

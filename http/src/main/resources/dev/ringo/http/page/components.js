@@ -9,7 +9,7 @@ const MAX_BACKOFF_MS = 30000;
 /**
  * Polls a request. Pauses while the page is hidden, and backs off exponentially on errors.
  *
- * @param intervalMs delay between a response and the next request
+ * @param intervalMs delay between a response and the next request, or a function of the response that returns it
  * @return the last response and its time, any error since then, and a function that refreshes immediately
  */
 export function usePoll(request, intervalMs) {
@@ -19,6 +19,7 @@ export function usePoll(request, intervalMs) {
     let timer;
     let failures = 0;
     let newest = 0;
+    let latest;
     const run = async () => {
       clearTimeout(timer);
       if (document.hidden) return;
@@ -28,13 +29,15 @@ export function usePoll(request, intervalMs) {
         const value = await request();
         if (requestId !== newest) return;
         failures = 0;
+        latest = value;
         setState({ value, at: new Date() });
       } catch (error) {
         if (requestId !== newest) return;
         failures += 1;
         setState(({ value, at }) => ({ value, at, error }));
       }
-      timer = setTimeout(run, Math.min(MAX_BACKOFF_MS, intervalMs * 2 ** Math.max(0, failures - 1)));
+      const delay = typeof intervalMs === 'function' ? intervalMs(latest) : intervalMs;
+      timer = setTimeout(run, failures === 0 ? delay : Math.min(MAX_BACKOFF_MS, delay * 2 ** (failures - 1)));
     };
     refresh.current = run;
     document.addEventListener('visibilitychange', run);
@@ -47,6 +50,9 @@ export function usePoll(request, intervalMs) {
   }, []);
   return { ...state, refresh: () => refresh.current() };
 }
+
+/** A poll interval that grows with the length of a list, so that at most 100 rows per second are fetched. */
+export const byLength = (minMs) => (rows = []) => Math.max(minMs, 10 * rows.length);
 
 /** Returns the message to display for a failed request. */
 export const errorMessage = (error) => (error instanceof ApiError ? error.message : 'The node is not responding.');

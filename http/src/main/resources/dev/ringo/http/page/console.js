@@ -6,7 +6,7 @@ import { Domains } from './domains.js';
 import { time } from './format.js';
 import { Charts } from './charts.js';
 import { Nodes } from './nodes.js';
-import { Field, Form, usePoll, errorMessage } from './components.js';
+import { Field, Form, byLength, usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
 
@@ -32,7 +32,7 @@ function Cluster() {
   const nodes = usePoll(api.nodes, 5000);
   const minute = usePoll(api.lastMinute, 10000);
   const hour = usePoll(api.lastHour, 30000);
-  const domains = usePoll(api.domains, 10000);
+  const domains = usePoll(api.domains, byLength(10000));
   const opened = domains.value?.find((domain) => domain.path === path);
   const state = health.value?.state;
   useEffect(() => { document.title = !state || state === 'ok' ? 'Ringo' : `${state} – Ringo`; }, [state]);
@@ -46,7 +46,7 @@ function Cluster() {
       ${health.error && html`<${ConnectionAlert} ...${health} />`}
       ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
       ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${choose} />`}
-      ${opened ? html`<${Domain} key=${path} domain=${opened} path=${key} />`
+      ${opened ? html`<${Domain} key=${path} listed=${opened} path=${key} />`
         : html`<${Domains} key=${node} all=${domains.value} error=${domains.error} refresh=${domains.refresh} node=${node} onAnyNode=${() => setNode(null)} />`}
       ${hour.value && html`<${Charts} nodes=${hour.value} />`}
     </main>`;

@@ -3,12 +3,13 @@
 import * as api from './api.js';
 import { linkTo } from './domains.js';
 import { bytes, count, counted, nameIn, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, useMore, usePoll, errorMessage } from './components.js';
+import { Check, Field, Form, usePoll, errorMessage } from './components.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { Value } from './value.js';
 
 const KEYS = 100;
 const VALUES = 100;
+const CHUNKS = 10;
 
 const newIdempotencyKey = () =>
   [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
@@ -104,27 +105,44 @@ function roleOf(replica) {
   return replica.behind > 0 ? `catching up: ${count(replica.behind)} behind` : 'in sync';
 }
 
-function Replicas({ domain }) {
-  const { value = [], error } = usePoll(() => api.replicasOf(domain.path), 5000);
+function ReplicaPage({ domain, first, last }) {
+  const { value = [], error } = usePoll(() => api.replicasOf(domain.path, first, last), 5000);
   const ordered = [...value].sort((one, other) => other.chunk - one.chunk || other.owner - one.owner);
-  const [shown, more] = useMore(ordered, 12);
   const titles = [domain.table ? 'Partition' : 'Chunk', 'Node', 'State', 'Entries', 'Size', 'Log', 'Epoch'];
   return html`
-    <p role="status">${error && errorMessage(error)}</p>
+    <p role="status">${error && (error.status === 404 ? 'These chunks have no replicas. They may have expired.' : errorMessage(error))}</p>
     <div class="scroll" tabindex="0" role="region" aria-label="Replicas">
       <table>
         <thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
-        <tbody>${shown.map((replica) => html`
+        <tbody>${ordered.map((replica) => html`
           <tr key=${replica.id + replica.node}>
             <td title=${replica.id}>${replica.chunk}${replica.open ? '' : ', sealed'}</td><td title=${replica.node}>${nodeName(replica.node)}</td><td>${roleOf(replica)}</td>
             <td>${count(replica.num_entries)}</td><td>${bytes(replica.size)}</td><td>${count(replica.last)}</td><td>${replica.epoch}</td>
           </tr>`)}</tbody>
       </table>
-    </div>
-    ${more}`;
+    </div>`;
 }
 
-export function Domain({ domain, path }) {
+/** Pages through the chunks, starting with the newest. */
+function Replicas({ domain }) {
+  const newest = domain.chunks - 1;
+  const [chosen, choose] = useState(Infinity);
+  const last = Math.max(0, Math.min(chosen, newest));
+  const first = Math.max(0, last - CHUNKS + 1);
+  return html`
+    ${domain.chunks > CHUNKS && html`
+      <div class="find">
+        <button type="button" class="quiet" disabled=${last === newest} onClick=${() => choose(last + CHUNKS)}>Later</button>
+        <button type="button" class="quiet" disabled=${first === 0} onClick=${() => choose(first - 1)}>Earlier</button>
+        <input type="number" min="0" max=${newest} aria-label="Go to number" placeholder=${`Go to 0 – ${newest}`}
+          onChange=${({ currentTarget: { value } }) => choose(value === '' ? Infinity : Math.trunc(value))} />
+      </div>`}
+    <${ReplicaPage} key=${last} ...${{ domain, first, last }} />`;
+}
+
+export function Domain({ listed, path }) {
+  // A long list of domains is refreshed too rarely for this page.
+  const { value: domain = listed } = usePoll(() => api.domain(listed.path), 10000);
   const heading = useRef();
   const [changes, setChanges] = useState(0);
   const [values, setValues] = useState({});

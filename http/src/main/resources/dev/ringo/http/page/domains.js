@@ -2,7 +2,7 @@
 
 import * as api from './api.js';
 import { bytes, count, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, useMore, usePoll, errorMessage } from './components.js';
+import { Check, Field, Form, byLength, useMore, usePoll, errorMessage } from './components.js';
 import { html, useMemo, useState } from './preact.js';
 
 const PAGE_SIZE = 10;
@@ -68,8 +68,10 @@ function Row({ domain }) {
 }
 
 /** Polls the set of domains with a replica on a node. */
-const useOnNode = (node) =>
-  usePoll(async () => (node ? new Set((await api.replicasOn(node)).map((replica) => replica.path)) : null), 15000);
+function useOnNode(node) {
+  const { value, error } = usePoll(async () => (node ? (await api.replicasOn(node)).map((replica) => replica.path) : []), byLength(15000));
+  return { value: useMemo(() => new Set(value), [value]), error };
+}
 
 export function Domains({ all, error, node, onAnyNode, refresh }) {
   const [find, setFind] = useState('');

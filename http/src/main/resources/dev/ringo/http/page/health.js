@@ -1,6 +1,6 @@
 // The health summary: what is wrong, since when and where, what still works, and what to do.
 
-import { counted, hostOf, nodeName, span, time } from './format.js';
+import { bytes, count, counted, hostOf, nodeName, span, time } from './format.js';
 import { html } from './preact.js';
 
 const HEADLINES = {
@@ -37,6 +37,13 @@ const Advice = ({ advice }) => html`
     <p><a href=${`/page/guide.html?${advice.page}`} target="_blank">Step by step: ${titleOf(advice.page)}</a></p>
   </dd>`;
 
+const Rebuild = ({ rebuild }) => rebuild?.replicas_left > 0 && html`
+  <p><b>Rebuild:</b> ${counted(rebuild.replicas_left, 'replica')} (${bytes(rebuild.bytes_left)}) left, ${rebuild.seconds_left === undefined
+    ? 'time unknown' : `${bytes(rebuild.bytes_per_second)}/s, about ${span(rebuild.seconds_left)} to go`}.</p>`;
+
+const Indexing = ({ index }) => index?.pending > 0 && html`
+  <p><b>Indexing:</b> ${count(index.indexed)} of ${counted(index.indexed + index.pending, 'sealed replica')} done.</p>`;
+
 export function Health({ health }) {
   const nodes = nodesOf(health);
   // The full names of nodes have a row of their own.
@@ -49,6 +56,8 @@ export function Health({ health }) {
         <p class="lead">${summary}</p>
         ${health.insecure && html`<p><b>Insecure:</b> anyone who can reach this node can read and change everything.</p>`}
       </div>
+      <${Rebuild} rebuild=${health.rebuild} />
+      <${Indexing} index=${health.index} />
       ${state !== 'ok' && html`
         <dl>
           ${health.since && html`<dt>Since</dt><dd>${ago(health.since)}</dd>`}

@@ -16,6 +16,7 @@ import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
@@ -124,8 +125,9 @@ abstract class FakeStatus extends AbstractRingoClient {
   }
 
   @Override
-  public CompletionStage<List<ChunkStatus>> replicasOf(DomainName domain, Duration timeout) {
-    return done(replicas.stream().filter(replica -> replica.domain().equals(domain)).toList());
+  public CompletionStage<List<ChunkStatus>> replicasOf(
+      DomainName domain, ChunkSpan chunks, Duration timeout) {
+    return done(replicas.stream().filter(replica -> replica.domain().equals(domain)).filter(replica -> chunks.contains(replica.state().info().number())).toList());
   }
 
   @Override

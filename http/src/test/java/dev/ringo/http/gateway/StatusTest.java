@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.client.NodeReport;
 import dev.ringo.monitoring.AbsentChunks;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
+import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.OutdatedReplicas;
+import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -112,7 +114,9 @@ final class StatusTest {
             new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
             Map.of(),
             OutdatedReplicas.NONE,
-            AbsentChunks.NONE);
+            AbsentChunks.NONE,
+            new IndexProgress(7, 2, 900, 4096),
+            new RebuildProgress(3, 1000, 40));
     gateway.ringo.health = List.of(new MemberReport(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(
@@ -124,7 +128,11 @@ final class StatusTest {
                 + info.id()
                 + "','domain':'a/b','path':'a%2Fb','chunk':3,'node':'"
                 + A
-                + "','entries':40,'behind':60}]}");
+                + "','entries':40,'behind':60}],"
+                + "'index':{'indexed':7,'pending':2,'entries':900,'bytes':4096},"
+                + "'rebuild':{'replicas_left':3,'bytes_left':1000,'bytes_per_second':40,'seconds_left':25}}");
+    assertThat(gateway.get("/metrics").text())
+        .contains("ringo_cluster_index_pending_replicas 2.0", "ringo_cluster_rebuild_remaining_seconds 25.0");
     assertThat(gateway.post("/mon/ring/health", "").status()).isEqualTo(405);
   }
 
@@ -270,5 +278,20 @@ final class StatusTest {
         .startsWith("[\"ok\"");
     assertThat(gateway.on(wire -> wire.request("GET", "/", "Origin: http://other")).status())
         .isEqualTo(200);
+  }
+
+  @Test
+  void theListOfDomainsCanBeLimitedToOneName() {
+    gateway.ringo.listed = Stream.of("one", "ondz", "one0").map(DomainName::of).toList();
+    assertThat(gateway.get("/mon/data?name=one").text())
+        .startsWith("{\"domain\":\"one\",")
+        .endsWith("{\"end\":true,\"domains\":1}\n");
+    assertThat(gateway.get("/mon/data?name=on").text()).isEqualTo("{\"end\":true,\"domains\":0}\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "2-1", "-1", "1-", "x"})
+  void anInvalidRangeOfChunksIsRefused(String range) {
+    assertThat(gateway.get("/mon/domains/domain?name=d&chunks=" + range).status()).isEqualTo(400);
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.IndexProgress;
+import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
@@ -45,7 +47,9 @@ final class RemovalSafetyTest {
         List.of(),
         List.of(new MissingNode(LOST.toString(), Instant.EPOCH)),
         true,
-        Map.of());
+        Map.of(),
+        IndexProgress.NONE,
+        RebuildProgress.NONE);
   }
 
   private String down() {

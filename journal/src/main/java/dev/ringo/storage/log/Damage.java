@@ -33,10 +33,17 @@ public final class Damage {
   private final NavigableSet<Long> entries = new ConcurrentSkipListSet<>();
   private final List<Gap> gaps = new CopyOnWriteArrayList<>();
   private volatile long lastRequested;
+  private volatile Runnable onFound = () -> {};
+
+  /** Sets the listener, which is called on the reader's thread after new damage was recorded. */
+  public void onFound(Runnable listener) {
+    onFound = listener;
+  }
 
   public void add(long index) {
     if (canTrack(index)) {
       entries.add(index);
+      onFound.run();
     }
   }
 
@@ -47,6 +54,7 @@ public final class Damage {
 
   public void add(Gap gap) {
     gaps.add(gap);
+    onFound.run();
   }
 
   /** Records that another replica asked for an entry that is damaged here. */

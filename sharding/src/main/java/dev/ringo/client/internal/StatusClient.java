@@ -33,6 +33,7 @@ import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
@@ -196,21 +197,26 @@ abstract class StatusClient extends AbstractRingoClient {
   public final CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
       NodeId node, Duration timeout) {
     Optional<NodeName> member = view.actorOn(node, ReplicaHost.NAME).map(host -> view.nameOf(node));
-    return replicasOn(node, Optional.empty(), Optional.empty(), timeout)
+    return replicasOn(node, Optional.empty(), ChunkSpan.ALL, Optional.empty(), timeout)
         .thenApply(replicas -> member.map(name -> new NodeReport<>(name, replicas)));
   }
 
   @Override
-  public final CompletionStage<List<ChunkStatus>> replicasOf(DomainName domain, Duration timeout) {
+  public final CompletionStage<List<ChunkStatus>> replicasOf(
+      DomainName domain, ChunkSpan chunks, Duration timeout) {
     Optional<DomainName> internalName = Optional.of(catalog.current(domain));
-    return forEachNode(node -> replicasOn(node, internalName, Optional.empty(), timeout))
-        .thenApply(StatusClient::concat);
+    return forEachNode(node -> replicasOn(node, internalName, chunks, Optional.empty(), timeout))
+        .thenApply(
+            lists ->
+                concat(lists).stream()
+                    .filter(replica -> chunks.contains(replica.state().info().number()))
+                    .toList());
   }
 
   private CompletionStage<Optional<List<ChunkStatus>>> replicasOn(
-      NodeId node, Optional<DomainName> of, Optional<ChunkId> after, Duration timeout) {
+      NodeId node, Optional<DomainName> of, ChunkSpan chunks, Optional<ChunkId> after, Duration timeout) {
     return view.<ReplicaHost.Command, ReplicaList>ask(
-            node, ReplicaHost.NAME, to -> new ReplicaHost.ListReplicas(of, after, to), timeout)
+            node, ReplicaHost.NAME, to -> new ReplicaHost.ListReplicas(of, chunks, after, to), timeout)
         .thenCompose(
             list -> {
               List<ChunkStatus> replicas = replicasIn(list, node);
@@ -218,7 +224,7 @@ abstract class StatusClient extends AbstractRingoClient {
                 return CompletableFuture.completedFuture(list.map(answered -> replicas));
               }
               Optional<ChunkId> last = Optional.of(replicas.get(replicas.size() - 1).chunk());
-              return replicasOn(node, of, last, timeout)
+              return replicasOn(node, of, chunks, last, timeout)
                   .thenApply(
                       remaining -> Optional.of(concat(List.of(Optional.of(replicas), remaining))));
             });

@@ -8,7 +8,6 @@ import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Starts the detection and repair of damage in a node's replica files. */
 public final class RepairService {
@@ -25,9 +24,9 @@ public final class RepairService {
     }
     ScrubSettings scrub = ScrubSettings.from(system.settings().config().getConfig("ringo"));
     Membership.nodeOf(Cluster.get(system).selfMember().getRoles())
-        .ifPresent(node -> StoreBean.register(system, node, replicas.after(Optional.empty())));
-    Repairer repairer = new Repairer(system, replicas.ofDomains(), host);
+        .ifPresent(node -> StoreBean.register(system, node, replicas));
+    Repairer repairer = new Repairer(system, replicas, host);
     BackgroundTask.repeat(system, "ringo-repairer", POLL_INTERVAL, repairer::repair);
-    Scrubber.start(system, replicas.ofDomains(), replicas.blobs(), scrub, host);
+    Scrubber.start(system, replicas, replicas.blobs(), scrub, host);
   }
 }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -65,6 +66,7 @@ final class Repairer {
 
   private final ActorSystem<?> system;
   private final ClusterView view;
+  private final LocalReplicaInventory local;
   private final Map<ChunkId, PublishedReplica> published;
   private final ActorRef<ReplicaHost.Command> host;
   private final StoreHealth health;
@@ -76,13 +78,14 @@ final class Repairer {
 
   Repairer(
       ActorSystem<?> system,
-      Map<ChunkId, PublishedReplica> published,
+      LocalReplicaInventory local,
       ActorRef<ReplicaHost.Command> host) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.health = StoreHealth.get(system);
     this.erased = ErasedKeys.get(system);
-    this.published = published;
+    this.local = local;
+    this.published = local.ofDomains();
     this.host = host;
   }
 
@@ -92,7 +95,9 @@ final class Repairer {
     health.unreadable().stream()
         .filter(chunk -> damaged(chunk).isEmpty())
         .forEach(health::markIntact);
-    for (ChunkId chunk : published.keySet()) {
+    Set<ChunkId> due = new TreeSet<>(erasedByRepair);
+    local.damaged().forEach(replica -> due.add(replica.info().id()));
+    for (ChunkId chunk : due) {
       Optional<PublishedReplica> replica = damaged(chunk);
       while (replica.isPresent() && tryRepairNext(replica.get())) {
         replica = damaged(chunk);
@@ -105,9 +110,7 @@ final class Repairer {
 
   /** Removes the leftover keys, counts and blobs of erased entries. */
   private void completeErasure(ChunkId chunk) {
-    LocalReplicaInventory.get(system)
-        .blobs()
-        .ifPresent(values -> values.files().requestCleanup(chunk));
+    local.blobs().ifPresent(values -> values.files().requestCleanup(chunk));
     FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
         .whenComplete(
             (done, failure) ->

@@ -73,7 +73,8 @@ final class ReplicaScrub {
    *
    * @param values the blob store
    * @param bytes read since the start
-   * @param read receives the replicas that were read completely
+   * @param hashes receives the hashes of the replicas that were read completely
+   * @param damagedSpans receives the damaged parts of their files, which may belong to no entry
    * @param onChecked receives the result of each check of a value, which may be late
    */
   record Resources(
@@ -82,7 +83,8 @@ final class ReplicaScrub {
       Optional<LocalBlobs> values,
       long bytesPerSecond,
       LongAdder bytes,
-      Map<ChunkId, Scrubber.Read> read,
+      ScrubHashes hashes,
+      Map<ChunkId, List<Span>> damagedSpans,
       Consumer<BlobHost.Checked> onChecked) {}
 
   enum Result {
@@ -227,9 +229,9 @@ final class ReplicaScrub {
   }
 
   private void compare(PublishedReplica latest) {
-    // The hashes stay in memory until the next scrub.
     leaves.end();
-    resources.read().put(chunk, new Scrubber.Read(replica.replica(), leaves, damaged));
+    resources.damagedSpans().put(chunk, damaged);
+    resources.hashes().put(chunk, replica.replica(), latest.stored(), leaves);
     long last = leaves.next() - 1;
     if (last > 0) {
       leaves

@@ -6,20 +6,27 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time when each replica of a node was last read completely, in the file {@code scrubbed} of
- * its directory. Missing times are chosen at random, to spread the work over the period.
+ * A queue of a node's replicas by the time when each was last read completely. Missing times are
+ * chosen at random, to spread the work over the period. Changes are appended to the file {@code
+ * scrubbed}, which is compacted when most of its lines are obsolete. Thread-safe.
+ *
+ * <p>All times are in epoch seconds.
  */
 final class ScrubLog {
 
@@ -28,74 +35,129 @@ final class ScrubLog {
   /** A replica that could not be read is tried again after the period divided by this number. */
   private static final int RETRY_DIVISOR = 7;
 
+  /** Overdue replicas, as after a long downtime, are read at this multiple of the normal pace. */
+  private static final int CATCH_UP_FACTOR = 4;
+
+  private static final long MAX_SPACING_SECONDS = 60;
+
+  /** The time that is saved for a damaged replica. */
+  private static final long URGENT = 0;
+
+  private record Scrub(long time, ChunkId replica) {}
+
   private final Path file;
   private final Duration period;
-  private final Map<ChunkId, Long> seconds = new ConcurrentHashMap<>();
+  private final Map<ChunkId, Scrub> scrubs = new HashMap<>();
+  private final NavigableSet<Scrub> queue =
+      new TreeSet<>(Comparator.comparingLong(Scrub::time).thenComparing(Scrub::replica));
+  private final Set<ChunkId> unsaved = new LinkedHashSet<>();
+  private Set<ChunkId> savedAsDamaged = Set.of();
+  private long lines;
+
+  /** Whether the file exists and ends with a complete line. */
+  private boolean isAppendable;
 
   ScrubLog(Path directory, Duration period) {
     file = directory.resolve("scrubbed");
     this.period = period;
     try {
       if (Files.exists(file)) {
-        Files.readAllLines(file).forEach(this::read);
+        String text = Files.readString(file);
+        text.substring(0, text.lastIndexOf('\n') + 1).lines().forEach(this::read);
+        isAppendable = text.endsWith("\n");
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("{} cannot be read and will be rebuilt: {}", file, e.toString());
     }
+    unsaved.clear();
   }
 
   private void read(String line) {
     int space = line.indexOf(' ');
-    seconds.put(ChunkId.parse(line.substring(0, space)), Long.parseLong(line.substring(space + 1)));
+    done(ChunkId.parse(line.substring(0, space)), Long.parseLong(line.substring(space + 1)));
+    lines++;
   }
 
-  /** Returns the replica that is due; empty if all were read within the period. */
-  Optional<ChunkId> due(Set<ChunkId> replicas, long now) {
-    // The set of replicas may change meanwhile.
-    Set<ChunkId> present = Set.copyOf(replicas);
-    present.forEach(replica -> seconds.computeIfAbsent(replica, fresh -> now - randomAge()));
-    return present.stream()
-        .filter(replica -> now - seconds.get(replica) >= period.toSeconds())
-        .min(Comparator.comparing(seconds::get));
+  /** Schedules a replica, unless it has a time already. */
+  synchronized void add(ChunkId replica, long now) {
+    if (!scrubs.containsKey(replica)) {
+      done(replica, now - ThreadLocalRandom.current().nextLong(period.toSeconds()));
+    }
   }
 
-  private long randomAge() {
-    return ThreadLocalRandom.current().nextLong(period.toSeconds());
+  /**
+   * Returns the most overdue of the loaded replicas; empty if there is none, or it is too early.
+   *
+   * @param previous when the previous scrub began, or else when the node started
+   */
+  synchronized Optional<ChunkId> due(Predicate<ChunkId> isLoaded, long previous, long now) {
+    long spacing = period.toSeconds() / CATCH_UP_FACTOR / Math.max(1, scrubs.size());
+    boolean isTooEarly = now >= previous && now - previous < Math.min(spacing, MAX_SPACING_SECONDS);
+    long latest = isTooEarly ? URGENT : now - period.toSeconds();
+    return queue.stream()
+        .takeWhile(scrub -> scrub.time() <= latest)
+        .map(Scrub::replica)
+        .filter(isLoaded)
+        .findFirst();
   }
 
-  void done(ChunkId replica, long now) {
-    seconds.put(replica, now);
+  synchronized void done(ChunkId replica, long time) {
+    forget(replica);
+    Scrub scrub = new Scrub(time, replica);
+    scrubs.put(replica, scrub);
+    queue.add(scrub);
+    unsaved.add(replica);
   }
 
   /** Records that a replica could not be read completely; it is due after a part of the period. */
   void failed(ChunkId replica, long now) {
-    seconds.put(replica, now - period.toSeconds() + period.dividedBy(RETRY_DIVISOR).toSeconds());
+    done(replica, now - period.toSeconds() + period.dividedBy(RETRY_DIVISOR).toSeconds());
   }
 
   /** Returns all replicas with a time, some of which may still be loading. */
-  Set<ChunkId> replicas() {
-    return Set.copyOf(seconds.keySet());
+  synchronized Set<ChunkId> replicas() {
+    return Set.copyOf(scrubs.keySet());
   }
 
-  void forget(ChunkId replica) {
-    seconds.remove(replica);
+  /** Removes a replica. Its lines stay in the file until that is compacted. */
+  synchronized void forget(ChunkId replica) {
+    Optional.ofNullable(scrubs.remove(replica)).ifPresent(queue::remove);
   }
 
-  /** Writes the file, in which {@code damaged} replicas are due: a restart forgets their damage. */
-  void save(Set<ChunkId> damaged) {
-    String lines =
-        seconds.entrySet().stream()
-            .map(
-                replica ->
-                    replica.getKey()
-                        + " "
-                        + (damaged.contains(replica.getKey()) ? 0 : replica.getValue())
-                        + "\n")
-            .collect(Collectors.joining());
+  /** Saves any changes. {@code damaged} replicas are due after a restart, which forgets damage. */
+  synchronized void save(Set<ChunkId> damaged) {
+    if (!damaged.equals(savedAsDamaged)) {
+      unsaved.addAll(savedAsDamaged);
+      unsaved.addAll(damaged);
+      savedAsDamaged = Set.copyOf(damaged);
+    }
+    unsaved.retainAll(scrubs.keySet());
+    boolean isMostlyObsolete = lines + unsaved.size() > 2L * scrubs.size();
+    if (unsaved.isEmpty() && !isMostlyObsolete) {
+      return;
+    }
     try {
-      Disk.replace(file, lines.getBytes(StandardCharsets.UTF_8));
+      if (isAppendable && !isMostlyObsolete) {
+        Files.write(file, linesOf(unsaved), StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
+        lines += unsaved.size();
+      } else {
+        Disk.replace(file, linesOf(scrubs.keySet()));
+        lines = scrubs.size();
+      }
+      isAppendable = true;
+      unsaved.clear();
     } catch (IOException e) {
+      isAppendable = false;
       LOG.warn("{} could not be written: {}", file, e.toString());
     }
+  }
+
+  private byte[] linesOf(Set<ChunkId> replicas) {
+    StringBuilder text = new StringBuilder();
+    for (ChunkId replica : replicas) {
+      long time = savedAsDamaged.contains(replica) ? URGENT : scrubs.get(replica).time();
+      text.append(replica).append(' ').append(time).append('\n');
+    }
+    return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

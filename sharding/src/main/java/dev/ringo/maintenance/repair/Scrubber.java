@@ -13,9 +13,9 @@ import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.LocalBlobs;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PromiseLedger;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.PublishedReplicas;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.StoreHealth;
@@ -26,16 +26,18 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.storage.log.HashTree;
-import dev.ringo.storage.log.LeafHashes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -59,6 +61,9 @@ public final class Scrubber {
   private static final int RECHECK_BATCH_SIZE = 20;
   private static final int MAX_DAMAGED = 10_000;
   private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofDays(1);
+
+  /** About 3 MiB of hashes, for 64 million entries. */
+  private static final int MAX_LEAVES = 1 << 16;
 
   public sealed interface Command permits ScrubNow, GetProgress, GetHashes {}
 
@@ -88,23 +93,23 @@ public final class Scrubber {
   /** The hashes; empty if the replica was not read that far, or has another log. */
   record Hashes(List<byte[]> hashes, long covered, EpochRuns log) implements ControlMessage {}
 
-  /**
-   * A replica that was read completely.
-   *
-   * @param damaged parts of its file that may belong to no entry, to be checked again
-   */
-  record Read(ReplicaId replica, LeafHashes leaves, List<Span> damaged) {}
-
   private record DamagedBlob(ChunkId chunk, String name) {}
 
   private final ActorSystem<?> system;
+  private final PublishedReplicas local;
   private final Map<ChunkId, PublishedReplica> published;
   private final ActorRef<ReplicaHost.Command> host;
   private final StoreHealth health;
   private final ScrubLog log;
   private final ReplicaScrub.Resources resources;
-  private final Set<ChunkId> requested = ConcurrentHashMap.newKeySet();
-  private final Map<ChunkId, Read> read = new ConcurrentHashMap<>();
+  private final Set<ChunkId> requested = new ConcurrentSkipListSet<>();
+  private final Set<ChunkId> changed = new ConcurrentSkipListSet<>();
+  private final ScrubHashes hashes = new ScrubHashes(MAX_LEAVES, requested::add);
+  private final Map<ChunkId, List<Span>> damagedSpans = new HashMap<>();
+  private final Set<ChunkId> tables = new HashSet<>();
+
+  /** Replicas that are scheduled but not published: they are either loading or dropped. */
+  private final Set<ChunkId> unloaded;
 
   /** Values that could not be repaired when they were checked. */
   private final Set<DamagedBlob> damagedBlobs = ConcurrentHashMap.newKeySet();
@@ -115,19 +120,22 @@ public final class Scrubber {
   private volatile long memoryChecked;
 
   private long saved = now();
+  private long lastScrubbed = now();
   private Set<ChunkId> savedAsDamaged = Set.of();
 
   private Scrubber(
       ActorSystem<?> system,
-      Map<ChunkId, PublishedReplica> published,
+      PublishedReplicas local,
       Optional<LocalBlobs> values,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
     this.system = system;
-    this.published = published;
+    this.local = local;
+    this.published = local.ofDomains();
     this.host = host;
     this.health = StoreHealth.get(system);
     this.log = new ScrubLog(FileJournal.directory(system), settings.period());
+    this.unloaded = new LinkedHashSet<>(log.replicas());
     this.resources =
         new ReplicaScrub.Resources(
             system,
@@ -135,17 +143,19 @@ public final class Scrubber {
             values,
             settings.bytesPerSecond(),
             new LongAdder(),
-            read,
+            hashes,
+            damagedSpans,
             this::checked);
   }
 
   public static void start(
       ActorSystem<?> system,
-      Map<ChunkId, PublishedReplica> published,
+      PublishedReplicas local,
       Optional<LocalBlobs> values,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
-    Scrubber scrubber = new Scrubber(system, published, values, settings, host);
+    Scrubber scrubber = new Scrubber(system, local, values, settings, host);
+    local.subscribe(scrubber.changed::add);
     PermanentActor.start(
         system,
         Behaviors.<Command>receiveMessage(scrubber::handle),
@@ -157,7 +167,7 @@ public final class Scrubber {
   private Behavior<Command> handle(Command command) {
     if (command instanceof GetProgress request) {
       int left = requested.size() + (isReading ? 1 : 0);
-      StoreHealth.Report disk = health.report(published.values());
+      StoreHealth.Report disk = health.report(local);
       request.replyTo().tell(new Progress(published.size(), left, resources.bytes().sum(), disk));
     } else if (command instanceof GetHashes request) {
       handle(request);
@@ -175,18 +185,14 @@ public final class Scrubber {
     if (replica == null || !replica.replica().equals(request.replica())) {
       return;
     }
-    Optional<LeafHashes> leaves =
-        Optional.ofNullable(read.get(request.chunk()))
-            .filter(known -> known.replica().equals(request.replica()))
-            .map(Read::leaves);
-    List<byte[]> hashes =
-        leaves
-            .filter(known -> replica.log().holds(request.upTo()))
-            .flatMap(known -> known.tree(replica.stored(), request.upTo().index()))
-            .map(tree -> tree.childrenOf(new HashTree.Node(request.level(), request.number())))
-            .orElse(List.of());
-    long covered = leaves.map(LeafHashes::covered).orElse(0L);
-    request.replyTo().tell(new Hashes(hashes, covered, replica.log()));
+    HashTree.Node node = new HashTree.Node(request.level(), request.number());
+    List<byte[]> children =
+        replica.log().holds(request.upTo())
+            ? hashes.childrenOf(
+                request.chunk(), request.replica(), replica.stored(), request.upTo().index(), node)
+            : List.of();
+    long covered = hashes.covered(request.chunk(), request.replica());
+    request.replyTo().tell(new Hashes(children, covered, replica.log()));
   }
 
   /** Whether the node has a replica, which may still be loading. */
@@ -215,40 +221,66 @@ public final class Scrubber {
 
   /** Reads the next replica, if one is due. */
   private void scrubNext() {
+    for (ChunkId chunk : changed) {
+      changed.remove(chunk);
+      onChange(chunk);
+    }
     recheck();
     checkMemoryBackedFiles();
     Set<ChunkId> damaged = damagedReplicas();
     if (now() - saved > SAVE_INTERVAL.toSeconds() || !savedAsDamaged.containsAll(damaged)) {
       saved = now();
       savedAsDamaged = damaged;
-      log.replicas().stream().filter(replica -> !hasReplica(replica)).forEach(log::forget);
+      forgetDropped();
       log.save(damaged);
     }
-    requested.removeIf(chunk -> !hasReplica(chunk));
+    if (requested.stream().noneMatch(published::containsKey)) {
+      requested.removeIf(chunk -> !hasReplica(chunk));
+    }
     requested.stream()
         .filter(published::containsKey)
         .findFirst()
-        .or(() -> log.due(published.keySet(), now()))
+        .or(() -> log.due(published::containsKey, lastScrubbed, now()))
         .map(published::get)
         .ifPresentOrElse(this::scrub, () -> LockSupport.parkNanos(IDLE_DELAY.toNanos()));
   }
 
+  private void onChange(ChunkId chunk) {
+    Optional<PublishedReplica> replica = local.replicaOf(chunk);
+    tables.remove(chunk);
+    if (replica.isEmpty()) {
+      unloaded.add(chunk);
+      hashes.remove(chunk);
+      damagedSpans.remove(chunk);
+      health.forgetScrubs(chunk);
+    } else if (replica.get().info().isTable()) {
+      tables.add(chunk);
+    } else {
+      unloaded.remove(chunk);
+      log.add(chunk, now());
+    }
+  }
+
+  private void forgetDropped() {
+    for (ChunkId chunk : List.copyOf(unloaded)) {
+      if (!hasReplica(chunk)) {
+        unloaded.remove(chunk);
+        log.forget(chunk);
+      }
+    }
+  }
+
   private Set<ChunkId> damagedReplicas() {
-    Set<ChunkId> damaged = new HashSet<>();
+    Set<ChunkId> damaged = new HashSet<>(damagedSpans.keySet());
     damagedBlobs.forEach(value -> damaged.add(value.chunk()));
-    published.forEach(
-        (chunk, replica) -> {
-          Read last = read.get(chunk);
-          if (replica.entries().damageCount() > 0 || (last != null && !last.damaged().isEmpty())) {
-            damaged.add(chunk);
-          }
-        });
+    local.damaged().forEach(replica -> damaged.add(replica.info().id()));
     return damaged;
   }
 
   private void scrub(PublishedReplica replica) {
     ChunkId chunk = replica.info().id();
     isReading = true;
+    lastScrubbed = now();
     requested.remove(chunk);
     switch (new ReplicaScrub(replica, resources).run()) {
       case DONE -> log.done(chunk, now());
@@ -265,15 +297,11 @@ public final class Scrubber {
     }
     memoryChecked = now();
     check(PromiseLedger.ID, ReplicaHost.PromisesDamaged.INSTANCE, () -> true);
-    LocalReplicaInventory replicas = LocalReplicaInventory.get(system);
-    for (PublishedReplica replica : replicas.after(Optional.empty())) {
-      ChunkId chunk = replica.info().id();
-      if (replica.info().isTable()) {
-        check(
-            TableReplica.persistenceIdOf(chunk).id(),
-            new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE),
-            () -> replicas.replicaOf(chunk).isPresent());
-      }
+    for (ChunkId chunk : tables) {
+      check(
+          TableReplica.persistenceIdOf(chunk).id(),
+          new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE),
+          () -> local.replicaOf(chunk).isPresent());
     }
   }
 
@@ -303,12 +331,10 @@ public final class Scrubber {
 
   /** Checks earlier damage again, and counts the damage that persists and belongs to no entry. */
   private void recheck() {
-    read.keySet().retainAll(published.keySet());
-    health.keepRootsOf(published.keySet());
     damagedBlobs.removeIf(value -> !hasReplica(value.chunk()) || isErased(value));
     long broken = damagedBlobs.size();
-    for (Map.Entry<ChunkId, Read> replica : read.entrySet()) {
-      List<Span> damaged = replica.getValue().damaged();
+    for (Map.Entry<ChunkId, List<Span>> replica : damagedSpans.entrySet()) {
+      List<Span> damaged = replica.getValue();
       damaged
           .subList(0, Math.min(RECHECK_BATCH_SIZE, damaged.size()))
           .removeIf(span -> !isDamaged(replica.getKey(), span));
@@ -316,6 +342,7 @@ public final class Scrubber {
       broken +=
           damaged.stream().filter(span -> now != null && !now.stored().explains(span)).count();
     }
+    damagedSpans.values().removeIf(List::isEmpty);
     health.unattributedDamage(broken);
   }
 

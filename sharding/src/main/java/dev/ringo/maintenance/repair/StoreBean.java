@@ -2,7 +2,7 @@ package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.NodeId;
 import java.lang.management.ManagementFactory;
@@ -21,13 +21,13 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
   private static final Logger LOG = LoggerFactory.getLogger(StoreBean.class);
 
   /** Registers the bean of a node until its actor system terminates. */
-  static void register(ActorSystem<?> system, NodeId node, Iterable<PublishedReplica> replicas) {
+  static void register(ActorSystem<?> system, NodeId node, LocalReplicaInventory replicas) {
     StoreHealth health = StoreHealth.get(system);
     MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     try {
       ObjectName name = new ObjectName("dev.ringo:type=Store,node=" + node);
       StoreBean bean =
-          new StoreBean(() -> health.report(replicas), () -> StoreHealth.blocked(replicas));
+          new StoreBean(() -> health.report(replicas), () -> StoreHealth.blocked(replicas.damaged()));
       server.registerMBean(bean, name);
       Adapter.toClassic(system).registerOnTermination(() -> unregister(server, name));
     } catch (JMException e) {

@@ -17,6 +17,7 @@ import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -94,6 +95,8 @@ final class StatusClientTest {
       await(other.put(DomainName.of("none"), KEY, KEY, PutOptions.within(AWAIT_TIMEOUT)));
 
       awaitSummary(other, "All 3 nodes are up, and 1 chunk is fully replicated.");
+      assertThat(await(other.replicasOf(DOMAIN, new ChunkSpan(0, 0), AWAIT_TIMEOUT))).hasSize(3);
+      assertThat(await(other.replicasOf(DOMAIN, new ChunkSpan(1, 9), AWAIT_TIMEOUT))).isEmpty();
       awaitSum(other, LoadReport::puts, 10);
       awaitSum(other, LoadReport::gets, 2);
       awaitSum(other, LoadReport::bytesIn, 100);

@@ -7,6 +7,10 @@ import dev.ringo.format.Frame;
 import dev.ringo.proof.MerkleTree;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.HashTree;
 import dev.ringo.storage.log.LeafHashes;
 import dev.ringo.storage.log.MemoryEntries;
@@ -14,8 +18,11 @@ import dev.ringo.storage.log.StoredLog;
 import java.io.ByteArrayOutputStream;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.BiFunction;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -145,5 +152,29 @@ final class LeafHashesTest {
     StoredLog log = log(1, 0);
     leaves.read(log, ENTRIES, Integer.MAX_VALUE, batch -> {});
     return new WeakReference<>(log);
+  }
+
+  @Test
+  void aDifferenceFromEvictedLeavesRequestsAnotherScrub() {
+    StoredLog log = log(1, 0);
+    LeafHashes leaves = new LeafHashes();
+    leaves.read(log, ENTRIES, Integer.MAX_VALUE, batch -> {});
+    ChunkId evicted = ChunkId.of(0, DomainName.of("d"));
+    ChunkId recent = ChunkId.of(1, DomainName.of("d"));
+    ReplicaId replica = new ReplicaId(NodeId.parse("0".repeat(32)), 1, 1);
+    Set<ChunkId> requested = new HashSet<>();
+    ScrubHashes hashes = new ScrubHashes(50, requested::add);
+    hashes.put(evicted, replica, log, leaves);
+    hashes.put(recent, replica, log, leaves);
+    BiFunction<HashTree, ChunkId, List<Integer>> compare =
+        (tree, chunk) ->
+            tree.differingLeaves(node -> hashes.childrenOf(chunk, replica, log, ENTRIES, node));
+    HashTree different = tree(log(2, 1), 100_000, ENTRIES);
+
+    assertThat(compare.apply(tree(log, 100_000, ENTRIES), evicted)).isEmpty();
+    assertThat(compare.apply(different, recent)).containsExactly(0);
+    assertThat(requested).isEmpty();
+    assertThat(compare.apply(different, evicted)).isNotEmpty();
+    assertThat(requested).containsExactly(evicted);
   }
 }

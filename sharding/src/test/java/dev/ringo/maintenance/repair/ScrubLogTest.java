@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The schedule by which the replicas of a node are scrubbed. */
 final class ScrubLogTest {
@@ -26,6 +31,11 @@ final class ScrubLogTest {
     return ChunkId.of(number, DomainName.of("d"));
   }
 
+  private static Optional<ChunkId> due(ScrubLog log, Set<ChunkId> loaded, long now) {
+    loaded.forEach(replica -> log.add(replica, now));
+    return log.due(loaded::contains, 0, now);
+  }
+
   private ScrubLog log() {
     return new ScrubLog(directory, PERIOD);
   }
@@ -36,11 +46,11 @@ final class ScrubLogTest {
     log.done(ONE, NOW - 10);
     log.done(OTHER, NOW - 20);
     Set<ChunkId> both = Set.of(ONE, OTHER);
-    assertThat(log.due(both, NOW)).isEmpty();
-    assertThat(log.due(both, NOW - 20 + PERIOD.toSeconds())).contains(OTHER);
-    assertThat(log.due(both, NOW + PERIOD.toSeconds())).contains(OTHER);
+    assertThat(due(log, both, NOW)).isEmpty();
+    assertThat(due(log, both, NOW - 20 + PERIOD.toSeconds())).contains(OTHER);
+    assertThat(due(log, both, NOW + PERIOD.toSeconds())).contains(OTHER);
     log.done(OTHER, NOW);
-    assertThat(log.due(both, NOW - 10 + PERIOD.toSeconds())).contains(ONE);
+    assertThat(due(log, both, NOW - 10 + PERIOD.toSeconds())).contains(ONE);
   }
 
   /** At its start, a node asks for the times before most replicas have been read. */
@@ -52,9 +62,9 @@ final class ScrubLogTest {
     before.save(Set.of());
 
     ScrubLog log = log();
-    assertThat(log.due(Set.of(), NOW)).isEmpty();
-    assertThat(log.due(Set.of(OTHER), NOW)).isEmpty();
-    assertThat(log.due(Set.of(ONE, OTHER), NOW)).contains(ONE);
+    assertThat(due(log, Set.of(), NOW)).isEmpty();
+    assertThat(due(log, Set.of(OTHER), NOW)).isEmpty();
+    assertThat(due(log, Set.of(ONE, OTHER), NOW)).contains(ONE);
     log.save(Set.of());
     assertThat(log().replicas()).containsExactlyInAnyOrder(ONE, OTHER);
   }
@@ -63,8 +73,8 @@ final class ScrubLogTest {
   void anUnreadableReplicaIsRetriedSooner() {
     ScrubLog log = log();
     log.failed(ONE, NOW);
-    assertThat(log.due(Set.of(ONE), NOW)).isEmpty();
-    assertThat(log.due(Set.of(ONE), NOW + PERIOD.toSeconds() / 7)).contains(ONE);
+    assertThat(due(log, Set.of(ONE), NOW)).isEmpty();
+    assertThat(due(log, Set.of(ONE), NOW + PERIOD.toSeconds() / 7)).contains(ONE);
   }
 
   @Test
@@ -73,9 +83,9 @@ final class ScrubLogTest {
     log.done(ONE, NOW);
     log.done(OTHER, NOW);
     log.save(Set.of(ONE));
-    assertThat(log.due(Set.of(ONE, OTHER), NOW)).isEmpty();
-    assertThat(log().due(Set.of(ONE), NOW)).contains(ONE);
-    assertThat(log().due(Set.of(OTHER), NOW)).isEmpty();
+    assertThat(due(log, Set.of(ONE, OTHER), NOW)).isEmpty();
+    assertThat(due(log(), Set.of(ONE), NOW)).contains(ONE);
+    assertThat(due(log(), Set.of(OTHER), NOW)).isEmpty();
   }
 
   @Test
@@ -95,8 +105,8 @@ final class ScrubLogTest {
     for (int number = 0; number < 100; number++) {
       replicas.add(chunk(number));
     }
-    assertThat(log.due(replicas, NOW)).isEmpty();
-    assertThat(log.due(replicas, NOW + PERIOD.toSeconds() / 2)).isPresent();
+    assertThat(due(log, replicas, NOW)).isEmpty();
+    assertThat(due(log, replicas, NOW + PERIOD.toSeconds() / 2)).isPresent();
     assertThat(log.replicas()).isEqualTo(replicas);
   }
 
@@ -107,5 +117,44 @@ final class ScrubLogTest {
     log.done(ONE, NOW);
     log.save(Set.of());
     assertThat(log().replicas()).containsExactly(ONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 6000})
+  void aScrubVisitsOneReplicaAndAppendsOneLine(int replicas) throws IOException {
+    ScrubLog log = log();
+    IntStream.range(0, replicas).forEach(number -> log.done(chunk(number), NOW + number));
+    log.save(Set.of());
+    String before = Files.readString(directory.resolve("scrubbed"));
+    Set<ChunkId> visited = new HashSet<>();
+    long later = NOW + 2 * PERIOD.toSeconds();
+    assertThat(log.due(visited::add, 0, NOW)).isEmpty();
+    log.done(log.due(visited::add, 0, later).orElseThrow(), later);
+    log.save(Set.of());
+    assertThat(visited).containsExactly(chunk(0));
+    assertThat(Files.readString(directory.resolve("scrubbed")))
+        .isEqualTo(before + chunk(0) + " " + later + "\n");
+    assertThat(log().due(any -> true, 0, later)).contains(ONE);
+  }
+
+  @Test
+  void overdueReplicasAreSpacedOutUnlessTheyAreDamaged() {
+    ScrubLog log = log();
+    log.done(ONE, NOW - 2 * PERIOD.toSeconds());
+    assertThat(log.due(any -> true, NOW, NOW + 59)).isEmpty();
+    assertThat(log.due(any -> true, NOW, NOW + 60)).contains(ONE);
+    log.save(Set.of(ONE));
+    assertThat(log().due(any -> true, NOW, NOW)).contains(ONE);
+  }
+
+  @Test
+  void tornAndObsoleteLinesAreRemoved() throws IOException {
+    Path file = Files.writeString(directory.resolve("scrubbed"), ONE + " 5\n" + OTHER + " 1");
+    ScrubLog log = log();
+    for (long time = NOW; time < NOW + 5; time++) {
+      log.done(ONE, time);
+      log.save(Set.of());
+      assertThat(Files.readAllLines(file)).hasSizeLessThan(3).endsWith(ONE + " " + time);
+    }
   }
 }

@@ -223,6 +223,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             Optional.empty(),
             1_000_000,
             new LongAdder(),
+            new ScrubHashes(1, chunk -> {}),
             new HashMap<>(),
             checked -> {});
     new ReplicaScrub(publishedReplica(), resources).run();

@@ -24,20 +24,38 @@ import java.util.concurrent.CompletionStage;
 /**
  * The list of the domains that a caller may read, optionally with their sizes. The last line has
  * the number of domains.
+ *
+ * @param only the one name to list; empty for all
  */
-record DomainList(RingoClient client, Caller caller, boolean withSizes, Duration timeout) {
+record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, boolean withSizes, Duration timeout) {
 
   private static final int PAGE = 500;
 
   HttpResponse reply() {
     return StreamedReply.chunked(
         MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset(),
-        Page.from(() -> page(Optional.empty(), 0)));
+        Page.from(() -> page(only.flatMap(DomainList::predecessor), 0)));
+  }
+
+  /** Returns the greatest possible name before a name. */
+  private static Optional<DomainName> predecessor(DomainName domain) {
+    String name = domain.baseName().latin1();
+    char last = name.charAt(name.length() - 1);
+    String head = name.substring(0, name.length() - 1);
+    String padding = String.valueOf((char) 0xff).repeat(DomainName.MAX_BYTES - name.length());
+    return Optional.of(last == 0 ? head : head + (char) (last - 1) + padding)
+        .filter(before -> !before.isEmpty())
+        .map(DomainName::new);
+  }
+
+  private boolean isSelected(CatalogEntry domain) {
+    return only.map(domain.domain().baseName()::equals).orElse(true);
   }
 
   private CompletionStage<Page> page(Optional<DomainName> after, long listed) {
     return client
-        .domains(after, PAGE, timeout)
+        .domains(after, only.isPresent() ? 1 : PAGE, timeout)
+        .thenApply(domains -> domains.stream().filter(this::isSelected).toList())
         .thenCompose(
             domains -> sizes(after, domains).thenApply(sizes -> page(domains, sizes, listed)));
   }

@@ -67,8 +67,10 @@ public final class DomainRequests {
     boolean isPost = call.is(HttpMethods.POST);
     if (!isPost && call.path().equals(Call.DOMAINS)) {
       boolean withSizes = call.parameters().flag("size");
+      Optional<DomainName> only =
+          call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
       DomainList list =
-          new DomainList(client, call.caller(), withSizes, call.timeout(Timeouts::monitoring));
+          new DomainList(client, call.caller(), only, withSizes, call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
     String[] parts = call.partsAfter(Call.DOMAINS + "/");

@@ -9,8 +9,10 @@ import dev.ringo.client.SizeResult.NotCounted;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.AbsentChunks;
 import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.OutdatedReplicas;
+import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
@@ -44,7 +46,9 @@ final class LostTableTest {
             disk,
             Map.of(),
             OutdatedReplicas.NONE,
-            AbsentChunks.NONE);
+            AbsentChunks.NONE,
+            IndexProgress.NONE,
+            RebuildProgress.NONE);
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),

@@ -48,6 +48,12 @@ public final class ClusterCommands {
       System.out.println(state + ": " + health.get("summary"));
       printAdvice(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
+      if (health.get("rebuild") instanceof Map<?, ?> rebuild) {
+        ProgressLines.rebuild(rebuild).ifPresent(System.out::println);
+      }
+      if (health.get("index") instanceof Map<?, ?> index) {
+        ProgressLines.index(index).ifPresent(System.out::println);
+      }
       printStats(health);
     }
     return "ok".equals(state) ? ExitCode.OK : ExitCode.FAILED;

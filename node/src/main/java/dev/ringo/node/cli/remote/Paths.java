@@ -54,6 +54,16 @@ public final class Paths {
     return "/mon/domains/domain?name=" + encode("domain name", domain) + "&detail";
   }
 
+  /** Returns the path of the replicas of the chunks from {@code first} to {@code last}. */
+  public static String replicasOf(String domain, long first, long last) {
+    return replicasOf(domain) + "&chunks=" + first + "-" + last;
+  }
+
+  /** Returns the path of a domain's line in the list. Earlier releases return the whole list. */
+  public static String listingOf(String domain) {
+    return DOMAINS + "?name=" + encode("domain name", domain);
+  }
+
   /** Returns a cursor, {@code <chunk number>:<index>}. Fails if it is malformed. */
   public static String cursor(String cursor) {
     if (!cursor.matches("\\d{1,18}:\\d{1,18}")) {

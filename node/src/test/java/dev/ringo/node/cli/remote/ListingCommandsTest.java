@@ -264,4 +264,46 @@ final class ListingCommandsTest {
     assertThat(full.code()).isEqualTo(ExitCode.FAILED);
     assertThat(full.out()).hasLineCount(1).contains("\"state\":\"read-only\"");
   }
+
+  @Test
+  void statusShowsTheProgressOfRebuildAndIndex() {
+    gateway.on("GET /mon/ring/nodes?detail", 200, NODES);
+    gateway.on(
+        "GET /mon/ring/health",
+        200,
+        """
+        {"state":"ok","index":{"indexed":1500,"pending":500,"entries":9000,"bytes":2048},
+         "rebuild":{"replicas_left":40,"bytes_left":4294967296,"bytes_per_second":1048576,"seconds_left":4096}}
+        """);
+    assertThat(run("status").out())
+        .contains(
+            "rebuild: 40 replicas (4.0 GiB) left, 1.0 MiB/s, about 1 h 8 min to go\n",
+            "index: 1,500 of 2,000 sealed replicas (75%), 9,000 entries, 2.0 KiB\n");
+  }
+
+  @Test
+  void manyChunksAreSummarizedAndPaged() {
+    String list =
+        """
+        {"domain":"d","path":"d","id":"AA","replicas":3,"chunks":10000,"entries":7,"size":2048}
+        {"end":true,"domains":1}
+        """;
+    gateway
+        .on("GET /mon/data", 200, list)
+        .on("GET /mon/data?size", 200, list)
+        .on("GET /mon/data?name=d", 200, list)
+        .on("GET /mon/ring/health", 200, "{\"state\":\"ok\",\"summary\":\"Fine.\"}")
+        .on(
+            "GET /mon/domains/domain?name=d&detail&chunks=498-499",
+            200,
+            """
+            [{"id":"BB","domain":"d","chunk":499,"node":"n","voter":true,"assigned":true,
+              "replicas":1,"target_replicas":1,"num_entries":4,"last":5,"behind":0}]
+            """);
+    assertThat(run("domains").out()).containsPattern("d +10000 +7 +2.0 KiB +3\nok: Fine.");
+    assertThat(gateway.requests()).hasSize(3);
+    assertThat(run("domains d --before 500 --limit 2").out())
+        .containsPattern("d +499 +BB +sealed +4 +n")
+        .endsWith("healthy: 1 of 1\nexpired or unavailable: 1\nearlier chunks: --before 498\n");
+  }
 }

@@ -1,0 +1,112 @@
+package dev.ringo.monitoring;
+
+import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What one replica contributes to its node's health. Does not refer to the replica's log.
+ *
+ * @param targetReplicas the number of replicas that the chunk should have
+ * @param toRebuild the number of nodes that should have a replica of the chunk and have none
+ * @param bytes size of the replica's entries
+ */
+record ReplicaHealth(
+    CatchUpProgress progress,
+    ReplicaSet replicas,
+    Set<Flag> flags,
+    int targetReplicas,
+    int toRebuild,
+    long bytes) {
+
+  enum Flag {
+    /**
+     * The replica represents its chunk in the totals, as the first reachable one. A node that is
+     * shutting down sees no members, so its replicas represent nothing.
+     */
+    REPRESENTATIVE,
+    /** The represented chunk has too few reachable replicas. */
+    UNDER_REPLICATED,
+    /** The represented chunk is open and has no reachable majority. */
+    UNAVAILABLE,
+    /** The represented chunk underwent forced recovery. */
+    FORCED,
+    /** The replica is a voter, or a learner with a reachable source. */
+    USEFUL,
+    /** The replica is a voter that may be missing entries. */
+    INCOMPLETE,
+    /** The other replicas may have continued without this one. */
+    OUTDATED,
+    CATCHING_UP,
+    LEAVING
+  }
+
+  static ReplicaHealth of(
+      ChunkId chunk, PublishedReplica replica, Topology topology, HealthSource source) {
+    ChunkInfo info = replica.info();
+    ReplicaSet replicas = replica.replicas();
+    List<NodeId> placement = topology.ring().placement(chunk, info.replicationFactor());
+    List<ReplicaId> reachable = replicas.members().stream().filter(topology::reaches).toList();
+    int target =
+        info.replicationFactor() == ChunkInfo.ALL ? placement.size() : info.replicationFactor();
+    boolean isAssigned = placement.contains(replica.replica().node());
+    boolean isVoter = replicas.contains(replica.replica());
+    boolean isLagging = source.isLagging(replica);
+    boolean isOutdated = source.mayBeAbandoned(replica);
+    boolean represents =
+        !reachable.isEmpty() && Collections.min(reachable).equals(replica.replica());
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    for (Flag flag : Flag.values()) {
+      boolean applies =
+          switch (flag) {
+            case REPRESENTATIVE -> represents;
+            case UNDER_REPLICATED -> represents && reachable.size() < target;
+            case UNAVAILABLE ->
+                represents && reachable.size() < replicas.majority() && !replica.isClosed();
+            case FORCED -> represents && replica.hadForcedRecovery();
+            case USEFUL -> isVoter || !reachable.isEmpty();
+            case INCOMPLETE -> isVoter && (isLagging || isOutdated);
+            case OUTDATED -> isOutdated;
+            case CATCHING_UP -> isAssigned && (!isVoter || isLagging);
+            case LEAVING -> !isAssigned;
+          };
+      if (applies) {
+        flags.add(flag);
+      }
+    }
+    List<NodeId> withoutReplica = new ArrayList<>(placement);
+    reachable.forEach(member -> withoutReplica.remove(member.node()));
+    return new ReplicaHealth(
+        new CatchUpProgress(info, replica.log().last(), replica.lag()),
+        replicas,
+        flags,
+        target,
+        withoutReplica.size(),
+        replica.entries().entryBytes());
+  }
+
+  ChunkInfo info() {
+    return progress.info();
+  }
+
+  boolean is(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  /** Whether an ordinary append or the passing of time can change the contribution. */
+  boolean isUnsettled() {
+    return progress.behind() > 0
+        || is(Flag.CATCHING_UP)
+        || is(Flag.INCOMPLETE)
+        || is(Flag.OUTDATED);
+  }
+}
