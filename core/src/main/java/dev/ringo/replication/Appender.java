@@ -324,6 +324,14 @@ public final class Appender {
     return ownership.isSealed() ? 0 : chunk.deduplicationWindow().keys(now) + earlierKeys();
   }
 
+  /** Whether this chunk or an earlier one may have an idempotency key that has not expired. */
+  public boolean mayHaveKeys() {
+    long now = chunk.now();
+    forgetEarlier(now);
+    DeduplicationWindow window = chunk.deduplicationWindow();
+    return earlier.isEmpty() || !window.knowsKeys(now) || window.keys(now) + earlierKeys() > 0;
+  }
+
   private void remember(Item item, long now) {
     chunk.deduplicationWindow().add(item.id, item.contentHash, item.index);
     DeduplicationWindow.Known entry =

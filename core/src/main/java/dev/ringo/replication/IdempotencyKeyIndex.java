@@ -3,6 +3,7 @@ package dev.ringo.replication;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.replication.DeduplicationWindow.Known;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -119,9 +120,37 @@ public final class IdempotencyKeyIndex {
     link(next++);
   }
 
+  /** Returns a new index with the keys of this one, and then those of a newer one. */
+  IdempotencyKeyIndex followedBy(IdempotencyKeyIndex newer) {
+    IdempotencyKeyIndex both = new IdempotencyKeyIndex();
+    both.resize(Math.max(MIN_CAPACITY, size() + newer.size()), MIN_CAPACITY);
+    for (IdempotencyKeyIndex part : List.of(this, newer)) {
+      for (int number = part.first; number < part.next; number++) {
+        System.arraycopy(part.fields, part.at(number), both.fields, both.at(both.next), FIELDS);
+        both.link(both.next++);
+      }
+    }
+    return both;
+  }
+
+  /** Returns the probable seconds between the oldest key here and the newest of another index. */
+  long likelySpanTo(IdempotencyKeyIndex newer) {
+    long newestSecond = (int) newer.fields[newer.at(newer.next - 1) + 4];
+    return Math.abs(newestSecond - (int) fields[at(first) + 4]);
+  }
+
+  /** Whether all keys were put more than {@code seconds} ago. */
+  boolean areExpired(long seconds, long now) {
+    return size() == 0 || isExpired(next - 1, seconds, now);
+  }
+
+  private boolean isExpired(int number, long seconds, long now) {
+    return (int) now - (int) (fields[at(number) + 4] >>> Integer.SIZE) > seconds;
+  }
+
   /** Whether the oldest key was put more than {@code seconds} ago. */
   boolean isOldestExpired(long seconds, long now) {
-    return size() > 0 && (int) now - (int) (fields[at(first) + 4] >>> Integer.SIZE) > seconds;
+    return size() > 0 && isExpired(first, seconds, now);
   }
 
   /** Whether the oldest key was probably put more than {@code seconds} ago. */

@@ -114,6 +114,9 @@ public final class Replicator {
 
   private long heldByAll;
 
+  /** The index whose commit closes the chunk; 0 unless this ownership has appended it. */
+  private long closesAt;
+
   /** The commit index that the replica last reported. */
   private long reportedCommitted;
 
@@ -141,6 +144,9 @@ public final class Replicator {
    * includes them, stay queued: they may not be on any other replica yet.
    */
   public void offer(Batch batch) {
+    if (batch.kind() == Batch.Kind.NEXT) {
+      closesAt = batch.first();
+    }
     queue.add(batch);
     trimQueue();
     if (log != null) {
@@ -155,8 +161,14 @@ public final class Replicator {
   }
 
   public void committed(long index) {
+    boolean closes = committed < closesAt && closesAt <= Math.min(index, match);
     committed = Math.max(committed, index);
     trimQueue();
+    if (closes && granted != null && inFlight == null && !fetching) {
+      // No append follows that would carry the commit index, and readers wait for closed replicas.
+      next = match + 1;
+      send(List.of());
+    }
   }
 
   public void heldByAll(long index) {

@@ -8,6 +8,9 @@ package dev.ringo.cluster;
 public enum Feature {
   /** Lookups in a node's index over its closed replicas. */
   KEY_INDEX(1),
+
+  /** The creation of a domain's next chunk with a permit from the owner of the full one. */
+  PREPARED_CREATION(1),
   ;
 
   /** The feature level of this release. */

@@ -28,6 +28,7 @@ import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The sharded entity that owns one chunk. It orders the chunk's appends, sends them to one {@link
@@ -105,6 +106,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private final OwnerSettings settings;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final Catalog catalog;
+  private final SurveyedNodes nodes;
   private final Takeover takeover;
   private final WaitingRequests waiting;
   private final NodeLimits limits;
@@ -112,6 +114,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   /** The current ownership; null while there is none. */
   private OwnedChunk owned;
+
+  /** Null unless the previous chunk's owner has asked for it. */
+  private Preparation preparation;
 
   /** The idle time after which this entity is passivated. */
   private Duration idleTimeout;
@@ -134,9 +139,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     this.settings = settings;
     this.shard = shard;
     this.catalog = Catalog.get(context.getSystem());
-    this.takeover =
-        new Takeover(
-            new SurveyedNodes(context, chunk), SURVEY_TIMEOUT.toNanos(), CLAIM_BACKOFF.toNanos());
+    this.nodes = new SurveyedNodes(context, chunk);
+    this.takeover = new Takeover(nodes, SURVEY_TIMEOUT.toNanos(), CLAIM_BACKOFF.toNanos());
     this.waiting =
         new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
     passivateAfter(settings.idleAfter());
@@ -159,6 +163,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
         .onMessage(ChildReport.class, this::onChildReport)
         .onMessage(Request.class, this::onRequest)
         .onMessage(Reconcile.class, this::onReconcile)
+        .onMessage(PrepareChunk.class, this::onPrepare)
+        .onMessage(Preparation.CatalogRead.class, this::onCatalogRead)
+        .onMessage(PrepareChunk.CreatePrepared.class, this::onCreatePrepared)
         .onMessage(LookedUp.class, this::onLookedUp)
         .onMessage(SurveyReplied.class, this::onSurveyReplied)
         .onMessage(Callback.class, this::onCallback)
@@ -198,6 +205,41 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       advance();
     } else {
       takeover.survey(waiting.creation());
+    }
+    startTimer();
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onPrepare(PrepareChunk request) {
+    if (preparation == null) {
+      preparation = new Preparation(getContext(), nodes, request.info(), settings);
+    }
+    if (owned != null) {
+      preparation.withdraw();
+    }
+    preparation.onRequest(request);
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onCatalogRead(Preparation.CatalogRead read) {
+    if (preparation != null) {
+      preparation.onCatalogRead(read);
+    }
+    return this;
+  }
+
+  private Behavior<OwnerMessage> onCreatePrepared(PrepareChunk.CreatePrepared request) {
+    Optional<Takeover.Claimable> claim =
+        Optional.ofNullable(preparation).flatMap(prepared -> prepared.claim(request));
+    if (claim.isEmpty()) {
+      return onRequest(request.create());
+    }
+    if (waiting.add(request.create(), true)) {
+      if (!request.keys().mayHaveKeys() || limits.hasCapacityForKeys(settings)) {
+        limits.earlierKeys().before(claim.get().info(), request.keys());
+      }
+      takeover.stop();
+      handleFinding(claim.get());
     }
     startTimer();
     return this;
@@ -243,6 +285,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private Behavior<OwnerMessage> onSurveyReplied(SurveyReplied message) {
     if (owned == null) {
       ReplicaHost.FindReplicaReply reply = message.reply();
+      if (preparation != null) {
+        preparation.onSurveyReply(reply);
+      }
       handleFinding(takeover.onReply(reply.survey(), reply.answer()));
     }
     return this;
@@ -254,6 +299,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
       passivate();
     } else if (finding instanceof Takeover.Claimable claimable) {
+      if (preparation != null) {
+        preparation.withdraw();
+      }
       owned =
           new OwnedChunk(
               getContext(), claimable, settings, limits, slowClaims, () -> ++childrenStarted);
@@ -351,8 +399,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       owned.tick();
       if (mustStepDown() || owned.isStuck()) {
         stepDown();
-      } else if (owned.isServing()) {
-        owned.advance();
+      } else {
+        advance();
       }
     } else if (!waiting.needsChunk()) {
       takeover.stop();

@@ -1,34 +1,40 @@
 package dev.ringo.entity;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.format.IdempotencyKey;
-import dev.ringo.replica.IdentitiesRequest;
-import dev.ringo.replica.IdentitiesRequest.Identified;
-import dev.ringo.replica.ReplicaReader;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.IdempotencyKeyIndex;
-import dev.ringo.ring.NodeId;
-import dev.ringo.storage.log.StoredLog.Identity;
-import java.lang.ref.SoftReference;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.SealedIdempotencyKeys;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 
 /**
- * Loads the unexpired idempotency keys of earlier chunks, because a put may be resent after its
- * chunk was sealed. Reads backwards from the newest chunk, with increasing read-ahead. The node
- * caches the result for the owners of later chunks.
+ * Loads the unexpired idempotency keys of a domain's sealed chunks, because a put may be resent
+ * after its chunk was sealed. The node keeps the last load of each domain, so the next one reads
+ * only the chunks that were sealed since. Thread-safe.
  */
 final class EarlierIdempotencyKeys {
+  /**
+   * What the previous chunk's owner knows at its seal.
+   *
+   * @param mayHaveKeys false if no sealed chunk has an unexpired key
+   * @param holders replicas that have the previous chunk up to {@code upTo}, including its seal.
+   *     They answer before they are closed, and were responsive a moment ago
+   */
+  record Handover(boolean mayHaveKeys, List<ReplicaId> holders, long upTo) {
+    static final Handover NONE = new Handover(true, List.of(), 0);
+  }
 
   /**
    * The idempotency keys of a sealed chunk.
@@ -37,174 +43,166 @@ final class EarlierIdempotencyKeys {
    */
   record Sealed(IdempotencyKeyIndex keys, boolean isRecent) {}
 
-  private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
-
-  /** Maximum reply timeout: a replica may have to read 100 MB for it. */
-  private static final long MAX_TIMEOUT_MILLIS = 2_000;
+  /** Reads the keys of one sealed chunk. */
+  interface Source {
+    /**
+     * Makes one attempt, which never fails and takes some time if its result is empty.
+     *
+     * @param failures the number of earlier attempts
+     */
+    CompletionStage<Optional<Sealed>> read(ChunkInfo chunk, Handover handover, int failures);
+  }
 
   private static final int MAX_PARALLELISM = 8;
+  private static final int MAX_DOMAINS = 10_000;
+
+  /** Number of failed attempts to read a chunk after which its load counts as stalled. */
+  private static final int ATTEMPTS_UNTIL_STALLED = 4;
+
+  private final Source source;
+  private final long retentionSeconds;
+  private final Executor executor;
+
+  /** The newest load by the domain's first chunk. Evicted under memory pressure. */
+  private final Cache<ChunkInfo, Load> loads;
+
+  EarlierIdempotencyKeys(Source source, long retentionSeconds, Executor executor) {
+    this.source = source;
+    this.retentionSeconds = retentionSeconds;
+    this.executor = executor;
+    this.loads =
+        Caffeine.newBuilder()
+            .maximumSize(MAX_DOMAINS)
+            .softValues()
+            .expireAfterWrite(Duration.ofSeconds(retentionSeconds))
+            .executor(executor)
+            .build();
+  }
+
+  /** Returns the load of the keys of all chunks before one, and starts it if necessary. */
+  synchronized Load before(ChunkInfo chunk, Handover handover) {
+    Load last = loads.getIfPresent(chunk.at(0));
+    if (last != null && last.chunk.equals(chunk)) {
+      return last;
+    }
+    boolean isNewest = last == null || last.chunk.number() < chunk.number();
+    Load load = new Load(chunk, handover, isNewest ? last : null);
+    if (isNewest) {
+      loads.put(chunk.at(0), load);
+    }
+    if (handover.mayHaveKeys()) {
+      load.readNext();
+    } else {
+      load.complete(SealedIdempotencyKeys.NONE);
+    }
+    return load;
+  }
 
   /**
-   * Number of attempts after which the owner of an old chunk skips an earlier chunk. It still tries
-   * first, because after a restart, restored or merged entries make a new chunk look old.
+   * Reads backwards with increasing read-ahead, up to an old chunk or to the node's previous load.
+   * Ends at the latest when the unread keys have expired.
    */
-  private static final int ATTEMPTS_IF_OLD = 4;
+  final class Load {
+    private final ChunkInfo chunk;
+    private final Handover handover;
+    private final long startSeconds = DeduplicationWindowLoader.elapsedSeconds();
+    private final CompletableFuture<SealedIdempotencyKeys> result = new CompletableFuture<>();
 
-  private final ChunkContext chunk;
-  private final ClusterView view;
-  private final ClusterClock clock;
-  private final Catalog catalog;
-  private final long retentionSeconds;
-  private final long startSeconds = DeduplicationWindowLoader.elapsedSeconds();
-  private final List<IdempotencyKeyIndex> keys = new ArrayList<>();
+    /** The chunks that are being read, from the newest to the oldest. */
+    private final Queue<CompletionStage<Sealed>> reading = new ArrayDeque<>();
 
-  /** The chunks that are being read, from the newest to the oldest. */
-  private final Queue<CompletionStage<Sealed>> reading = new ArrayDeque<>();
+    /** The keys that were read, from the oldest chunk to the newest. */
+    private final Deque<IdempotencyKeyIndex> read = new ArrayDeque<>();
 
-  /** The number of the chunk to read after these. */
-  private long next;
+    /** The load of the older chunks; null if there is none, or once this load is complete. */
+    private volatile Load previous;
 
-  private int parallelism = 1;
-  private volatile boolean isStopped;
+    private volatile boolean isStalled;
+    private long next;
+    private int parallelism = 1;
 
-  /** Creates the reader for an owned chunk. */
-  EarlierIdempotencyKeys(ChunkContext chunk) {
-    this.chunk = chunk;
-    this.next = chunk.info().number() - 1;
-    this.view = chunk.view();
-    this.clock = ClusterClock.get(chunk.actor().getSystem());
-    this.catalog = Catalog.get(chunk.actor().getSystem());
-    this.retentionSeconds =
-        DeduplicationWindowLoader.retentionSeconds(chunk.settings().deduplication());
-  }
-
-  void stop() {
-    isStopped = true;
-  }
-
-  /** Whether the keys that were not read have expired by now, or are not needed any more. */
-  private boolean isObsolete() {
-    return isStopped
-        || DeduplicationWindowLoader.elapsedSeconds() - startSeconds > retentionSeconds;
-  }
-
-  /** Returns the keys of each chunk. Waits while the node has no capacity for keys. */
-  CompletionStage<List<IdempotencyKeyIndex>> read() {
-    boolean hasCapacity = chunk.limits().keys().get() < chunk.settings().deduplication().keys();
-    return hasCapacity || isObsolete() ? readNext() : view.after(RETRY_BACKOFF, this::read);
-  }
-
-  private CompletionStage<List<IdempotencyKeyIndex>> readNext() {
-    for (; next >= 0 && reading.size() < parallelism; next--) {
-      reading.add(keysOf(chunk.info().at(next)));
-    }
-    parallelism = Math.min(2 * parallelism, MAX_PARALLELISM);
-    return reading
-        .remove()
-        .thenComposeAsync(
-            earlier -> {
-              keys.add(earlier.keys());
-              if (earlier.isRecent() && (next >= 0 || !reading.isEmpty())) {
-                return readNext();
-              }
-              stop();
-              return CompletableFuture.completedFuture(keys);
-            });
-  }
-
-  private CompletionStage<Sealed> keysOf(ChunkInfo earlier) {
-    SoftReference<Sealed> cached = chunk.limits().sealedKeys().get(earlier);
-    Sealed known = cached == null ? null : cached.get();
-    return known == null ? new Pages(earlier).read() : CompletableFuture.completedFuture(known);
-  }
-
-  private Sealed cache(ChunkInfo earlier, Sealed read) {
-    // The delayed step must not hold this object, and with it the memory of a stopped owner.
-    Map<ChunkInfo, SoftReference<Sealed>> cached = chunk.limits().sealedKeys();
-    cached.put(earlier, new SoftReference<>(read));
-    CompletableFuture.delayedExecutor(retentionSeconds, TimeUnit.SECONDS)
-        .execute(() -> cached.remove(earlier));
-    return read;
-  }
-
-  /** The pages with the keys of one chunk. */
-  private final class Pages {
-    private final ChunkInfo earlier;
-    private final IdempotencyKeyIndex found = new IdempotencyKeyIndex();
-
-    /** The next index to read; 0 at the beginning. */
-    private long from;
-
-    /** The number of failed attempts. Each attempt uses a different node. */
-    private int failures;
-
-    /** The reply timeout. It is short at first if the replicas may not be closed yet. */
-    private long timeoutMillis;
-
-    Pages(ChunkInfo earlier) {
-      this.earlier = earlier;
-      this.timeoutMillis = earlier.number() == chunk.info().number() - 1 ? 50 : 400;
+    private Load(ChunkInfo chunk, Handover handover, Load previous) {
+      this.chunk = chunk;
+      this.handover = handover;
+      this.previous = previous;
+      this.next = chunk.number() - 1;
     }
 
-    CompletionStage<Sealed> read() {
-      boolean shouldSkip = failures >= ATTEMPTS_IF_OLD && chunk.deduplication().isOld();
-      if (shouldSkip
-          || isObsolete()
-          || catalog.policy(earlier.domain()).isExpired(earlier.number())) {
-        return CompletableFuture.completedFuture(new Sealed(found, false));
+    CompletionStage<SealedIdempotencyKeys> result() {
+      return result;
+    }
+
+    /** Returns the keys, newest first; empty until all are read. */
+    Optional<List<IdempotencyKeyIndex>> keys() {
+      return Optional.ofNullable(result.getNow(null)).map(SealedIdempotencyKeys::indexes);
+    }
+
+    /** Returns the keys read so far, newest first, if some chunk has repeatedly not responded. */
+    Optional<List<IdempotencyKeyIndex>> partialIfStalled() {
+      List<IdempotencyKeyIndex> keys = new ArrayList<>();
+      boolean isAnyStalled = false;
+      for (Load load = this; load != null; load = load.addKeysTo(keys)) {
+        isAnyStalled |= load.isStalled;
       }
-      return ask()
-          .thenCompose(
-              page -> {
-                if (page.isPresent()) {
-                  return add(page.get());
-                }
-                failures++;
-                timeoutMillis = Math.min(4 * timeoutMillis, MAX_TIMEOUT_MILLIS);
-                return view.after(RETRY_BACKOFF, this::read);
-              });
+      return isAnyStalled ? Optional.of(keys) : Optional.empty();
     }
 
-    /** Asks a closed replica, so that no owner has to wake up. */
-    private CompletionStage<Optional<Identified>> ask() {
-      List<NodeId> nodes = view.membership().nearest(earlier.id());
-      return nodes.isEmpty()
-          ? CompletableFuture.completedFuture(Optional.empty())
-          : view.<ReplicaReader.Command, Identified>ask(
-              nodes.get(failures % nodes.size()),
-              ReplicaReader.NAME,
-              replyTo ->
-                  new IdentitiesRequest(
-                      Optional.empty(),
-                      earlier.id(),
-                      from,
-                      0,
-                      retentionSeconds,
-                      0,
-                      false,
-                      earlier.number(),
-                      replyTo),
-              Duration.ofMillis(timeoutMillis));
+    /** Adds the keys that this load has, and returns the load of the older ones, or null. */
+    private synchronized Load addKeysTo(List<IdempotencyKeyIndex> keys) {
+      read.descendingIterator().forEachRemaining(keys::add);
+      keys.addAll(result.getNow(SealedIdempotencyKeys.NONE).indexes());
+      return previous;
     }
 
-    private CompletionStage<Sealed> add(Identified page) {
-      page.identities().stream()
-          .filter(identity -> identity.index() >= page.keysFrom())
-          .forEach(identity -> identity.key().ifPresent(key -> add(key, identity)));
-      if (from == 0 || page.through() >= from) {
-        from = page.through() + 1;
-        return read();
+    private synchronized void readNext() {
+      long oldest = previous == null ? 0 : previous.chunk.number();
+      for (; next >= oldest && reading.size() < parallelism; next--) {
+        reading.add(keysOf(chunk.at(next), 0));
       }
-      boolean isRecent = page.keysFrom() <= 1 || page.newestBefore() == 0;
-      return CompletableFuture.completedFuture(cache(earlier, new Sealed(found, isRecent)));
+      parallelism = Math.min(2 * parallelism, MAX_PARALLELISM);
+      if (!reading.isEmpty()) {
+        reading.remove().thenAcceptAsync(this::onRead, executor);
+      } else if (previous != null) {
+        previous.result().thenAcceptAsync(this::complete, executor);
+      } else {
+        complete(SealedIdempotencyKeys.NONE);
+      }
     }
 
-    private void add(IdempotencyKey key, Identity identity) {
-      found.add(
-          key,
-          DeduplicationWindowLoader.known(identity),
-          DeduplicationWindowLoader.elapsedSeconds(),
-          DeduplicationWindowLoader.estimatePutSecond(identity, clock));
+    private CompletionStage<Sealed> keysOf(ChunkInfo earlier, int failures) {
+      long elapsed = DeduplicationWindowLoader.elapsedSeconds() - startSeconds;
+      if (result.isDone() || elapsed > retentionSeconds) {
+        return completedStage(new Sealed(new IdempotencyKeyIndex(), false));
+      } else if (failures >= ATTEMPTS_UNTIL_STALLED) {
+        isStalled = true;
+      }
+      boolean isPrevious = earlier.number() == chunk.number() - 1;
+      return source
+          .read(earlier, isPrevious ? handover : Handover.NONE, failures)
+          .thenComposeAsync(
+              keys -> keys.isEmpty() ? keysOf(earlier, failures + 1) : completedStage(keys.get()),
+              executor);
+    }
+
+    private synchronized void onRead(Sealed earlier) {
+      isStalled = false;
+      read.addFirst(earlier.keys());
+      if (earlier.isRecent()) {
+        readNext();
+      } else {
+        complete(SealedIdempotencyKeys.NONE);
+      }
+    }
+
+    private synchronized void complete(SealedIdempotencyKeys older) {
+      long now = DeduplicationWindowLoader.elapsedSeconds();
+      SealedIdempotencyKeys all = older;
+      while (!read.isEmpty()) {
+        all = all.plus(read.removeFirst(), retentionSeconds, now);
+      }
+      previous = null;
+      reading.clear();
+      result.complete(all);
     }
   }
 }

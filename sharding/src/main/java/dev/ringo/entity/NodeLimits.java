@@ -1,10 +1,8 @@
 package dev.ringo.entity;
 
-import dev.ringo.entity.EarlierIdempotencyKeys.Sealed;
+import akka.actor.typed.ActorSystem;
 import dev.ringo.monitoring.RateLimit;
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.NodeId;
-import java.lang.ref.SoftReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -17,8 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param moves a permit for each chunk that moves a replica although none is missing
  * @param catchUpPermits catch-up permits by target node
  * @param keys idempotency keys that are kept for open chunks
- * @param sealedKeys idempotency keys of sealed chunks, for the owners of the next ones. They may be
- *     evicted under memory pressure
+ * @param earlierKeys idempotency keys of sealed chunks, for the owners of the next ones
  */
 record NodeLimits(
     long maxUncommitted,
@@ -27,9 +24,10 @@ record NodeLimits(
     Semaphore moves,
     Map<NodeId, CatchUpPermits> catchUpPermits,
     AtomicLong keys,
-    Map<ChunkInfo, SoftReference<Sealed>> sealedKeys) {
+    EarlierIdempotencyKeys earlierKeys) {
 
-  static NodeLimits of(OwnerSettings settings) {
+  static NodeLimits of(ActorSystem<?> system, OwnerSettings settings) {
+    long retention = DeduplicationWindowLoader.retentionSeconds(settings.deduplication());
     return new NodeLimits(
         settings.maxUncommittedBytesOfNode(),
         new AtomicLong(),
@@ -37,7 +35,12 @@ record NodeLimits(
         new Semaphore(settings.maxConcurrentMoves()),
         new ConcurrentHashMap<>(),
         new AtomicLong(),
-        new ConcurrentHashMap<>());
+        new EarlierIdempotencyKeys(
+            new IdempotencyKeyReader(system, retention), retention, system.executionContext()));
+  }
+
+  boolean hasCapacityForKeys(OwnerSettings settings) {
+    return keys.get() < settings.deduplication().keys();
   }
 
   boolean hasCapacityFor(long bytes) {

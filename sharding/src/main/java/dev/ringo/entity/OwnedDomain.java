@@ -15,6 +15,7 @@ import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.DeduplicationWindow;
+import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
@@ -39,7 +40,12 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final Appender appender;
   private final ReturnedReplicas returned;
   private final ErasedKeys erasedKeys;
-  private final EarlierIdempotencyKeys earlierKeys;
+
+  /** Whether the appender waits for the idempotency keys of earlier chunks. */
+  private boolean needsEarlierKeys;
+
+  /** The load of these keys; null before its start and after its end. */
+  private EarlierIdempotencyKeys.Load earlierKeys;
 
   /** This chunk's share of the idempotency keys on the node. */
   private long keys;
@@ -50,13 +56,12 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     this.ownership = chunk.ownership();
     this.puts = new Acknowledgements(chunk);
     this.reads = new Acknowledgements(chunk);
-    this.sealing = new Sealing(chunk);
     this.appender =
         new Appender(
             ownership, info.number() == 0, chunk.settings().deduplication().keySeconds(), this);
+    this.sealing = new Sealing(chunk, appender);
     this.returned = new ReturnedReplicas(chunk, appender);
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
-    this.earlierKeys = new EarlierIdempotencyKeys(chunk);
   }
 
   @Override
@@ -68,12 +73,28 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
         .ifPresent(
             replica ->
                 replica.stored().sortKeys(Math.min(ownership.committed(), replica.log().last())));
-    if (info.number() > 0 && !ownership.isSealed()) {
+    needsEarlierKeys = info.number() > 0 && !ownership.isSealed();
+    loadEarlierKeys();
+  }
+
+  /** Starts the load once the node has capacity for keys, and takes its result once it has one. */
+  private void loadEarlierKeys() {
+    NodeLimits limits = chunk.limits();
+    if (needsEarlierKeys && earlierKeys == null && limits.hasCapacityForKeys(chunk.settings())) {
+      earlierKeys = limits.earlierKeys().before(info, EarlierIdempotencyKeys.Handover.NONE);
+      // Only wakes the entity: the load may outlive this ownership, and must not keep its memory.
       ActorRef<OwnerMessage> self = chunk.actor().getSelf();
-      earlierKeys
-          .read()
-          .thenAccept(keys -> self.tell(new ChunkOwner.Callback(() -> appender.earlierKeys(keys))));
+      earlierKeys.result().thenRun(() -> self.tell(new ChunkOwner.Callback(() -> {})));
     }
+    if (earlierKeys != null) {
+      earlierKeys.keys().ifPresent(this::onEarlierKeys);
+    }
+  }
+
+  private void onEarlierKeys(List<IdempotencyKeyIndex> indexes) {
+    appender.earlierKeys(indexes);
+    needsEarlierKeys = false;
+    earlierKeys = null;
   }
 
   @Override
@@ -98,6 +119,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   private void put(PutBatch put) {
+    loadEarlierKeys();
     Appender.Outcome outcome;
     try {
       outcome = appender.put(put.entries(), put.origin());
@@ -214,18 +236,18 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public void advance() {
+    loadEarlierKeys();
     sealing.advance();
   }
 
   @Override
   public void seal() {
-    ownership.seal();
-    sealing.advance();
+    sealing.seal();
   }
 
   @Override
   public boolean isWaiting() {
-    return puts.size() > 0 || reads.size() > 0 || sealing.awaitsNext() || returned.isBusy();
+    return puts.size() > 0 || reads.size() > 0 || sealing.isInProgress() || returned.isBusy();
   }
 
   @Override
@@ -242,6 +264,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   public void tick() {
     puts.expireOld();
     reads.expireOld();
+    // An old chunk skips unresponsive ones. It still tries first, because after a restart, restored
+    // or merged entries make a new chunk look old.
+    if (earlierKeys != null && chunk.deduplication().isOld()) {
+      earlierKeys.partialIfStalled().ifPresent(this::onEarlierKeys);
+    }
     if (chunk.deduplication().isLoaded()) {
       countKeys(appender.keys());
     }
@@ -255,7 +282,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   @Override
   public void close() {
     returned.close();
-    earlierKeys.stop();
     countKeys(0);
   }
 }

@@ -15,6 +15,8 @@ import java.time.Duration;
 public record OwnerSettings(
     int replicas,
     long chunkBytes,
+    long maxOverflowBytes,
+    Duration rolloverTimeout,
     long maxUncommittedBytes,
     long maxUncommittedBytesOfNode,
     int maxPending,
@@ -60,6 +62,8 @@ public record OwnerSettings(
     return new OwnerSettings(
         defaultReplicas(ringo),
         domain.getBytes("chunk-size"),
+        domain.getBytes("max-chunk-overflow"),
+        domain.getDuration("rollover-timeout"),
         domain.getBytes("max-uncommitted-bytes"),
         domain.getBytes("max-uncommitted-bytes-per-node"),
         domain.getInt("max-pending"),

@@ -44,7 +44,7 @@ public final class Owners implements Extension {
     view = ClusterView.get(system);
     Catalog.get(system);
     OwnerSettings settings = OwnerSettings.from(system.settings().config().getConfig("ringo"));
-    NodeLimits limits = NodeLimits.of(settings);
+    NodeLimits limits = NodeLimits.of(system, settings);
     Entity<OwnerMessage, OwnerMessage> entity =
         Entity.of(
                 ChunkOwner.TYPE_KEY,
@@ -83,6 +83,11 @@ public final class Owners implements Extension {
     if (!(request instanceof DataMessage) || !tellDirectly(request)) {
       region.tell(request);
     }
+  }
+
+  /** Sends a message from one owner to another. */
+  void route(ForChunk message) {
+    region.tell(message);
   }
 
   private boolean tellDirectly(Request request) {

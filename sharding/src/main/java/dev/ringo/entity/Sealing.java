@@ -3,85 +3,120 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.cluster.Feature;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.PrepareChunk.CreatePrepared;
+import dev.ringo.entity.PrepareChunk.PrepareReply;
+import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Ownership;
+import dev.ringo.replication.Rollover;
+import dev.ringo.replication.Rollover.Fill;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * Rolls over an owner's chunk: seals it when it is full, and has the next chunk created.
- *
- * <pre>
- *   open ──full──> sealed ──committed──> next chunk created ──recorded in the log──> closed
- * </pre>
- *
- * So a next chunk exists only if this one accepts no more data, and writers are sent there only
- * once the log records it. An owner that finds the record never creates the next chunk again: its
- * replicas may only be unreachable.
- */
-final class Sealing {
-
+/** Carries out the {@link Rollover} of an owner's chunk. */
+final class Sealing implements Rollover.Successor {
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
 
   private final ChunkContext chunk;
   private final ChunkInfo info;
   private final Ownership ownership;
+  private final Appender appender;
   private final Catalog catalog;
+  private final Rollover rollover;
+  private final ActorRef<PrepareReply> onPrepared;
   private final ActorRef<CreateReply> onCreated;
 
   /** Bytes of user data that this ownership has appended. */
   private long appended;
 
-  private long retryAtNanos = System.nanoTime();
-
   /** A random number, so that replies to an earlier ownership of this entity are ignored. */
   private final long request = ThreadLocalRandom.current().nextLong();
 
-  Sealing(ChunkContext chunk) {
+  Sealing(ChunkContext chunk, Appender appender) {
     this.chunk = chunk;
     this.info = chunk.info();
     this.ownership = chunk.ownership();
+    this.appender = appender;
     this.catalog = Catalog.get(chunk.actor().getSystem());
+    long timeout = chunk.settings().rolloverTimeout().toNanos();
+    this.rollover =
+        new Rollover(ownership, new Rollover.Timeouts(timeout, RETRY_BACKOFF.toNanos()), this);
+    this.onPrepared = chunk.onReply(PrepareReply.class, this::onPrepareReply);
     this.onCreated = chunk.onReply(CreateReply.class, this::onCreateReply);
   }
 
   void appended(long bytes) {
     appended += bytes;
-    // A next chunk exists, so this one was sealed: the seal was lost with a majority of the
+    // If a next chunk exists, this one was sealed: the seal was lost with a majority of the
     // replicas.
-    if (!ownership.isSealed() && isListed()) {
-      ownership.seal();
-    }
-    advance();
+    rollover.advance(isListed() ? Fill.FULL : fill());
   }
 
   /** Takes the next step. Must be called after commits and periodically, while the owner serves. */
   void advance() {
-    long max = catalog.policy(info.domain()).chunkBytes(chunk.settings().chunkBytes());
-    if (!ownership.isSealed() && chunk.deduplication().bytes() + appended >= max) {
-      ownership.seal();
-    }
-    if (ownership.isSealCommitted() && !ownership.hasNext()) {
-      if (isListed()) {
-        ownership.next();
-      } else if (System.nanoTime() - retryAtNanos >= 0) {
-        retryAtNanos = System.nanoTime() + RETRY_BACKOFF.toNanos();
-        chunk
-            .actor()
-            .getLog()
-            .debug("{} of {} is full: chunk {} follows", info.id(), info.domain(), next().number());
-        Owners.get(chunk.actor().getSystem()).tell(new CreateChunk(request, next(), onCreated));
-      }
-    }
+    rollover.advance(fill());
   }
 
-  private boolean isListed() {
+  /** Starts the rollover even if the chunk is not full. */
+  void seal() {
+    rollover.advance(Fill.FULL);
+  }
+
+  private Fill fill() {
+    long max = catalog.policy(info.domain()).chunkBytes(chunk.settings().chunkBytes());
+    long overflow = chunk.deduplication().bytes() + appended - max;
+    if (overflow < 0) {
+      return Fill.BELOW_LIMIT;
+    }
+    return overflow < chunk.settings().maxOverflowBytes() ? Fill.FULL : Fill.OVERFULL;
+  }
+
+  @Override
+  public long now() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public boolean isListed() {
     return catalog
         .find(info.domain())
-        .filter(entry -> entry.chunks() > next().number())
+        .filter(entry -> entry.chunks() > info.number() + 1)
         .isPresent();
+  }
+
+  @Override
+  public boolean canPrepare() {
+    return chunk.view().allSupport(Feature.PREPARED_CREATION);
+  }
+
+  @Override
+  public void prepare(boolean isUrgent) {
+    owners().route(new PrepareChunk(request, next(), isUrgent, onPrepared));
+  }
+
+  @Override
+  public void create(Optional<Epoch> permit) {
+    chunk
+        .actor()
+        .getLog()
+        .debug("{} of {} is full: chunk {} follows", info.id(), info.domain(), next().number());
+    CreateChunk create = new CreateChunk(request, next(), onCreated);
+    owners().route(permit.isEmpty() ? create : new CreatePrepared(create, permit.get(), keys()));
+  }
+
+  private EarlierIdempotencyKeys.Handover keys() {
+    long committed = ownership.committed();
+    return new EarlierIdempotencyKeys.Handover(
+        appender.mayHaveKeys(), chunk.holders(committed), committed);
+  }
+
+  private Owners owners() {
+    return Owners.get(chunk.actor().getSystem());
   }
 
   /** Returns the next chunk. It has the same creation id, which makes the request idempotent. */
@@ -89,19 +124,27 @@ final class Sealing {
     return info.at(info.number() + 1);
   }
 
+  private void onPrepareReply(PrepareReply reply) {
+    if (reply.request() == request) {
+      rollover.onPrepared(reply.prepared());
+    }
+  }
+
   /** Records that the next chunk exists. After any other reply, the request is retried. */
   private void onCreateReply(CreateReply reply) {
     boolean isTable = reply.existing().filter(ChunkInfo::isTable).isPresent();
-    boolean exists =
-        reply.request() == request && reply.status() != CreateStatus.UNAVAILABLE && !isTable;
-    if (exists && ownership.isSealCommitted()) {
-      ownership.next();
+    if (reply.request() == request && reply.status() != CreateStatus.UNAVAILABLE && !isTable) {
+      rollover.onCreated();
     }
   }
 
   /** Whether puts have to wait for the next chunk. */
   boolean awaitsNext() {
-    return ownership.isSealed() && !ownership.isClosed();
+    return rollover.holdsPuts();
+  }
+
+  boolean isInProgress() {
+    return rollover.isInProgress();
   }
 
   /** Returns a lower bound on the domain's chunk count. */

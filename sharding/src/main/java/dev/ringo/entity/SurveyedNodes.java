@@ -3,11 +3,13 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.Takeover;
+import dev.ringo.replication.PreparedCreation;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The members of the cluster, which the takeover of a chunk asks for their replicas. */
-final class SurveyedNodes implements Takeover.Nodes {
+final class SurveyedNodes implements PreparedCreation.Nodes {
 
   private final ClusterView view;
   private final ChunkId chunk;
@@ -48,6 +50,14 @@ final class SurveyedNodes implements Takeover.Nodes {
   @Override
   public List<NodeId> placement(ChunkInfo info) {
     return view.membership().ring().placement(chunk, info.replicationFactor());
+  }
+
+  @Override
+  public List<ReplicaId> candidates() {
+    Membership membership = view.membership();
+    return membership.ring().placement(chunk, ChunkInfo.ALL).stream()
+        .map(node -> new ReplicaId(node, membership.stores().get(node), 0))
+        .toList();
   }
 
   @Override

@@ -21,6 +21,9 @@ final class Chunk {
   private List<NodeId> targetNodes = List.of();
   private int nextEntry;
 
+  /** Whether any owner has ever claimed the chunk. */
+  boolean isClaimed;
+
   Chunk(World world, ChunkInfo info) {
     this.world = world;
     this.info = info;
@@ -30,6 +33,11 @@ final class Chunk {
   /** Returns a number that no other entry of the chunk has. */
   int nextEntry() {
     return ++nextEntry;
+  }
+
+  /** Whether only the rollover of the previous chunk creates this one. */
+  boolean isSuccessor() {
+    return world.scenario.sealAfter() > 0 && info.number() > 0;
   }
 
   boolean isCreated() {
@@ -76,6 +84,9 @@ final class Chunk {
    * it must keep a majority. Ringo does not promise to survive a greater loss.
    */
   boolean survivesLossOf(Set<Node> lost) {
+    if (isSuccessor() && !isClaimed) {
+      return true;
+    }
     return isCreated()
         && Stream.concat(Stream.of(ledger.replicas()), ledger.proposed().stream())
             .allMatch(replicaSet -> survivesLossOf(lost, replicaSet));

@@ -181,6 +181,10 @@ final class Ledger {
     return replicas;
   }
 
+  boolean isSealed() {
+    return end.isSealed();
+  }
+
   long committed() {
     return committed.last();
   }

@@ -7,6 +7,7 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.replication.Rollover;
 
 /** The rules of a simulation. A test breaks one of them to prove that the simulation detects it. */
 public interface Rules {
@@ -21,6 +22,11 @@ public interface Rules {
   default Ownership ownership(
       Epoch epoch, ChunkInfo info, ReplicaSetAt replicas, Ownership.Effects effects) {
     return new Ownership(epoch, info, quorum(replicas), effects);
+  }
+
+  default Rollover rollover(
+      Ownership ownership, Rollover.Timeouts timeouts, Rollover.Successor successor) {
+    return new Rollover(ownership, timeouts, successor);
   }
 
   default Quorum quorum(ReplicaSetAt replicas) {

@@ -67,11 +67,33 @@ final class SimulatedOwner extends Replicators {
   }
 
   static void start(World world, Chunk chunk, Node node, boolean mayCreate) {
-    SimulatedOwner owner = new SimulatedOwner(world, chunk, node, mayCreate);
+    if (chunk.isSuccessor() && !chunk.isClaimed) {
+      // Nobody but the previous chunk's owner knows of it.
+      return;
+    }
+    SimulatedOwner owner =
+        new SimulatedOwner(world, chunk, node, mayCreate && !chunk.isSuccessor());
     chunk.owners.add(owner);
     world.trace.log(() -> owner.name + " starts, may create: " + mayCreate);
     owner.claimant.tick();
     owner.scheduleTick();
+  }
+
+  /** Returns a chunk's owner on a node. A new one is idle until it is asked to create the chunk. */
+  static SimulatedOwner on(World world, Chunk chunk, Node node) {
+    for (SimulatedOwner running : chunk.owners) {
+      if (running.node.equals(node)) {
+        return running;
+      }
+    }
+    SimulatedOwner owner = new SimulatedOwner(world, chunk, node, false);
+    chunk.owners.add(owner);
+    owner.scheduleTick();
+    return owner;
+  }
+
+  SimulatedSurvey claimant() {
+    return claimant;
   }
 
   void stop(String reason) {
@@ -149,7 +171,12 @@ final class SimulatedOwner extends Replicators {
   void own(Claimable claim) {
     world.trace.log(() -> name + " claims " + claim);
     boolean isCreation = claim.replicaSet().position().equals(new LogPosition(claim.epoch(), 0));
+    chunk.isClaimed = true;
     if (isCreation) {
+      Violation.unless(
+          !chunk.isSuccessor()
+              || world.chunks.get((int) chunk.info.number() - 1).ledger.isSealed(),
+          "a chunk is created only after the seal before it is committed");
       world.counters.count(Counter.CREATIONS);
     }
     ownership = world.rules.ownership(claim.epoch(), chunk.info, claim.replicaSet(), this);

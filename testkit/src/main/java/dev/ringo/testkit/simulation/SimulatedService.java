@@ -53,6 +53,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   private final List<WaitingPut> puts = new ArrayList<>();
   private final List<WaitingRead> reads = new ArrayList<>();
   private final DivergentLogMerge merge;
+  private final SimulatedSuccessor successor;
 
   SimulatedService(World world, Chunk chunk, SimulatedOwner owner) {
     this.world = world;
@@ -62,11 +63,13 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
     this.appender = new Appender(ownership, true, LIMITS.keySeconds(), this);
     this.merge =
         new DivergentLogMerge(chunk.info, ownership, appender, 0, REPLY_TIMEOUT_MILLIS, this);
+    this.successor = new SimulatedSuccessor(world, chunk, owner);
     this.oldEntries = ownership.committed();
     this.rebuilt = world.rules.deduplicationSurvivesTakeover() ? 0 : oldEntries;
   }
 
   void tick() {
+    successor.advance();
     if (rebuilt < oldEntries) {
       fetch(rebuilt + 1, oldEntries, SimulatedChild.BATCH_BYTES * 4, this::rebuild);
     }
@@ -115,7 +118,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
    * @param reply receives the result when the entries are stored or the chunk is closed
    */
   void put(byte[] entries, boolean areMerged, Consumer<PutStatus> reply) {
-    if (!isReady() || puts.size() >= MAX_WAITING) {
+    if (!isReady() || puts.size() >= MAX_WAITING || successor.holdsPuts()) {
       return;
     }
     long before = ownership.log().last();
@@ -155,10 +158,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   public void onAppended(long bytes) {
     Violation.unless(
         ownership.uncommittedBytes() <= MAX_UNCOMMITTED_BYTES, "what is uncommitted is bounded");
-    int sealAfter = world.scenario.sealAfter();
-    if (sealAfter > 0 && ownership.log().last() >= sealAfter) {
-      ownership.seal();
-    }
+    successor.onAppended();
   }
 
   /** Returns milliseconds. The appender takes them for seconds, but only in idempotency keys. */
@@ -214,9 +214,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   }
 
   void committed(long committed) {
-    if (owner.isServing() && ownership.isSealCommitted()) {
-      ownership.next();
-    }
+    successor.advance();
     for (Iterator<WaitingPut> waiting = puts.iterator(); waiting.hasNext(); ) {
       WaitingPut put = waiting.next();
       if (put.last() <= committed) {

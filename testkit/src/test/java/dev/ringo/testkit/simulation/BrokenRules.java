@@ -11,6 +11,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.replication.Rollover;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -138,6 +139,19 @@ enum BrokenRules implements Rules {
     @Override
     public boolean reservationSurvivesRestart() {
       return false;
+    }
+  },
+
+  EVERY_OWNER_OF_A_SEALED_CHUNK_PERMITS_A_CREATION {
+    @Override
+    public Rollover rollover(
+        Ownership ownership, Rollover.Timeouts timeouts, Rollover.Successor successor) {
+      return new Rollover(ownership, timeouts, successor) {
+        @Override
+        protected boolean mayPermit() {
+          return true;
+        }
+      };
     }
   },
 

@@ -47,7 +47,46 @@ class SimulationTest {
    * injected bugs.
    */
   private static Scenario where(BrokenRules rules, Scenario world) {
-    return rules == BrokenRules.THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN ? raceToCreate(world) : world;
+    return switch (rules) {
+      case THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN -> raceToCreate(world);
+      case EVERY_OWNER_OF_A_SEALED_CHUNK_PERMITS_A_CREATION -> earlyRollover(world, 1);
+      default -> world;
+    };
+  }
+
+  @Test
+  void theNextChunkIsCreatedOnceWhateverFailsDuringTheRollover() {
+    assertThat(
+            LongStream.rangeClosed(1, 600)
+                .parallel()
+                .mapToObj(
+                    seed ->
+                        Simulation.runWith(
+                            world -> earlyRollover(world, 1 + (int) (seed % 3)),
+                            seed,
+                            Rules.PRODUCTION)))
+        .filteredOn(report -> report.failure().isPresent())
+        .isEmpty();
+  }
+
+  /** Returns a world whose first chunk is full while faults are frequent. */
+  static Scenario earlyRollover(Scenario world, int replicas) {
+    return new Scenario(
+        world.nodes(),
+        2,
+        replicas,
+        world.durablePercent(),
+        world.network(),
+        world.persistMillis(),
+        1,
+        40,
+        1,
+        20,
+        world.movesPercent(),
+        60,
+        1_200,
+        3,
+        false);
   }
 
   private static Scenario raceToCreate(Scenario world) {

@@ -1,0 +1,141 @@
+package dev.ringo.entity;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.EarlierIdempotencyKeys.Handover;
+import dev.ringo.entity.EarlierIdempotencyKeys.Sealed;
+import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.IdentitiesRequest.Identified;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.IdempotencyKeyIndex;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.StoredLog.Identity;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Reads the idempotency keys of a sealed chunk from one of its replicas, so that no owner has to
+ * wake up. Prefers this node's replica, and avoids the node that failed to reply last. Thread-safe.
+ */
+final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
+  private static final Duration FIRST_TIMEOUT = Duration.ofMillis(200);
+
+  /** Maximum reply timeout: a replica may have to read 100 MB for it. */
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(2);
+
+  /** A node, and either one replica up to an index, or any closed replica. */
+  private record Target(NodeId node, Optional<ReplicaId> replica, long upTo) {}
+
+  private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final long retentionSeconds;
+  private volatile NodeId lastUnresponsive;
+
+  IdempotencyKeyReader(ActorSystem<?> system, long retentionSeconds) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.retentionSeconds = retentionSeconds;
+  }
+
+  @Override
+  public CompletionStage<Optional<Sealed>> read(ChunkInfo chunk, Handover handover, int failures) {
+    if (Catalog.get(system).isRemoved(chunk)) {
+      return completedStage(Optional.of(new Sealed(new IdempotencyKeyIndex(), false)));
+    }
+    List<Target> targets = targets(chunk, handover);
+    if (targets.isEmpty()) {
+      return backOff();
+    }
+    // Retries go round all targets, as the unresponsive node may have the only replica.
+    Target target =
+        failures > 0
+            ? targets.get(failures % targets.size())
+            : targets.stream()
+                .limit(chunk.replicationFactor())
+                .filter(candidate -> !candidate.node().equals(lastUnresponsive))
+                .findFirst()
+                .orElse(targets.get(0));
+    Duration timeout = failures < 3 ? FIRST_TIMEOUT.multipliedBy(1L << failures) : MAX_TIMEOUT;
+    return readFrom(0, chunk, target, timeout, new IdempotencyKeyIndex());
+  }
+
+  private List<Target> targets(ChunkInfo chunk, Handover handover) {
+    Optional<NodeId> local =
+        LocalReplicaInventory.get(system).replicaOf(chunk.id()).map(own -> own.replica().node());
+    Comparator<Target> localFirst =
+        Comparator.comparing(target -> !local.equals(Optional.of(target.node())));
+    return Stream.concat(
+            handover.holders().stream()
+                .map(holder -> new Target(holder.node(), Optional.of(holder), handover.upTo()))
+                .sorted(localFirst),
+            view.membership().nearest(chunk.id()).stream()
+                .map(node -> new Target(node, Optional.empty(), 0))
+                .sorted(localFirst))
+        .toList();
+  }
+
+  private CompletionStage<Optional<Sealed>> backOff() {
+    return view.after(RETRY_BACKOFF, () -> completedStage(Optional.empty()));
+  }
+
+  private CompletionStage<Optional<Sealed>> readFrom(
+      long from, ChunkInfo chunk, Target target, Duration timeout, IdempotencyKeyIndex found) {
+    return view.<ReplicaReader.Command, Identified>ask(
+            target.node(),
+            ReplicaReader.NAME,
+            replyTo ->
+                new IdentitiesRequest(
+                    target.replica(),
+                    chunk.id(),
+                    from,
+                    target.upTo() + 1,
+                    retentionSeconds,
+                    target.upTo(),
+                    false,
+                    chunk.number(),
+                    replyTo),
+            timeout)
+        .thenCompose(
+            reply -> {
+              if (reply.isEmpty()) {
+                lastUnresponsive = target.node();
+                return backOff();
+              }
+              Identified page = reply.get();
+              add(page, found);
+              boolean isLast =
+                  target.replica().isPresent()
+                      ? page.through() >= target.upTo()
+                      : page.through() < from;
+              boolean isRecent = page.keysFrom() <= 1 || page.newestBefore() == 0;
+              return isLast
+                  ? completedStage(Optional.of(new Sealed(found, isRecent)))
+                  : readFrom(page.through() + 1, chunk, target, MAX_TIMEOUT, found);
+            });
+  }
+
+  private void add(Identified page, IdempotencyKeyIndex found) {
+    ClusterClock clock = ClusterClock.get(system);
+    for (Identity identity : page.identities()) {
+      if (identity.index() >= page.keysFrom() && identity.key().isPresent()) {
+        found.add(
+            identity.key().get(),
+            DeduplicationWindowLoader.known(identity),
+            DeduplicationWindowLoader.elapsedSeconds(),
+            DeduplicationWindowLoader.estimatePutSecond(identity, clock));
+      }
+    }
+  }
+}
