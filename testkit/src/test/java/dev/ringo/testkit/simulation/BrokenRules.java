@@ -142,7 +142,7 @@ enum BrokenRules implements Rules {
     }
   },
 
-  EVERY_OWNER_OF_A_SEALED_CHUNK_PERMITS_A_CREATION {
+  EVERY_OWNER_OF_A_SEALED_CHUNK_PERMITS_A_CREATION(1_750) {
     @Override
     public Rollover rollover(
         Ownership ownership, Rollover.Timeouts timeouts, Rollover.Successor successor) {
