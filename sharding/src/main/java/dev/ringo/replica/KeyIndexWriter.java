@@ -162,7 +162,8 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
     }
   }
 
-  private void commit() {
+  /** Makes all changes durable, and deletes obsolete files. */
+  void commit() {
     index.commit();
     uncommittedMerges = 0;
   }
@@ -238,17 +239,6 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
     return index
         .reader(LsmIndex.hashOf(domain), IndexReader.EVERYTHING)
         .keys(new byte[0], chunk -> true);
-  }
-
-  /**
-   * Ends a walk over {@link #storedKeys}: deletes the obsolete files, which it may not have seen, and
-   * fails if it may have missed keys of a chunk in the view.
-   */
-  void confirmStoredKeys(IndexView before) {
-    commit();
-    if (!before.coverage().allSources(index::isLive)) {
-      throw new DamagedEntryException(0, "the key index changed during the search");
-    }
   }
 
   void close() {

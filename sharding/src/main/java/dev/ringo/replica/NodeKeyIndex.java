@@ -150,7 +150,6 @@ final class NodeKeyIndex implements SealedKeyIndex {
 
   @Override
   public CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches) {
-    IndexView before = open(domain);
     return ask(index -> index.storedKeys(domain))
         .thenApplyAsync(
             keys -> filter(keys, matches), walk -> BackgroundTask.start(THREAD + "-search", walk))
@@ -158,7 +157,8 @@ final class NodeKeyIndex implements SealedKeyIndex {
             found ->
                 ask(
                     index -> {
-                      index.confirmStoredKeys(before);
+                      // The walk has not seen the files that became obsolete before it got there.
+                      index.commit();
                       return found;
                     }));
   }

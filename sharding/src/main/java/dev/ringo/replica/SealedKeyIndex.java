@@ -91,8 +91,8 @@ public interface SealedKeyIndex {
 
   /**
    * Returns the matching keys of a domain in all files of the index, including those of replicas that
-   * are gone. Tests every key of the domain, on a background thread. The result is complete for the
-   * chunks that are covered at the time of the call; otherwise the call fails and can be repeated.
+   * are gone. Tests every key of the domain, on a background thread. It finds each key that is in a file
+   * both at the call and at completion. If it fails at a damaged file, it can be repeated.
    */
   CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches);
 

@@ -196,7 +196,7 @@ public final class LsmIndex {
 
     /** Makes the next flush complete the source, unless it was removed. */
     public void finish(boolean hasUnindexedEntries) {
-      if (hasUnindexedEntries && isLive(source.id())) {
+      if (hasUnindexedEntries && live.get(source.id())) {
         manifest.put(manifest.sources().get(source.id()).withUnindexedEntries());
       }
       isFinished = true;
@@ -217,11 +217,6 @@ public final class LsmIndex {
   /** Whether a chunk has a source that was begun, and is neither complete nor removed. */
   public boolean isIncomplete(ChunkId chunk) {
     return incomplete.containsKey(chunk);
-  }
-
-  /** Whether the source with an id was begun and not removed. */
-  public boolean isLive(int source) {
-    return live.get(source);
   }
 
   public int bufferedBytes() {
