@@ -285,6 +285,7 @@ final class DataFile {
   }
 
   synchronized void erase(long file, List<ErasedRange> ranges) throws IOException {
+    recover();
     if (file != id) {
       throw new IOException(path() + " was replaced while it was read");
     }

@@ -162,7 +162,8 @@ public final class FileJournal extends AsyncWriteJournal {
         data.exists() ? Erasure.find(data.path(), data.end(), isErased) : List.of();
     if (!found.isEmpty()) {
       first.accept(found);
-      files.committer().run(() -> data.erase(id, found)).join();
+      // Looked up again, because the file may have been released during the search.
+      files.committer().run(() -> files.of(persistenceId).erase(id, found)).join();
     }
     return found;
   }

@@ -120,8 +120,18 @@ final class DamagedDomainTest {
     awaitReplacement();
   }
 
+  private boolean isPassivated(int i) {
+    return LocalReplicaInventory.get(cluster.system(i))
+        .replicaOf(CHUNK)
+        .filter(replica -> replica.stored().isPassivated())
+        .isPresent();
+  }
+
   @Test
   void entriesAreRepairedThoughTheirTrailersAreLost() throws IOException {
+    Awaitility.await("passivation on the owner's node and on the other")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> isPassivated(member - 1) && isPassivated(member));
     ReplicaOnDisk.zero(data, BLOCK, 2 * BLOCK);
     cluster.client(0).scrub();
     awaitAllValues();
