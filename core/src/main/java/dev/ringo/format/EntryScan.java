@@ -54,10 +54,15 @@ public final class EntryScan {
 
   /** Returns the bytes of the whole entry. Fails if one of its CRCs is wrong. */
   public byte[] toByteArray() {
+    verify();
+    return Arrays.copyOfRange(bytes, start, end);
+  }
+
+  /** Fails if one of the entry's CRCs is wrong. */
+  public void verify() {
     for (int at = start; at < end; ) {
       at += Frame.at(bytes, at).verify().length();
     }
-    return Arrays.copyOfRange(bytes, start, end);
   }
 
   /** Returns a hash of the user's key and value, whether the value is inline or a blob. */

@@ -68,6 +68,20 @@ public final class ChildProtocol {
     }
   }
 
+  /**
+   * The reply to {@link EntriesMissing} for an empty learner of a closed chunk: lets the learner
+   * take one step of a transfer.
+   *
+   * @param sources the replicas that have the whole log, the preferred one first
+   */
+  public record TransferChunk(Protocol.Transfer transfer, List<ReplicaId> sources)
+      implements Command {
+    @Override
+    public void applyTo(Child child) {
+      child.sendTransfer(this);
+    }
+  }
+
   /** A message from a child to the owner. {@link Replicator.Effects} describes the events. */
   public sealed interface Report {
     void applyTo(Ownership ownership, Replicators.Link sender);
@@ -123,6 +137,13 @@ public final class ChildProtocol {
     }
   }
 
+  public record TransferProgress(Protocol.Transferred reply) implements Report {
+    @Override
+    public void applyTo(Ownership ownership, Replicators.Link sender) {
+      sender.onTransferProgress(reply);
+    }
+  }
+
   /**
    * The child's side of the protocol, which turns the replicator's events into reports. The actor
    * and the simulation implement it and add the network.
@@ -135,6 +156,17 @@ public final class ChildProtocol {
 
     /** Requests entries from another replica. The reply must be passed to {@link #onFetchReply}. */
     void sendFetch(FetchEntries fetch);
+
+    /** Sends a transfer to the replica. The reply must be passed to {@link #onTransferReply}. */
+    void sendTransfer(TransferChunk transfer);
+
+    default void onTransferReply(Protocol.Transferred reply) {
+      // Reported even if it is late, because its bytes count against the rate limit.
+      report(new TransferProgress(reply));
+      if (replicator().expects(reply)) {
+        replicator().onTransferred(reply.status());
+      }
+    }
 
     default void onFetchReply(List<Batch> batches) {
       report(new EntriesFetched(batches.stream().mapToLong(batch -> batch.bytes().length).sum()));

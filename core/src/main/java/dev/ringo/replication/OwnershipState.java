@@ -3,10 +3,14 @@ package dev.ringo.replication;
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Quorum.Source;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -244,6 +248,25 @@ abstract class OwnershipState {
    */
   public Optional<Source> source(ReplicaId replica, long from) {
     return quorum.source(replica, Math.max(from, liveUpTo(replica)));
+  }
+
+  /**
+   * Returns the transfer for a replica without entries; empty unless it is a learner of a closed
+   * chunk. Replica numbers are random, so they spread a node's transfers over all sources.
+   */
+  Optional<ChildProtocol.TransferChunk> transferTo(ReplicaId replica) {
+    if (!isClosed() || !quorum.learners.contains(replica)) {
+      return Optional.empty();
+    }
+    List<ReplicaId> sources = new ArrayList<>();
+    quorum.sources(replica, committed).forEach(source -> sources.add(source.replica()));
+    if (sources.isEmpty()) {
+      return Optional.empty();
+    }
+    Collections.shuffle(sources, new Random(replica.number()));
+    sources.sort(Comparator.comparing(source -> !quorum.isInSync(source)));
+    Protocol.Transfer transfer = new Protocol.Transfer(epoch, log().upTo(committed));
+    return Optional.of(new ChildProtocol.TransferChunk(transfer, List.copyOf(sources)));
   }
 
   /** Whether {@link #source} would return a replica. */

@@ -118,4 +118,31 @@ public final class Protocol {
 
   /** {@code promised} is the epoch that the replica follows. */
   public record Confirmed(Epoch promised, long round) {}
+
+  /**
+   * A request that an empty replica pull a closed chunk from other replicas and install it
+   * atomically, like Raft's InstallSnapshot. The owner repeats it for each step of the transfer.
+   *
+   * @param log the committed part of the owner's log
+   */
+  public record Transfer(Epoch epoch, EpochRuns log) {}
+
+  /** The state of a transfer. It acknowledges no entries: only the next grant does. */
+  public enum TransferStatus {
+    /** The replica is ready for the next step. */
+    @CodecTag(0)
+    IN_PROGRESS,
+    /** The replica's node is receiving too many chunks. The owner asks again later. */
+    @CodecTag(1)
+    WAITING,
+    /** The replica has a new log, and must be claimed again. */
+    @CodecTag(2)
+    INSTALLED,
+    /** The transfer is impossible or has failed. The replica has to catch up by appends. */
+    @CodecTag(3)
+    DECLINED
+  }
+
+  /** The reply to a {@link Transfer}, with the bytes that the replica pulled in this step. */
+  public record Transferred(Epoch epoch, TransferStatus status, long bytes) {}
 }

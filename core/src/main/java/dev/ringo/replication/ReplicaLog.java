@@ -286,6 +286,27 @@ public class ReplicaLog {
     return append.committed() == 0 && replicaSet().replicas().contains(self);
   }
 
+  /**
+   * Whether the replica may stage or install a transferred log. Only an empty log is replaced, so
+   * an installation is equivalent to one large append.
+   */
+  public boolean accepts(Protocol.Transfer transfer) {
+    return exists() && !info.isTable() && transfer.epoch().equals(promised) && log.last() == 0;
+  }
+
+  /** Records the owner's commit index from a transfer that the replica {@link #accepts}. */
+  public void onTransfer(Protocol.Transfer transfer) {
+    ownerCommitIndex = transfer.log().last();
+  }
+
+  /**
+   * Returns the status of a transfer that the replica does not accept. If the replica has entries,
+   * the owner may have missed the reply to the installation.
+   */
+  public Protocol.TransferStatus transferRefusal() {
+    return log.last() > 0 ? Protocol.TransferStatus.INSTALLED : Protocol.TransferStatus.DECLINED;
+  }
+
   private boolean follows(Append append) {
     return exists() && append.epoch().equals(promised);
   }

@@ -329,6 +329,23 @@ public final class Replicator {
     send(fresh);
   }
 
+  /** Whether a reply belongs to a transfer that this replicator is waiting for. */
+  boolean expects(Protocol.Transferred reply) {
+    return fetching && next == 1 && reply.epoch().equals(claim.epoch());
+  }
+
+  /** Continues after a step of a transfer, which the owner started in place of a fetch. */
+  void onTransferred(Protocol.TransferStatus status) {
+    if (status == Protocol.TransferStatus.INSTALLED) {
+      onRestarted();
+    } else if (status == Protocol.TransferStatus.WAITING) {
+      ticksLeft = 1;
+    } else {
+      resetRetryTimer();
+      effects.fetch(next);
+    }
+  }
+
   private void pump() {
     if (inFlight != null || granted == null || log == null || next > log.last()) {
       return;

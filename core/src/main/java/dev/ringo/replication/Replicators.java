@@ -8,7 +8,9 @@ import dev.ringo.replication.ChildProtocol.Command;
 import dev.ringo.replication.ChildProtocol.ConfirmRound;
 import dev.ringo.replication.ChildProtocol.FetchEntries;
 import dev.ringo.replication.ChildProtocol.Report;
+import dev.ringo.replication.ChildProtocol.TransferChunk;
 import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.Protocol.TransferStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +27,9 @@ public abstract class Replicators implements Ownership.Effects {
   /** The owner's handle to one child. The child has no access to it. */
   public abstract static class Link {
     private final ChildId childId;
+
+    /** Whether a transfer has ended. A replica gets only one, and appends after that. */
+    private boolean isTransferOver;
 
     protected Link(ChildId childId) {
       this.childId = childId;
@@ -55,7 +60,34 @@ public abstract class Replicators implements Ownership.Effects {
     /** Called before the ownership learns of the replica's progress. */
     protected void onMatched(long index, boolean full) {}
 
+    /** Whether the replica's node can receive a closed chunk as a file. */
+    protected abstract boolean supportsTransfer();
+
+    /** Like {@link #admitFetch}, for a step of a transfer. */
+    protected boolean admitTransfer() {
+      return true;
+    }
+
+    /** Called with the size of each step of a transfer. */
+    protected void onTransferred(long bytes) {}
+
+    final void onTransferProgress(Protocol.Transferred reply) {
+      isTransferOver |=
+          reply.status() == TransferStatus.INSTALLED || reply.status() == TransferStatus.DECLINED;
+      onTransferred(reply.bytes());
+    }
+
     final void onEntriesMissing(Ownership ownership, long from) {
+      Optional<TransferChunk> transfer =
+          from == 1 && !isTransferOver ? ownership.transferTo(replica()) : Optional.empty();
+      if (transfer.isEmpty() || !supportsTransfer()) {
+        fetch(ownership, from);
+      } else if (admitTransfer()) {
+        send(transfer.get());
+      }
+    }
+
+    private void fetch(Ownership ownership, long from) {
       // Sources are chosen round-robin, so only an admitted fetch may choose one.
       if (ownership.hasSource(replica(), from) && admitFetch(from)) {
         Quorum.Source source = ownership.source(replica(), from).orElseThrow();

@@ -51,13 +51,24 @@ final class Compaction {
     return !damaged;
   }
 
+  /** Whether the last event that was found has this sequence number. */
+  boolean endsWith(long sequenceNumber) {
+    return !liveEvents.isEmpty()
+        && liveEvents.get(liveEvents.size() - 1).trailer().sequenceNumber() == sequenceNumber;
+  }
+
   long bytes() {
     return liveEvents.stream().mapToLong(event -> event.end() - event.entriesOffset()).sum();
   }
 
   /** Writes the deletion of earlier events, and copies the others after it. */
   void copyTo(FileChannel from, FileChannel to, long offset, Deletion deletion) throws IOException {
-    long end = offset + write(to, offset, deletion.frame(offset));
+    copyTo(from, to, offset + write(to, offset, deletion.frame(offset)));
+  }
+
+  /** Copies the events to an offset of another file. */
+  void copyTo(FileChannel from, FileChannel to, long offset) throws IOException {
+    long end = offset;
     for (LiveEvent event : liveEvents) {
       int entryBytes = event.trailer().entryBytes();
       byte[] entries = Disk.read(from, event.entriesOffset(), entryBytes);

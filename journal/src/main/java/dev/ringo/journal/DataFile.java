@@ -47,6 +47,9 @@ final class DataFile {
   private volatile boolean recovered;
   private boolean dirty;
 
+  /** Whether {@link #install} renamed a file, and the directory has not been synced since. */
+  private boolean isRenameUnsynced;
+
   /** Whether an fsync failed and may have lost data, so that a later success proves nothing. */
   private boolean syncFailed;
 
@@ -119,6 +122,7 @@ final class DataFile {
 
   /** Reads the file at the first call, to find its end and its highest sequence number. */
   synchronized void recover() throws IOException {
+    syncRename();
     if (recovered) {
       return;
     }
@@ -240,7 +244,7 @@ final class DataFile {
     end = HEADER_BYTES;
   }
 
-  private static long freshId() {
+  static long freshId() {
     return ThreadLocalRandom.current().nextLong() | 1;
   }
 
@@ -292,6 +296,35 @@ final class DataFile {
     Erasure.run(path(), id, ranges);
   }
 
+  /** Returns the current end of the file, which changes with every write. */
+  synchronized RecoveryPoint currentEnd() {
+    return new RecoveryPoint(id, end, highest, deletedTo);
+  }
+
+  /** Replaces the file by a synced one, unless it has changed since it ended at {@code base}. */
+  void install(RecoveryPoint base, Path staged, RecoveryPoint stagedEnd) throws IOException {
+    close();
+    synchronized (this) {
+      if (!currentEnd().equals(base)) {
+        throw new IOException(path() + " has changed since its replacement was staged");
+      }
+      Files.move(staged, path(), StandardCopyOption.ATOMIC_MOVE);
+      id = stagedEnd.id();
+      end = stagedEnd.offset();
+      highest = stagedEnd.highest();
+      isRenameUnsynced = true;
+      syncRename();
+    }
+  }
+
+  /** Keeps an installed file from being used while a power loss could bring the old one back. */
+  private synchronized void syncRename() throws IOException {
+    if (isRenameUnsynced) {
+      Disk.forceDirectory(directory);
+      isRenameUnsynced = false;
+    }
+  }
+
   /** Closes the file, and runs a step that moves or deletes it. The next event creates it again. */
   void detach(Committer.Step step) throws IOException {
     close();
@@ -300,6 +333,7 @@ final class DataFile {
         step.run();
       } finally {
         recovered = false;
+        isRenameUnsynced = false;
         id = 0;
         end = 0;
         hasDamagedEnds = false;

@@ -11,6 +11,8 @@ public enum Feature {
 
   /** The creation of a domain's next chunk with a permit from the owner of the full one. */
   PREPARED_CREATION(1),
+  /** Transfers of closed chunks to new replicas as files. */
+  CHUNK_TRANSFER(1),
   ;
 
   /** The feature level of this release. */

@@ -2,6 +2,7 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.monitoring.RateLimit;
+import dev.ringo.replica.CatchUpPermits;
 import dev.ringo.ring.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

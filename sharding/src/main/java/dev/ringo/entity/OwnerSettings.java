@@ -106,4 +106,10 @@ public record OwnerSettings(
             tableWindowEntries, deduplication.keys(), deduplication.keySeconds())
         : deduplication;
   }
+
+  /** Returns the size of a step of a chunk transfer: 1/8 s of the catch-up rate, up to 4 MiB. */
+  long transferStepBytes() {
+    long max = 4L * 1024 * 1024;
+    return catchUpBytesPerSecond == 0 ? max : Math.min(max, 1 + catchUpBytesPerSecond / 8);
+  }
 }

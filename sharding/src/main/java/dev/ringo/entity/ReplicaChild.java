@@ -21,6 +21,8 @@ import dev.ringo.replication.Replicator;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataTransport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The child of a {@link ChunkOwner} for one replica and one epoch. It accepts the owner's immutable
@@ -46,6 +48,8 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   private record FetchReplied(ReplicaReader.Fetched response) implements Message {}
 
+  private record TransferReplied(Replica.TransferReply response) implements Message {}
+
   private record ReplicaTerminated() implements Message {}
 
   private record RenewWatch(Duration backoff, boolean wasJoining) implements Message {}
@@ -67,6 +71,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private final ActorRef<Replica.AppendReply> appendAdapter;
   private final ActorRef<ReplicaReader.EpochConfirmed> confirmAdapter;
   private final ActorRef<ReplicaReader.Fetched> fetchAdapter;
+  private final long transferStepBytes;
 
   /** The persistent actor that stores the appends; null until the claim is granted. */
   private ActorRef<Replica.Append> replicaActor;
@@ -86,6 +91,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
     this.timers = timers;
     chunk = claim.info().id();
     retryInterval = settings.resendAfter();
+    transferStepBytes = settings.transferStepBytes();
     view = ClusterView.get(context.getSystem());
     transport = DataTransport.get(context.getSystem());
     claimAdapter = context.messageAdapter(Replica.ClaimReply.class, ClaimReplied::new);
@@ -119,6 +125,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
         .onMessage(AppendReplied.class, this::onAppendReplied)
         .onMessage(ConfirmReplied.class, this::onConfirmReplied)
         .onMessage(FetchReplied.class, this::onFetchReplied)
+        .onMessage(TransferReplied.class, this::onTransferReplied)
         .onMessage(ClaimReplied.class, this::onClaimReplied)
         .onMessage(RetryTick.class, tick -> onRetryTick())
         .onMessage(RenewWatch.class, this::onRenewWatch)
@@ -148,6 +155,11 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   private Behavior<Message> onFetchReplied(FetchReplied message) {
     onFetchReply(message.response().batches());
+    return scheduleRetry();
+  }
+
+  private Behavior<Message> onTransferReplied(TransferReplied message) {
+    onTransferReply(message.response().reply());
     return scheduleRetry();
   }
 
@@ -249,5 +261,19 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
         ReplicaReader.NAME,
         new ReplicaReader.Fetch(
             source, chunk, from, fetch.source().upTo(), fetch.liveUpTo(), from, fetchAdapter));
+  }
+
+  @Override
+  public void sendTransfer(ChildProtocol.TransferChunk command) {
+    List<Replica.Transfer.Source> sources = new ArrayList<>();
+    for (ReplicaId source : command.sources()) {
+      view.<ReplicaReader.Fetch>actorOn(source.node(), ReplicaReader.NAME)
+          .ifPresent(reader -> sources.add(new Replica.Transfer.Source(source, reader)));
+    }
+    ActorRef<Replica.TransferReply> replyTo =
+        getContext().messageAdapter(Replica.TransferReply.class, TransferReplied::new);
+    transport.tell(
+        replicaActor.<Replica.Command>unsafeUpcast(),
+        new Replica.Transfer(command.transfer(), sources, transferStepBytes, replyTo));
   }
 }

@@ -3,7 +3,9 @@ package dev.ringo.entity;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.cluster.Feature;
 import dev.ringo.monitoring.RateLimit;
+import dev.ringo.replica.CatchUpPermits;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
@@ -39,6 +41,9 @@ final class ReplicaLink extends Replicators.Link {
 
   /** The first entry of the last fetch, while the replica holds a catch-up permit; otherwise 0. */
   private long catchUpFrom;
+
+  /** The bytes that are reserved for the step of a transfer in flight; otherwise 0. */
+  private long reservedForStep;
 
   ReplicaLink(ChildId childId, ChunkContext chunk, Protocol.Claim claim) {
     super(childId);
@@ -78,7 +83,38 @@ final class ReplicaLink extends Replicators.Link {
   }
 
   @Override
+  protected boolean supportsTransfer() {
+    return chunk.settings().reconciliation().onDisk()
+        && chunk.view().supports(replica().node(), Feature.CHUNK_TRANSFER);
+  }
+
+  /** Admits a repeated request for free, since the replica ignores it during a step. */
+  @Override
+  protected boolean admitTransfer() {
+    long stepBytes = chunk.settings().transferStepBytes();
+    if (reservedForStep == 0 && admit(1, stepBytes)) {
+      reservedForStep = stepBytes;
+    }
+    return reservedForStep > 0;
+  }
+
+  @Override
+  protected void onTransferred(long bytes) {
+    long now = System.nanoTime();
+    chunk.limits().catchUp().consume(bytes - reservedForStep, now);
+    reservedForStep = 0;
+    if (catchUpFrom > 0) {
+      permits().advance(id, ownership.log().last(), now);
+    }
+  }
+
+  @Override
   protected boolean admitFetch(long from) {
+    return admit(from, chunk.settings().replicator().batchBytes());
+  }
+
+  /** Reserves bytes of the rate limit, or schedules another attempt. */
+  private boolean admit(long from, long bytes) {
     fetchRetry.cancel();
     RateLimit catchUp = chunk.limits().catchUp();
     long now = System.nanoTime();
@@ -93,7 +129,7 @@ final class ReplicaLink extends Replicators.Link {
     }
     isExempt = isNeeded;
     if (!isExempt) {
-      catchUp.consume(chunk.settings().replicator().batchBytes(), now);
+      catchUp.consume(bytes, now);
     }
     return true;
   }

@@ -149,7 +149,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   public static final int MAX_CHUNKS = 8;
 
   /** Runs each pull on its own thread, as it waits for other nodes, which may wait for this one. */
-  private static final Executor PULLING =
+  static final Executor PULLING =
       Executors.newCachedThreadPool(new DefaultThreadFactory("ringo-pull", true));
 
   private static final int READERS = 4;

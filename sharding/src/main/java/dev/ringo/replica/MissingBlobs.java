@@ -28,7 +28,7 @@ final class MissingBlobs {
   private static final Logger LOG = LoggerFactory.getLogger(MissingBlobs.class);
 
   /** Maximum number of concurrent pulls per replica. */
-  private static final int PARALLELISM = 16;
+  static final int PARALLELISM = 16;
 
   /** Time after which an unfinished pull is requested again, as the request may be lost. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);

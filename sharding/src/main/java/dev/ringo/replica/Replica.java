@@ -45,6 +45,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   public sealed interface Command
       permits Claim,
           Append,
+          Transfer,
+          ChunkReceiver.StepFinished,
+          ChunkReceiver.InstallFinished,
           Drop,
           AwaitRecovery,
           Reload,
@@ -69,6 +72,23 @@ public final class Replica extends ReplicaActor<ReplicaState> {
       implements Command, DataMessage {}
 
   public record AppendReply(Protocol.AppendReply reply) implements DataMessage {}
+
+  /**
+   * Lets an empty replica pull the next part of a closed chunk.
+   *
+   * @param sources the replicas to pull from, the preferred one first
+   * @param stepBytes approximate number of bytes after which to reply
+   */
+  public record Transfer(
+      Protocol.Transfer transfer,
+      List<Source> sources,
+      long stepBytes,
+      ActorRef<TransferReply> replyTo)
+      implements Command, DataMessage {
+    public record Source(ReplicaId replica, ActorRef<ReplicaReader.Fetch> reader) {}
+  }
+
+  public record TransferReply(Protocol.Transferred reply) implements DataMessage {}
 
   /**
    * Closes the replica, as the chunk's seal is committed. It then serves reads without an owner.
@@ -98,7 +118,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /** A blob pull has finished, successfully or not. */
   private record BlobPulled(BlobHost.Pulled pulled) implements Command {}
 
-  /** Requests a reply once all earlier appends are persisted. */
+  /** Requests a reply once all earlier appends are persisted, and any staged chunk is deleted. */
   public record AwaitAppends(ActorRef<Done> replyTo) implements Command {}
 
   /**
@@ -137,6 +157,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   private final EntryStore entries;
   private final MissingBlobs missingBlobs;
+  private final ChunkReceiver receiver;
 
   /** Maintains the sealed chunk's index file; empty for an in-memory store. */
   private final Optional<SealedIndexStore> index;
@@ -173,6 +194,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     this.entries = node.store().entries(context.getSystem(), persistenceIdOf(chunk).id());
     this.index = node.store().onDisk() ? Optional.of(createIndexStore()) : Optional.empty();
     this.erasedKeys = ErasedKeys.get(context.getSystem());
+    this.receiver = new ChunkReceiver(context, node, chunk);
     this.missingBlobs =
         new MissingBlobs(
             chunk, node.blobs(), context.messageAdapter(BlobHost.Pulled.class, BlobPulled::new));
@@ -238,7 +260,39 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   @Override
   public CommandHandler<Command, PersistedEvent, ReplicaState> commandHandler() {
+    CommandHandler<Command, PersistedEvent, ReplicaState> handler = handlers();
+    return (state, command) ->
+        receiver.blocks(command) ? Effect().none() : handler.apply(state, command);
+  }
+
+  private Effect<PersistedEvent, ReplicaState> onTransfer(ReplicaState state, Transfer command) {
+    receiver.onTransfer(state.log(), command);
+    publish(state);
+    return Effect().none();
+  }
+
+  private Effect<PersistedEvent, ReplicaState> onTransferStep(
+      ReplicaState state, ChunkReceiver.StepFinished step) {
+    receiver.onStepFinished(state.log(), step);
+    return Effect().none();
+  }
+
+  /** Stops the replica, which then restarts from the installed file. */
+  private Effect<PersistedEvent, ReplicaState> onInstalled(ChunkReceiver.InstallFinished result) {
+    receiver.onInstallFinished(result);
+    return Effect().stop();
+  }
+
+  @Override
+  void beforePersist() {
+    receiver.cancel();
+  }
+
+  private CommandHandler<Command, PersistedEvent, ReplicaState> handlers() {
     return commands()
+        .onCommand(Transfer.class, this::onTransfer)
+        .onCommand(ChunkReceiver.StepFinished.class, this::onTransferStep)
+        .onCommand(ChunkReceiver.InstallFinished.class, (state, result) -> onInstalled(result))
         .onCommand(Close.class, (state, close) -> persist(state.log().closeEvent(), this::onClosed))
         .onCommand(IndexBuilt.class, this::onIndexBuilt)
         .onCommand(IndexDamaged.class, (state, damaged) -> onIndexDamaged())
@@ -262,7 +316,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private Effect<PersistedEvent, ReplicaState> onAwaitAppends(AwaitAppends request) {
     return hasIndexErasedKeys
         ? Effect().none()
-        : Effect().none().thenRun(state -> request.replyTo().tell(Done.getInstance()));
+        : Effect().none().thenRun(state -> receiver.cancelForErasure(request.replyTo()));
   }
 
   @Override
@@ -414,12 +468,14 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     passivated.filter(replica -> replica.dataFileId() == fileId).ifPresent(state::inherit);
     passivated = Optional.empty();
     publish(state);
+    receiver.onRecovered();
     buildIndex(state);
   }
 
   @Override
   void onStopped(ReplicaState state) {
     super.onStopped(state);
+    receiver.onStopped();
     node.limit().partial().remove(chunk);
     state.entries().close();
     if (!isPassivating) {

@@ -145,6 +145,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     if (event.isEmpty()) {
       return Effect().none().thenRun(callback::accept);
     }
+    beforePersist();
     PersistedEvent persisted = new PersistedEvent(event.get());
     return Effect()
         .persist(persisted)
@@ -202,6 +203,8 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   boolean mustWait(S state, Append command, Event event) {
     return false;
   }
+
+  void beforePersist() {}
 
   void onAppended(S state) {}
 

@@ -381,7 +381,8 @@ public final class ReplicaReader {
   private Behavior<Command> onFetch(Fetch fetch) {
     PublishedReplica replica = published.apply(fetch.chunk());
     if (replica != null && fetch.replica().equals(replica.replica())) {
-      fetch.replyTo().tell(new Fetched(fetch.request(), batches(replica, fetch)));
+      DataTransport.get(system)
+          .tellBulk(fetch.replyTo(), new Fetched(fetch.request(), batches(replica, fetch)));
     }
     return Behaviors.same();
   }

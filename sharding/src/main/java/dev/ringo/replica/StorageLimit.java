@@ -30,6 +30,7 @@ public final class StorageLimit {
   private final Optional<Path> disk;
   private final long reservedBytes;
   private final PartialReplicas partial;
+  private final CatchUpPermits transfers = new CatchUpPermits();
   private final AtomicLong stored = new AtomicLong();
 
   /** The cached free disk space in bytes, and when to refresh it. */
@@ -93,6 +94,16 @@ public final class StorageLimit {
 
   PartialReplicas partial() {
     return partial;
+  }
+
+  /** Returns the permits for chunks that this node receives as files. */
+  CatchUpPermits transfers() {
+    return transfers;
+  }
+
+  /** Whether there is memory for the index of this many entries, and free disk space. */
+  boolean hasCapacityForEntries(long entries) {
+    return hasCapacityFor(entries * ENTRY_OVERHEAD);
   }
 
   boolean isFull() {

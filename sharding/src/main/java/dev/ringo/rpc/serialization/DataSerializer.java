@@ -36,12 +36,14 @@ import java.util.Map;
 public final class DataSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
 
-  /** The types of messages by their names on the wire. */
+  /** The types of messages by their names on the wire, which are single ASCII letters. */
   static final Map<String, Class<? extends DataMessage>> TYPES =
       Map.ofEntries(
           Map.entry("L", Replica.ClaimReply.class),
           Map.entry("a", Replica.Append.class),
           Map.entry("A", Replica.AppendReply.class),
+          Map.entry("z", Replica.Transfer.class),
+          Map.entry("Z", Replica.TransferReply.class),
           Map.entry("c", ReplicaReader.ConfirmEpoch.class),
           Map.entry("C", ReplicaReader.EpochConfirmed.class),
           Map.entry("r", ReplicaReader.Read.class),

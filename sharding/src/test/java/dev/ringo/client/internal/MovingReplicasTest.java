@@ -15,6 +15,8 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
@@ -22,12 +24,15 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -211,13 +216,25 @@ final class MovingReplicasTest {
                     .replicaOf(ChunkId.of(20, domain(0)))
                     .isPresent();
               });
-      cluster.join(
-          NodeDirectory.create(root, NodeId.random()),
-          Map.of("ringo.memory.max-bytes", "2560 KiB"));
+      NodeId added = NodeId.random();
+      cluster.join(NodeDirectory.create(root, added), Map.of("ringo.memory.max-bytes", "2560 KiB"));
       Awaitility.await("three replicas of all chunks")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).state() == ClusterHealth.State.OK);
+
+      // Appends would have left the entries of all chunks in the commit log.
+      Path node = root.resolve(added.toString());
+      long logged = framesIn(node.resolve("commit-0")) + framesIn(node.resolve("commit-1"));
+      long perChunk = framesIn(ChunkFile.of(node, domain(0), 0).resolve("data"));
+      assertThat(logged).isBetween(1L, 3 * perChunk);
     }
+  }
+
+  private static long framesIn(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    return IntStream.rangeClosed(0, bytes.length - Frame.MAGIC_BYTES)
+        .filter(offset -> Frame.hasMagicAt(bytes, offset))
+        .count();
   }
 
   /** Within the budget, the replica would take an hour to catch up. */

@@ -141,6 +141,11 @@ final class GoldenFileTest {
   }
 
   @Test
+  void everyManifestFitsIntoTheTransportsOneByte() {
+    assertThat(DataSerializer.TYPES.keySet()).allMatch(name -> name.matches("[a-zA-Z]"));
+  }
+
+  @Test
   void anUnknownManifestIsRejected() {
     List<byte[]> parts = List.of(new byte[64]);
     assertThatThrownBy(() -> decode(new Encoded(DISK.identifier(), "future", parts)))

@@ -168,6 +168,22 @@ final class GoldenSamples {
     samples.put(
         "confirm-reply",
         new ReplicaReader.EpochConfirmed(REPLICA, new Protocol.Confirmed(EPOCH, 1)));
+    samples.put(
+        "transfer",
+        new Replica.Transfer(
+            new Protocol.Transfer(EPOCH, EPOCHS),
+            List.of(new Replica.Transfer.Source(REPLICA, ref.narrow())),
+            2,
+            ref.narrow()));
+    Map.of(
+            "transfer-in-progress", Protocol.TransferStatus.IN_PROGRESS,
+            "transfer-waiting", Protocol.TransferStatus.WAITING,
+            "transfer-installed", Protocol.TransferStatus.INSTALLED,
+            "transfer-declined", Protocol.TransferStatus.DECLINED)
+        .forEach(
+            (name, status) ->
+                samples.put(
+                    name, new Replica.TransferReply(new Protocol.Transferred(EPOCH, status, 3))));
     samples.put("fetch", new ReplicaReader.Fetch(REPLICA, CHUNK, 1, 2, 3, 4, ref.narrow()));
     samples.put("fetch-reply", new ReplicaReader.Fetched(2, List.of(BATCH)));
     samples.put(

@@ -48,6 +48,11 @@ public interface Rules {
     return true;
   }
 
+  /** Whether new replicas receive closed chunks as files. Nodes of earlier releases do not. */
+  default boolean transfersChunks() {
+    return true;
+  }
+
   /** Whether a read waits until a majority has confirmed the epoch. */
   default boolean readsAreConfirmed() {
     return true;

@@ -56,6 +56,11 @@ final class SimulatedChild implements ChildProtocol.Child {
       }
 
       @Override
+      protected boolean supportsTransfer() {
+        return world.rules.transfersChunks();
+      }
+
+      @Override
       protected void onFetched(long bytes) {
         world.counters.count(Counter.ENTRIES_FETCHED);
       }
@@ -159,6 +164,13 @@ final class SimulatedChild implements ChildProtocol.Child {
         fetch.source().upTo(),
         BATCH_BYTES,
         batches -> handle(() -> onFetchReply(batches)));
+  }
+
+  @Override
+  public void sendTransfer(ChildProtocol.TransferChunk command) {
+    ask(
+        command::toString,
+        stored -> stored.transfer(command, reply -> answer(reply, () -> onTransferReply(reply))));
   }
 
   @Override

@@ -4,7 +4,10 @@ import dev.ringo.replica.ReplicaState;
 import dev.ringo.replica.StorageLimit;
 import dev.ringo.replica.memory.Promises.Reserved;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.IncomingLog;
+import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.AppendReply;
 import dev.ringo.replication.Protocol.Claim;
@@ -12,6 +15,8 @@ import dev.ringo.replication.Protocol.ClaimReply;
 import dev.ringo.replication.Protocol.Confirm;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.Protocol.StoreFull;
+import dev.ringo.replication.Protocol.TransferStatus;
+import dev.ringo.replication.Protocol.Transferred;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -48,6 +53,12 @@ final class SimulatedReplica {
   private Runnable persisting;
 
   private int incarnation;
+
+  /** The log that is being transferred; null if there is none. */
+  private IncomingLog incoming;
+
+  /** The events of that log so far, which a crash loses. */
+  private final List<Event> staged = new ArrayList<>();
 
   SimulatedReplica(World world, Node node, Chunk chunk) {
     this.world = world;
@@ -104,6 +115,7 @@ final class SimulatedReplica {
   }
 
   private void store(Event event) {
+    cancelTransfer();
     PersistedEvent persisted = new PersistedEvent(event);
     journal.add(persisted);
     boolean truncates = event instanceof Appended appended && appended.keep() < log().log().last();
@@ -167,6 +179,75 @@ final class SimulatedReplica {
         });
   }
 
+  /** Takes one step of a transfer. The owner repeats the request if a message is lost. */
+  void transfer(ChildProtocol.TransferChunk command, Consumer<Transferred> replyTo) {
+    Protocol.Transfer transfer = command.transfer();
+    Consumer<TransferStatus> reply =
+        status -> replyTo.accept(new Transferred(transfer.epoch(), status, 0));
+    handle(
+        () -> {
+          if (!log().accepts(transfer)) {
+            reply.accept(log().transferRefusal());
+          } else if (!node.isDurable() || node.isFull() || world.chance(2)) {
+            cancelTransfer();
+            reply.accept(TransferStatus.DECLINED);
+          } else if (world.chance(5)) {
+            reply.accept(TransferStatus.WAITING);
+          } else {
+            incoming = incoming == null ? new IncomingLog(transfer) : incoming;
+            pull(world.pick(command.sources()), transfer, reply);
+          }
+        });
+  }
+
+  private void pull(ReplicaId source, Protocol.Transfer transfer, Consumer<TransferStatus> reply) {
+    IncomingLog target = incoming;
+    ReplicaId self = log().self();
+    long from = target.next();
+    world.ask(
+        node,
+        source,
+        chunk,
+        () -> "transfer entries from " + from,
+        holder -> {
+          List<Batch> batches = holder.read(from, target.last(), 4 * SimulatedChild.BATCH_BYTES);
+          Runnable stage =
+              () -> {
+                if (target.equals(incoming) && log().accepts(transfer)) {
+                  target.accept(batches).ifPresent(event -> stage(event, reply));
+                }
+              };
+          world.ask(holder.node, self, chunk, batches::toString, replica -> handle(stage));
+        });
+  }
+
+  private void stage(Event event, Consumer<TransferStatus> reply) {
+    staged.add(event);
+    if (!incoming.isComplete()) {
+      reply.accept(TransferStatus.IN_PROGRESS);
+      return;
+    }
+    List<Event> events = List.copyOf(staged);
+    incoming = null;
+    staged.clear();
+    persist(
+        () -> "a transferred log",
+        () -> events.forEach(this::store),
+        () -> {
+          restart();
+          world.counters.count(Counter.CHUNKS_INSTALLED);
+          reply.accept(TransferStatus.INSTALLED);
+        });
+  }
+
+  private void cancelTransfer() {
+    if (incoming != null) {
+      world.counters.count(Counter.TRANSFERS_CANCELLED);
+    }
+    incoming = null;
+    staged.clear();
+  }
+
   private void answer(Append append, Consumer<AppendReply> reply) {
     AppendReply answer = log().reply(append, node.isFull());
     chunk.ledger.checkCommitted(this);
@@ -209,6 +290,7 @@ final class SimulatedReplica {
 
   /** Crashes the replica. An event that is being persisted may be stored or lost. */
   void crash() {
+    cancelTransfer();
     incarnation++;
     waiting.clear();
     if (persisting != null && world.random.nextBoolean()) {

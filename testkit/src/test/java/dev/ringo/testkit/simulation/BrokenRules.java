@@ -220,4 +220,10 @@ enum BrokenRules implements Rules {
   long firstSeed() {
     return firstSeed;
   }
+
+  /** None of these bugs involves a transfer, which would change the schedules of known seeds. */
+  @Override
+  public boolean transfersChunks() {
+    return false;
+  }
 }

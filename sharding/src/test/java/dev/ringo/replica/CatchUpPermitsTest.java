@@ -1,4 +1,4 @@
-package dev.ringo.entity;
+package dev.ringo.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.ringo.entity;
+package dev.ringo.replica;
 
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
@@ -7,11 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits which closed chunks owned by this node may catch up a new replica on one other node. That
- * node has memory for only a few incomplete replicas. It would reject appends to any others, which
- * the owners would have to buffer and resend indefinitely. Thread-safe.
+ * Limits how many closed chunks catch up a new replica on one node, which has memory for only a few
+ * incomplete replicas. It would reject appends to any others, which the owners would have to buffer
+ * and resend indefinitely. The owners on a node share one instance per target node, and the target
+ * has one for the chunks that it receives as files. Thread-safe.
  */
-final class CatchUpPermits {
+public final class CatchUpPermits {
 
   /** Time without progress after which a chunk no longer keeps others waiting. */
   static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -29,7 +30,7 @@ final class CatchUpPermits {
    * @param entries the number of the chunk's entries
    * @param maxEntries the limit for the entries of all chunks; a single chunk may have more
    */
-  synchronized boolean tryAcquire(ChunkId chunk, long entries, long maxEntries, long nanos) {
+  public synchronized boolean tryAcquire(ChunkId chunk, long entries, long maxEntries, long nanos) {
     releaseStalled(nanos);
     boolean hasCapacity = permits.isEmpty() || allEntries + entries <= maxEntries;
     if (hasCapacity) {
@@ -42,7 +43,7 @@ final class CatchUpPermits {
    * Records progress. A catch-up that has started never waits, because only its completion frees
    * memory.
    */
-  synchronized void advance(ChunkId chunk, long entries, long nanos) {
+  public synchronized void advance(ChunkId chunk, long entries, long nanos) {
     release(chunk);
     permits.put(chunk, new Permit(entries, nanos));
     allEntries += entries;
@@ -60,7 +61,7 @@ final class CatchUpPermits {
   }
 
   /** Releases a chunk's permit, if it has one. */
-  synchronized void release(ChunkId chunk) {
+  public synchronized void release(ChunkId chunk) {
     Permit permit = permits.remove(chunk);
     allEntries -= permit == null ? 0 : permit.entries();
   }
