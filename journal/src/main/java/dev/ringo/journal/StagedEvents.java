@@ -39,6 +39,7 @@ public final class StagedEvents {
   private FileChannel file;
 
   private boolean isDiscarded;
+  private boolean isSynced;
   private long end;
   private long highest;
 
@@ -101,10 +102,13 @@ public final class StagedEvents {
     end += bytes.length;
   }
 
-  /** Syncs and closes the file after the last event. */
+  /** Syncs and closes the file after the last event. May be repeated. */
   public void sync() throws IOException {
     try (FileChannel out = channel()) {
-      out.force(true);
+      if (!isSynced) {
+        out.force(true);
+        isSynced = true;
+      }
     }
   }
 

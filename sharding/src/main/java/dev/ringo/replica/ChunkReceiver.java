@@ -29,6 +29,9 @@ final class ChunkReceiver {
   /** The indexes of these chunks may use 1/4 of the node's replica memory. */
   private static final int MEMORY_SHARE = 4;
 
+  /** Limits the files that are replayed concurrently, because Akka's replay has no backpressure. */
+  private static final long MAX_REPLAY_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
   private static final Logger LOG = LoggerFactory.getLogger(ChunkReceiver.class);
 
   /** The end of a step; {@code failure} is null if it succeeded. */
@@ -49,6 +52,7 @@ final class ChunkReceiver {
   private final NodeResources node;
   private final ChunkId chunk;
   private State state = State.NONE;
+  private long stagedBytes;
 
   /** The transfer and the request for its latest step; null in state {@code NONE}. */
   private ChunkPull pull;
@@ -116,20 +120,28 @@ final class ChunkReceiver {
   }
 
   void onStepFinished(ReplicaLog log, StepFinished step) {
+    stagedBytes += step.bytes();
     if (state == State.PULLING && step.failure() != null) {
       logFailure(step.failure());
     }
     if (state != State.PULLING || step.failure() != null || !log.accepts(request.transfer())) {
       cancel();
       reply(request, TransferStatus.DECLINED, step.bytes());
-    } else if (pull.isComplete()) {
+    } else if (pull.isComplete() && acquireInstallPermit()) {
       state = State.INSTALLING;
       context.pipeToSelf(
           pull.install(), (done, failure) -> new InstallFinished(step.bytes(), failure));
     } else {
       state = State.PAUSED;
-      reply(request, TransferStatus.IN_PROGRESS, step.bytes());
+      TransferStatus status =
+          pull.isComplete() ? TransferStatus.WAITING : TransferStatus.IN_PROGRESS;
+      reply(request, status, step.bytes());
     }
+  }
+
+  private boolean acquireInstallPermit() {
+    CatchUpPermits permits = node.limit().installs();
+    return permits.tryAcquire(chunk, stagedBytes, MAX_REPLAY_BYTES, System.nanoTime());
   }
 
   void onInstallFinished(InstallFinished finished) {
@@ -148,7 +160,7 @@ final class ChunkReceiver {
   void cancel() {
     if (isActive()) {
       state = State.CANCELLED;
-      node.limit().transfers().release(chunk);
+      releasePermits();
       pull.discard();
     }
   }
@@ -166,9 +178,14 @@ final class ChunkReceiver {
     }
   }
 
-  /** Releases the permit of an installed file, whose index now counts against the memory limit. */
+  /** Releases the permits of an installed file, whose index now counts against the memory limit. */
   void onRecovered() {
+    releasePermits();
+  }
+
+  private void releasePermits() {
     node.limit().transfers().release(chunk);
+    node.limit().installs().release(chunk);
   }
 
   /** Replies to the last step only now, so that the owner's claim reaches the next actor. */

@@ -31,6 +31,7 @@ public final class StorageLimit {
   private final long reservedBytes;
   private final PartialReplicas partial;
   private final CatchUpPermits transfers = new CatchUpPermits();
+  private final CatchUpPermits installs = new CatchUpPermits();
   private final AtomicLong stored = new AtomicLong();
 
   /** The cached free disk space in bytes, and when to refresh it. */
@@ -99,6 +100,11 @@ public final class StorageLimit {
   /** Returns the permits for chunks that this node receives as files. */
   CatchUpPermits transfers() {
     return transfers;
+  }
+
+  /** Returns the permits for received files that are being installed and replayed, in bytes. */
+  CatchUpPermits installs() {
+    return installs;
   }
 
   /** Whether there is memory for the index of this many entries, and free disk space. */

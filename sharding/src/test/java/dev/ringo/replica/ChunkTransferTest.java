@@ -32,6 +32,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.MemoryEntries;
 import dev.ringo.storage.log.PersistedEvent;
@@ -428,5 +429,19 @@ final class ChunkTransferTest extends ReplicaOnDisk {
     Awaitility.await()
         .atMost(CatchUpPermits.STALL_TIMEOUT.minusSeconds(5))
         .until(() -> step(1, intact()).status() == IN_PROGRESS);
+  }
+
+  @Test
+  void aCompleteFileWaitsWhileALargeOneIsReplayed() throws IOException {
+    fillAndSeal();
+    ChunkId other = ChunkId.of(1, CHUNK.domain());
+    long neverStalls = System.nanoTime() + LIMIT.toNanos();
+    limit.installs().advance(other, Runtime.getRuntime().maxMemory(), neverStalls);
+    assertThat(step(ALL, intact())).isEqualTo(new Transferred(EPOCH, WAITING, logBytes));
+
+    limit.installs().release(other);
+
+    assertThat(step(ALL, intact())).isEqualTo(new Transferred(EPOCH, INSTALLED, 0));
+    assertBulkReaderFindsAll();
   }
 }
