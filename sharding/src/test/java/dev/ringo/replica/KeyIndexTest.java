@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -343,6 +346,32 @@ class KeyIndexTest {
     overwrite(pathOf(id(0)), "Secret", "secret");
     runFor(5);
     assertThat(get("a")).containsExactly("first");
+  }
+
+  @Test
+  void aConcurrentReaderFindsEveryCoveredChunkWhileRunsAreAddedAndMerged() throws IOException {
+    AtomicBoolean isDone = new AtomicBoolean();
+    Runnable read =
+        () -> {
+          do {
+            IndexView view = index.open(DOMAIN);
+            BitSet found = new BitSet();
+            view.find(bytes("a"), 0, 0).forEachRemaining(hit -> found.set((int) hit.chunk()));
+            assertThat(found).isEqualTo(view.chunks());
+          } while (!isDone.get());
+        };
+    CompletableFuture<Void> reader =
+        CompletableFuture.runAsync(read, task -> BackgroundTask.start("reader", task));
+    try {
+      for (int chunk = 0; chunk < 60; chunk++) {
+        publish(chunk, chunk + 1L, entry("a", "value"));
+        runFor(1);
+      }
+    } finally {
+      isDone.set(true);
+    }
+    reader.join();
+    assertThat(covered()).hasSize(60);
   }
 
   @Test

@@ -436,7 +436,7 @@ public final class LsmIndex {
 
   /** Verifies the segments that readers failed to read. */
   public void checkSuspects() {
-    for (Segment segment : suspects) {
+    for (Segment segment : List.copyOf(suspects)) {
       suspects.remove(segment);
       if (segments().anyMatch(segment::equals)) {
         discardingDamage(() -> files.verify(segment));

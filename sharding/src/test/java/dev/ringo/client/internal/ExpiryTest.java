@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.Frame;
+import dev.ringo.replica.SealedKeyIndex;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -146,7 +148,7 @@ final class ExpiryTest {
   private static boolean isInFiles(String text) {
     try (Stream<Path> files = Files.walk(root)) {
       return files
-          .filter(file -> file.toString().contains("/rdomain-") && Files.isRegularFile(file))
+          .filter(file -> file.toString().matches(".*/(rdomain-|keys.index/).*") && Files.isRegularFile(file))
           .anyMatch(file -> read(file).contains(text));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -167,6 +169,29 @@ final class ExpiryTest {
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(() -> !isInFiles(text));
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aSealedKeyEntersTheKeyIndexAndLeavesItsFilesWhenItExpires() throws Exception {
+    DomainName domain = cluster.create("indexed", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3));
+    String key = "key-in-the-index";
+    put(0, domain, key, "value");
+    for (int i = 0; i < 3; i++) {
+      put(0, domain, "filler", "x".repeat(60_000));
+    }
+    SealedKeyIndex index = LocalReplicaInventory.get(cluster.system(1)).keyIndex();
+    try (SealedKeyIndex.View view =
+        Awaitility.await()
+            .atMost(AWAIT_TIMEOUT)
+            .until(() -> index.open(domain), opened -> opened.chunks().get(0))) {
+      byte[] entry = view.read(bytes(key), view.find(bytes(key), 0, 0).next()).orElseThrow();
+      assertThat(Frame.at(entry, 0).value()).isEqualTo(bytes("value"));
+      assertThat(view.chunksWithUnindexedEntries().stream()).isEmpty();
+    }
+
+    change(domain, PolicyChange.retentionTime(SHORT));
+    awaitErased(key);
   }
 
   @Test
