@@ -68,7 +68,7 @@ final class HealthAggregator {
     unread = source.unread();
     due.addAll(unread);
     // A mark is removed before the state is read, so that no concurrent change is lost.
-    for (ChunkId chunk : changed) {
+    for (ChunkId chunk : List.copyOf(changed)) {
       changed.remove(chunk);
       due.add(chunk);
     }

@@ -221,7 +221,7 @@ public final class Scrubber {
 
   /** Reads the next replica, if one is due. */
   private void scrubNext() {
-    for (ChunkId chunk : changed) {
+    for (ChunkId chunk : List.copyOf(changed)) {
       changed.remove(chunk);
       onChange(chunk);
     }
