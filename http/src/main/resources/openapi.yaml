@@ -66,6 +66,11 @@ paths:
       summary: Lists domains and tables, as NDJSON with an end marker
       parameters:
         - $ref: '#/components/parameters/sizes'
+        - name: ends
+          in: query
+          description: Adds `next`, a cursor from which there are no entries, and `retention` to idle domains
+          allowEmptyValue: true
+          schema: {type: string}
         - name: name
           in: query
           description: Lists only this domain or table

@@ -9,6 +9,11 @@ public record TimeSpan(long since, long until) {
 
   public static final TimeSpan ALWAYS = new TimeSpan(0, Long.MAX_VALUE);
 
+  /** Whether some second is in both spans. */
+  public boolean overlaps(TimeSpan other) {
+    return Math.max(since, other.since) < Math.min(until, other.until);
+  }
+
   public boolean contains(EntryId entry) {
     return entry.seconds() >= since && entry.seconds() < until;
   }

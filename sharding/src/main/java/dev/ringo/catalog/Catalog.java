@@ -248,11 +248,25 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Reads a domain's internal name and retention policy from a majority of the nodes. */
   CompletionStage<Boolean> refreshName(DomainName visibleName, Duration timeout) {
-    SharedData data = shared.orElseThrow();
-    return data.read(SharedKeys.DELETED.of(visibleName.baseName()), timeout, this::learn)
-        .thenCombine(
-            data.read(SharedKeys.POLICIES.of(visibleName.baseName()), timeout, this::learn),
-            Boolean::logicalAnd);
+    return refreshNames(List.of(visibleName), timeout);
+  }
+
+  /**
+   * Reads the deletions and retention policies of many domains from a majority of the nodes; false
+   * if none responds in time. For storage nodes only. Never fails.
+   */
+  public CompletionStage<Boolean> refreshNames(List<DomainName> names, Duration timeout) {
+    return readAll(SharedKeys.DELETED, names, timeout)
+        .thenCombine(readAll(SharedKeys.POLICIES, names, timeout), Boolean::logicalAnd);
+  }
+
+  private <D extends ReplicatedData> CompletionStage<Boolean> readAll(
+      SharedKeys<D> keys, List<DomainName> names, Duration timeout) {
+    return names.stream()
+        .map(name -> keys.of(name.baseName()))
+        .distinct()
+        .map(key -> shared.orElseThrow().read(key, timeout, this::learn))
+        .reduce(completedFuture(true), (all, one) -> all.thenCombine(one, Boolean::logicalAnd));
   }
 
   @SuppressWarnings("unchecked")

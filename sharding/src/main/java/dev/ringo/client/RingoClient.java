@@ -231,6 +231,13 @@ public interface RingoClient {
   CompletionStage<Map<DomainName, DomainSize>> sizes(
       Optional<DomainName> after, DomainName last, Duration timeout);
 
+  /**
+   * Returns where the domains of a page of {@link #domains} end, with one request per node and
+   * without activating their owners. Omits tables, and domains whose replicas differ. The result is
+   * empty if a node does not respond in time, or this member stores no replicas. Never fails.
+   */
+  CompletionStage<Map<DomainName, DomainEnd>> ends(List<CatalogEntry> domains, Duration timeout);
+
   /** Returns the nodes in ring order, then those that are joining or leaving. */
   CompletionStage<List<NodeStatus>> nodes(Duration timeout);
 

@@ -13,6 +13,10 @@ public enum Feature {
   PREPARED_CREATION(1),
   /** Transfers of closed chunks to new replicas as files. */
   CHUNK_TRANSFER(1),
+
+
+  /** Batched requests for the time spans and the ends of a node's replicas. */
+  REPLICA_BOUNDS(1),
   ;
 
   /** The feature level of this release. */

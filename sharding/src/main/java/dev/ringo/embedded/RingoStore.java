@@ -21,6 +21,7 @@ import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,11 @@ public final class RingoStore {
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
     RepairService.start(system, host);
+    PermanentActor.start(
+        system,
+        ReplicaBounds.create(LocalReplicaInventory.get(system)),
+        ReplicaBounds.NAME,
+        Props.empty());
     Connectivity.get(system);
     HandOver.install(system);
     LeaveRequests.start(system);

@@ -1,7 +1,9 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.DomainEnd;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.Failure;
@@ -93,6 +95,12 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout) {
     return done(nodes.stream().findFirst());
+  }
+
+  @Override
+  public CompletionStage<Map<DomainName, DomainEnd>> ends(
+      List<CatalogEntry> domains, Duration timeout) {
+    return done(Map.of());
   }
 
   @Override

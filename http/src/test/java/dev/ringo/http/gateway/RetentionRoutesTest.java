@@ -47,6 +47,20 @@ final class RetentionRoutesTest {
   }
 
   @Test
+  void theListHasTheEndAndThePolicyOfAnIdleDomain() {
+    post("/mon/data/idle?create");
+    post("/mon/retention/idle?keep=9d");
+    String list = "/mon/data?ends&name=idle&timeout=60000";
+    assertThat(node.send("GET", list, "").text()).contains("\"next\":\"0:1\"");
+
+    post("/mon/data/idle/k");
+
+    assertThat(node.send("GET", list, "").text())
+        .containsPattern("\"next\":\"0:[3-9]\"")
+        .contains("\"retention\":{\"keep\":\"9d\",\"holds\":[],\"expired\":0}");
+  }
+
+  @Test
   void aLongProofTakesCapacityFromReplies() {
     post("/mon/data/proven?create");
     String items = "{\"key\":\"k\",\"text\":\"v\"}\n".repeat(100);

@@ -18,9 +18,11 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -242,18 +244,44 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** Returns the backups, grouped by the entries that they share. */
   List<KnownBackups> known(String target) throws IOException {
     List<KnownBackups> known = new ArrayList<>();
-    for (String backup : backups()) {
+    List<String> all = backups();
+    Map<Integer, Optional<Instant>> begins = new HashMap<>();
+    if (!all.isEmpty()) {
+      readBegins(all, 0, all.size() - 1, begins);
+    }
+    for (int i = 0; i < all.size(); i++) {
+      String time = timeOf(all.get(i));
       int last = known.size() - 1;
       // The entries of a damaged manifest still exist: group it with the preceding manifests.
       Instant fallback = last < 0 ? Instant.EPOCH : known.get(last).begin();
-      Instant begin = readIfIntact(backup).map(Backup::begin).orElse(fallback);
+      Instant begin = begins.getOrDefault(i, Optional.empty()).orElse(fallback);
       if (last >= 0 && known.get(last).begin().equals(begin)) {
-        known.set(last, known.get(last).with(timeOf(backup)));
+        known.set(last, known.get(last).with(time));
       } else {
-        known.add(new KnownBackups(target, begin, timeOf(backup), timeOf(backup), 1));
+        known.add(new KnownBackups(target, begin, time, time, 1));
       }
     }
     return known;
+  }
+
+  /**
+   * Finds the full backups in a range by bisection. Omits the manifests between two that build on
+   * the same full backup.
+   */
+  private void readBegins(
+      List<String> all, int first, int last, Map<Integer, Optional<Instant>> begins)
+      throws IOException {
+    for (int end : List.of(first, last)) {
+      if (!begins.containsKey(end)) {
+        begins.put(end, readIfIntact(all.get(end)).map(Backup::begin));
+      }
+    }
+    boolean areSame = begins.get(first).isPresent() && begins.get(first).equals(begins.get(last));
+    if (!areSame && last - first > 1) {
+      int middle = (first + last) >>> 1;
+      readBegins(all, first, middle, begins);
+      readBegins(all, middle, last, begins);
+    }
   }
 
   /**
@@ -265,6 +293,9 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     Backup last = read(all.get(all.size() - 1));
     Set<String> incomplete = new HashSet<>(last.incomplete());
     for (int i = all.size() - 1; i >= 0; i--) {
+      if (i >= all.size() - newest && incomplete.isEmpty()) {
+        continue;
+      }
       Optional<Backup> list = readIfIntact(all.get(i));
       boolean isComplete = list.isPresent() && incomplete.removeAll(list.get().completePaths());
       // The last backup has all entries of those since the last full one.
@@ -296,6 +327,27 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     loose.removeAll(used);
     for (String object : loose) {
       store.delete(object);
+    }
+    for (String checkpoint : checkpoints) {
+      store.delete(checkpoint);
+    }
+  }
+
+  /**
+   * Deletes the checkpoints after a backup. Unless one has an object that the backup does not use,
+   * this reads no other backup and does not list the objects.
+   */
+  void removeCheckpoints(Backup newest) throws IOException {
+    List<String> checkpoints = list(LOOSE);
+    Set<String> unused = new HashSet<>();
+    boolean areIntact = true;
+    for (String checkpoint : checkpoints) {
+      areIntact &= addObjects(checkpoint, unused);
+    }
+    newest.pieces().map(Archive::nameOf).forEach(unused::remove);
+    if (!areIntact || !unused.isEmpty()) {
+      removeLoose();
+      return;
     }
     for (String checkpoint : checkpoints) {
       store.delete(checkpoint);

@@ -52,8 +52,17 @@ final class Archiver {
 
   private static final String AFTER = "after";
 
-  /** Pieces of a domain, and the failure that ended the read after them, if there was one. */
-  private record Read(List<Piece> pieces, Optional<CommandFailure> failure) {
+  /**
+   * Pieces of a domain, and the failure that ended the read after them, if there was one.
+   *
+   * @param end the end of the domain, if the read reached it
+   */
+  private record Read(
+      List<Piece> pieces, Optional<CommandFailure> failure, Optional<DomainPosition> end) {
+    Read(List<Piece> pieces, Optional<CommandFailure> failure) {
+      this(pieces, failure, Optional.empty());
+    }
+
 
     /**
      * Appends the pieces to a list, then throws the failure, if any, so that nothing is appended
@@ -63,6 +72,11 @@ final class Archiver {
       all.addAll(pieces);
       if (failure.isPresent()) {
         throw failure.get();
+      }
+      if (end.isPresent() && !all.isEmpty()) {
+        // Moves past control records, so that the next backup recognizes an idle domain.
+        Piece last = all.remove(all.size() - 1);
+        all.add(new Piece(last.object(), last.size(), last.entries(), end.get()));
       }
     }
   }
@@ -77,6 +91,7 @@ final class Archiver {
   private long bytes;
   private final AtomicLong entries = new AtomicLong();
   private int unavailable;
+  private IdleDomains idle = IdleDomains.NONE;
 
   /**
    * Creates an archiver.
@@ -96,6 +111,11 @@ final class Archiver {
     this.rateLimit = rateLimit;
     this.before = before;
     this.retryLimit = retryLimit;
+  }
+
+  /** Finds out which domains need not be read, if this backup builds on another one. */
+  void findIdleDomains() throws IOException {
+    idle = before.last().isEmpty() ? IdleDomains.NONE : IdleDomains.of(gateway);
   }
 
   /** Returns the number of entries read. */
@@ -151,6 +171,9 @@ final class Archiver {
     }
     DomainPosition position =
         pieces.isEmpty() ? DomainPosition.FIRST : pieces.get(pieces.size() - 1).next();
+    if (idle.endsAt(part.options(), position)) {
+      return;
+    }
     try (Connections<Read> connections =
         new Connections<>(READERS, read -> read.appendTo(pieces))) {
       while (true) {
@@ -178,7 +201,9 @@ final class Archiver {
     }
     String path = Paths.RETENTION + listed.get("path");
     Map<Object, Object> policy =
-        new LinkedHashMap<>(new Retries().retry(() -> gateway.get(path).map()));
+        new LinkedHashMap<>(
+            idle.retentionOf(listed)
+                .orElseGet(() -> new Retries().retry(() -> gateway.get(path).map())));
     policy.keySet().removeAll(STATUS_FIELDS);
     Map<Object, Object> options = new LinkedHashMap<>(listed);
     options.put(Backup.RETENTION_FIELD, policy);
@@ -201,11 +226,10 @@ final class Archiver {
 
   /** Returns the object of an interrupted backup that begins at a position, if there is one. */
   private Optional<Piece> checkpointed(Part part, DomainPosition from) {
-    return before.checkpointed().stream()
+    return before.checkpointsOf(part.options()).stream()
         .filter(
             checkpoint ->
-                checkpoint.isSameAs(part.options())
-                    && from.cursor().equals(checkpoint.options().get(FROM))
+                from.cursor().equals(checkpoint.options().get(FROM))
                     && from.after() == Reply.number(checkpoint.options(), AFTER))
         .map(checkpoint -> checkpoint.pieces().get(0))
         .filter(piece -> piece.next().after() == 0)
@@ -224,12 +248,12 @@ final class Archiver {
     String limited = unavailable < MAX_AWAITED ? query : query + "&timeout=5000";
     List<Piece> pieces = new ArrayList<>();
     try {
-      collect(
+      DomainPosition end = collect(
           part,
           begin,
           from -> new DomainEntries(gateway, path, from, false, limited, retries()),
           pieces);
-      return new Read(pieces, Optional.empty());
+      return new Read(pieces, Optional.empty(), Optional.of(end).filter(any -> query.isEmpty()));
     } catch (CommandFailure e) {
       return new Read(pieces, Optional.of(e));
     }
@@ -240,8 +264,8 @@ final class Archiver {
     return new Retries(limit, limit);
   }
 
-  /** Reads entries and adds their pieces to a list. Restarts a table after an interruption. */
-  private void collect(
+  /** Reads entries, adds their pieces to a list, and returns the position after them. Restarts a table after an interruption. */
+  private DomainPosition collect(
       Part part,
       DomainPosition begin,
       Function<DomainPosition, EntrySource> openSource,
@@ -258,7 +282,7 @@ final class Archiver {
           pieces.add(piece);
           position = piece.next();
         }
-        return;
+        return from.position();
       } catch (CommandFailure e) {
         if (!part.isTable()) {
           // The source has already exhausted its retries.

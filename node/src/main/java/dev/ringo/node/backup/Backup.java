@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,10 +74,9 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
       return Boolean.TRUE.equals(options.get("table"));
     }
 
-    /** Whether a domain or table is the same one, and not an earlier one of the same name. */
-    boolean isSameAs(Map<?, ?> other) {
-      return Stream.of("path", "id", "creation")
-          .allMatch(field -> Objects.equals(options.get(field), other.get(field)));
+    /** Returns what distinguishes a domain or table, also from an earlier one of the same name. */
+    static List<?> identityOf(Map<?, ?> options) {
+      return Stream.of("path", "id", "creation").map(options::get).toList();
     }
 
     /** Returns the query that creates the domain or table with its options. */

@@ -102,7 +102,11 @@ public final class BackupCommand implements Callable<Integer> {
       if (keep.isPresent() && !archiver.foundUnavailable() && unlisted.isEmpty()) {
         archive.prune(keep.get());
       }
-      archive.removeLoose();
+      if (keep.isPresent() || reusable.last().isEmpty() || !reusable.checkpointed().isEmpty()) {
+        archive.removeLoose();
+      } else {
+        archive.removeCheckpoints(backup);
+      }
       KnownBackups.set(id, archive.known(target.location()), gateway);
       report(time, backup, archiver.entries());
       if (!incomplete.isEmpty()) {
@@ -156,6 +160,7 @@ public final class BackupCommand implements Callable<Integer> {
   private List<Part> parts(Archiver archiver, Map<String, String> incomplete) throws IOException {
     // Reading tokens requires full permissions, without which the list of domains may have gaps.
     List<Part> parts = new ArrayList<>(archiver.tokens().stream().toList());
+    archiver.findIdleDomains();
     for (Map<?, ?> options :
         new Retries().retry(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
       try {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +17,16 @@ import java.util.stream.Stream;
  * @param last the domains in the last backup
  * @param checkpointed pieces that are in no backup
  */
-record ReusablePieces(Instant begin, List<Part> last, List<Part> checkpointed) {
+record ReusablePieces(
+    Instant begin, Map<List<?>, List<Part>> last, Map<List<?>, List<Part>> checkpointed) {
+  ReusablePieces(Instant begin, List<Part> last, List<Part> checkpointed) {
+    this(begin, byIdentity(last), byIdentity(checkpointed));
+  }
+
+  private static Map<List<?>, List<Part>> byIdentity(List<Part> parts) {
+    return parts.stream().collect(Collectors.groupingBy(part -> Part.identityOf(part.options())));
+  }
+
 
   static ReusablePieces none(Instant now) {
     return new ReusablePieces(now, List.of(), List.of());
@@ -35,10 +45,14 @@ record ReusablePieces(Instant begin, List<Part> last, List<Part> checkpointed) {
 
   /** Returns the pieces of a domain or table in the last backup, given its fields. */
   List<Piece> piecesOf(Map<?, ?> options) {
-    return last.stream()
-        .filter(part -> part.isSameAs(options))
+    return last.getOrDefault(Part.identityOf(options), List.of()).stream()
         .flatMap(part -> part.pieces().stream())
         .toList();
+  }
+
+  /** Returns the checkpoints of a domain, each with one piece. */
+  List<Part> checkpointsOf(Map<?, ?> options) {
+    return checkpointed.getOrDefault(Part.identityOf(options), List.of());
   }
 
   private static List<Part> since(Instant begin, List<Backup> manifests) {

@@ -109,7 +109,7 @@ final class ClusterClient extends StatusClient implements Extension {
     ChunkReads reads = new ChunkReads(system, chunks);
     KeyCache keys = new KeyCache(ringo.getInt("client.keycache-keys"));
     gets = new Gets(chunks, keys, reads, new UnmergedNodes(view), this);
-    scans = new Scans(chunks, reads);
+    scans = new Scans(chunks, reads, view);
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);

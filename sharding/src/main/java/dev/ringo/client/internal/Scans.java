@@ -12,6 +12,9 @@ import dev.ringo.client.ScanResult.Page;
 import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.client.internal.ChunkRead.Failed;
 import dev.ringo.client.internal.ChunkRead.Scanned;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.replica.ReplicaBounds.TimeQuery;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
@@ -22,9 +25,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Scans domains chunk by chunk. A scan first asks the owner where the last chunk ends, and returns
  * the entries that were acknowledged by then. Sealed chunks are read from closed replicas, and the
- * last one through its owner.
+ * last one through its owner. A scan by time skips the sealed chunks outside its span.
  */
-record Scans(KnownChunks chunks, ChunkReads reads) {
+record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
 
   private record ScanContext(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
@@ -33,6 +36,11 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
       Selection selection = Selection.all(options.times());
       return new ReadRequest(
           domain, chunk, selection, from, upTo, max, LocalLog.MAX_READ_BYTES, true, options);
+    }
+
+    ScanContext atStartOf(long chunk) {
+      return new ScanContext(
+          domain, new Scan(new ScanCursor(chunk, 1), scan.end()), max, options, budget);
     }
 
     Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
@@ -50,7 +58,7 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
     ScanCursor from = chunks.live(domain, scan.from());
     ScanContext context = new ScanContext(domain, new Scan(from, scan.end()), max, options, budget);
     return scan.end()
-        .map(end -> read(context, end))
+        .map(end -> seekAndRead(context, end))
         .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1));
   }
 
@@ -67,8 +75,19 @@ record Scans(KnownChunks chunks, ChunkReads reads) {
               chunks.learn(context.domain(), last.chunks());
               return last.chunks() > chunk + 1
                   ? readToEndOf(context, last.chunks() - 1)
-                  : read(context, new ScanCursor(chunk, last.upTo() + 1));
+                  : seekAndRead(context, new ScanCursor(chunk, last.upTo() + 1));
             });
+  }
+
+  private CompletionStage<ScanResult> seekAndRead(ScanContext context, ScanCursor end) {
+    ScanCursor from = context.scan().from();
+    TimeSpan span = context.options().times();
+    if (span.equals(TimeSpan.ALWAYS) || from.index() > 1 || from.chunk() >= end.chunk()) {
+      return read(context, end);
+    }
+    TimeQuery query = new TimeQuery(context.domain(), span, from.chunk(), end.chunk());
+    return TimeSeek.firstToRead(view, query, context.budget().deadlineNanos())
+        .thenCompose(first -> read(context.atStartOf(first), end));
   }
 
   private CompletionStage<ScanResult> read(ScanContext context, ScanCursor end) {

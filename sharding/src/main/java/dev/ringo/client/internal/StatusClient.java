@@ -10,6 +10,7 @@ import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.DeleteResult;
+import dev.ringo.client.DomainEnd;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
@@ -175,6 +176,12 @@ abstract class StatusClient extends AbstractRingoClient {
   public final LeaveStatus leaveStatus() {
     HandOver handOver = HandOver.get(system);
     return new LeaveStatus(view.isLeaving(), handOver.reportReplicas(), handOver.waitingFor());
+  }
+
+  @Override
+  public final CompletionStage<Map<DomainName, DomainEnd>> ends(
+      List<CatalogEntry> domains, Duration timeout) {
+    return new DomainEnds(view, catalog, timeout).of(domains);
   }
 
   @Override

@@ -39,6 +39,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of whole domains with small chunks. The last member of the cluster holds no replicas. */
 final class ScansTest {
@@ -340,5 +342,51 @@ final class ScansTest {
     KeysResult first = await(cluster.client(0).keys(domain, bytes(""), bytes(""), MANY, GET));
     assertThat(((KeysResult.Keys) first).page().keys()).hasSizeGreaterThanOrEqualTo(5);
     assertThat(keys(1, domain, "100", MANY)).hasSize(10).isSorted();
+  }
+
+  /** A page is one read of one chunk. */
+  @ParameterizedTest
+  @ValueSource(ints = {6, 24})
+  void aScanByTimeReadsOnlyItsChunksAndTheOpenOne(int chunks) throws Exception {
+    DomainName domain = created("timed" + chunks, false);
+    for (int i = 0; i < chunks; i++) {
+      EntryId id = EntryId.at(i == 1 || i == chunks - 2 ? 1_000 : 2_000 + i);
+      await(cluster.client(0).put(domain, bytes("k" + i), new byte[20_000], PUT.withId(id)));
+    }
+    put(0, domain, "open", 1);
+    GetOptions old = GET.until(Instant.ofEpochSecond(1_001));
+
+    Awaitility.await("the replicas to close")
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              List<Page> pages = new ArrayList<>();
+              for (var rest = Optional.of(Scan.of(ScanCursor.START)); rest.isPresent(); ) {
+                pages.add((Page) await(cluster.client(3).entries(domain, rest.get(), MANY, old)));
+                rest = pages.get(pages.size() - 1).more();
+              }
+              assertThat(pages)
+                  .hasSize(3)
+                  .flatExtracting(Page::entries)
+                  .extracting(Entry::key)
+                  .containsExactly(bytes("k1"), bytes("k" + (chunks - 2)));
+            });
+  }
+
+  @Test
+  void theEndOfAnIdleDomainIsWhereItsScanEnds() throws Exception {
+    DomainName domain = created("idle", false);
+    put(0, domain, "k", 1);
+    RingoClient client = cluster.client(0);
+
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              ScanCursor end = page(0, domain, Scan.of(ScanCursor.START), MANY).next();
+              var listed = await(client.domains(Optional.empty(), MANY, AWAIT_TIMEOUT));
+              assertThat(await(client.ends(listed, AWAIT_TIMEOUT)))
+                  .hasEntrySatisfying(domain, idle -> assertThat(idle.next()).isEqualTo(end));
+            });
   }
 }

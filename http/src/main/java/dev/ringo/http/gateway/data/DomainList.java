@@ -5,6 +5,7 @@ import akka.http.javadsl.model.MediaTypes;
 import akka.util.ByteString;
 import akka.util.ByteStringBuilder;
 import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.DomainEnd;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -22,12 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The list of the domains that a caller may read, optionally with their sizes. The last line has
+ * The list of the domains that a caller may read, optionally with their sizes and ends. The last line has
  * the number of domains.
  *
  * @param only the one name to list; empty for all
  */
-record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, boolean withSizes, Duration timeout) {
+record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, boolean withSizes, boolean withEnds, Duration timeout) {
 
   private static final int PAGE = 500;
 
@@ -57,7 +58,7 @@ record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, 
         .domains(after, only.isPresent() ? 1 : PAGE, timeout)
         .thenApply(domains -> domains.stream().filter(this::isSelected).toList())
         .thenCompose(
-            domains -> sizes(after, domains).thenApply(sizes -> page(domains, sizes, listed)));
+            domains -> sizes(after, domains).thenCombine(ends(domains), (sizes, ends) -> page(domains, sizes, ends, listed)));
   }
 
   private CompletionStage<Map<DomainName, DomainSize>> sizes(
@@ -67,7 +68,13 @@ record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, 
         : CompletableFuture.completedFuture(Map.of());
   }
 
-  private Page page(List<CatalogEntry> domains, Map<DomainName, DomainSize> sizes, long listed) {
+  private CompletionStage<Map<DomainName, DomainEnd>> ends(List<CatalogEntry> domains) {
+    return withEnds
+        ? client.ends(domains.stream().filter(this::isShown).toList(), timeout)
+        : CompletableFuture.completedFuture(Map.of());
+  }
+
+  private Page page(List<CatalogEntry> domains, Map<DomainName, DomainSize> sizes, Map<DomainName, DomainEnd> ends, long listed) {
     if (domains.isEmpty()) {
       ByteString end = Replies.line(Replies.object("end", true, "domains", listed));
       return Page.last(StreamedReply.pieces(end));
@@ -77,6 +84,7 @@ record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, 
     for (CatalogEntry domain : shown) {
       Map<String, Object> line = fieldsOf(domain);
       Optional.ofNullable(sizes.get(domain.domain())).ifPresent(size -> put(line, size));
+      Optional.ofNullable(ends.get(domain.domain())).ifPresent(end -> put(line, end));
       lines.append(Replies.line(line));
     }
     Optional<DomainName> last = Optional.of(domains.get(domains.size() - 1).domain());
@@ -91,6 +99,11 @@ record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, 
   private static void put(Map<String, Object> line, DomainSize size) {
     line.put("entries", size.entries());
     line.put("size", size.bytes());
+  }
+
+  private static void put(Map<String, Object> line, DomainEnd end) {
+    line.put("next", end.next().toString());
+    line.put("retention", RetentionRequests.fieldsOf(end.retention()));
   }
 
   private static Map<String, Object> fieldsOf(CatalogEntry domain) {

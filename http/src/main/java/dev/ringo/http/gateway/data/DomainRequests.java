@@ -67,10 +67,11 @@ public final class DomainRequests {
     boolean isPost = call.is(HttpMethods.POST);
     if (!isPost && call.path().equals(Call.DOMAINS)) {
       boolean withSizes = call.parameters().flag("size");
+      boolean withEnds = call.parameters().flag("ends");
       Optional<DomainName> only =
           call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
       DomainList list =
-          new DomainList(client, call.caller(), only, withSizes, call.timeout(Timeouts::monitoring));
+          new DomainList(client, call.caller(), only, withSizes, withEnds, call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
     String[] parts = call.partsAfter(Call.DOMAINS + "/");

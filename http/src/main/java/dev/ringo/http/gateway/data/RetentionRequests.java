@@ -121,7 +121,10 @@ public record RetentionRequests(RingoClient client) {
       HttpResponse reply = Failures.coded(not.failure());
       return not.failure().reason() == Reason.TIMEOUT ? Replies.unknown(reply) : reply;
     }
-    PolicyResult.Found found = (PolicyResult.Found) result;
+    return Replies.ok(fieldsOf((PolicyResult.Found) result));
+  }
+
+  static Map<String, Object> fieldsOf(PolicyResult.Found found) {
     RetentionPolicy policy = found.policy();
     Map<String, Object> fields =
         Replies.object(
@@ -136,7 +139,7 @@ public record RetentionRequests(RingoClient client) {
     policy
         .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
         .ifPresent(reason -> fields.put("deletion", "refused: " + reason));
-    return Replies.ok(fields);
+    return fields;
   }
 
   private static String ifInFuture(Instant end, PolicyResult.Found found) {

@@ -1,0 +1,90 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.DomainEnds.agreed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.format.TimeSpan;
+import dev.ringo.replica.ReplicaBounds.End;
+import dev.ringo.replica.ReplicaBounds.Ends;
+import dev.ringo.replica.ReplicaBounds.TimeQuery;
+import dev.ringo.replica.ReplicaBounds.TimeReply;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a client concludes from the time spans and the ends that nodes report. */
+final class ReplicaBoundsTest {
+  private static final DomainName DOMAIN = DomainName.of("d");
+  private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
+  private static final int NODES = 5;
+
+  /** Chunk N has the second N, and three replicas. */
+  private static CompletionStage<Optional<TimeReply>> reply(int node, TimeQuery query, long unknown) {
+    NavigableMap<Long, Long> replicas = new TreeMap<>();
+    LongStream.range(0, query.to())
+        .filter(chunk -> (chunk + node) % NODES < 3)
+        .forEach(chunk -> replicas.put(chunk, chunk));
+    return CompletableFuture.completedFuture(
+        Optional.of(
+            query.answer(
+                replicas,
+                chunk -> Optional.of(new TimeSpan(chunk, chunk + 1)).filter(any -> chunk != unknown))));
+  }
+
+  /** Seeks with the replies of all nodes but one. */
+  private static CompletableFuture<Long> seek(
+      TimeQuery query, long unknown, CompletionStage<Optional<TimeReply>> paused) {
+    List<CompletionStage<Optional<TimeReply>>> replies = new ArrayList<>(List.of(paused));
+    IntStream.range(1, NODES).forEach(node -> replies.add(reply(node, query, unknown)));
+    return TimeSeek.firstToRead(query, replies).toCompletableFuture();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {10, 10_000})
+  void oneRoundFindsTheChunkEvenIfANodeIsPaused(long chunks) {
+    TimeQuery query = new TimeQuery(DOMAIN, new TimeSpan(chunks - 2, chunks - 1), 1, chunks);
+
+    assertThat(seek(query, -1, new CompletableFuture<>())).isCompletedWithValue(chunks - 2);
+  }
+
+  @Test
+  void aChunkThatNoNodeRulesOutIsRead() {
+    CompletableFuture<Optional<TimeReply>> paused = new CompletableFuture<>();
+    CompletableFuture<Long> first = seek(new TimeQuery(DOMAIN, new TimeSpan(8, 9), 1, 10), 4, paused);
+
+    assertThat(first).isNotDone();
+    paused.complete(Optional.empty());
+    assertThat(first).isCompletedWithValue(4L);
+  }
+
+  private static Optional<Ends> end(long last, boolean isUsable) {
+    LogPosition position = new LogPosition(new Epoch(1, 1), last);
+    return Optional.of(new Ends(List.of(new End(CHUNK, position, isUsable, 2, true))));
+  }
+
+  @Test
+  void anEndNeedsAllNodesAndACompleteSetOfEqualOpenReplicas() {
+    Optional<Ends> none = Optional.of(new Ends(List.of()));
+
+    assertThat(agreed(List.of(end(7, true), end(7, true), none))).isEqualTo(Map.of(CHUNK, 8L));
+    assertThat(agreed(List.of(end(7, true), end(7, true), Optional.empty()))).isEmpty();
+    assertThat(agreed(List.of(end(7, true), end(7, true), end(9, true)))).isEmpty();
+    assertThat(agreed(List.of(end(7, true), end(8, true), none))).isEmpty();
+    assertThat(agreed(List.of(end(7, true), none, none))).isEmpty();
+    assertThat(agreed(List.of(end(7, false), end(7, false), none))).isEmpty();
+  }
+}
