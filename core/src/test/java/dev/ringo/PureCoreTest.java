@@ -20,7 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 class PureCoreTest {
 
   private static final String[] CORE = {
-    "dev.ringo.ring..", "dev.ringo.format", "dev.ringo.membership..", "dev.ringo.replication.."
+    "dev.ringo.ring..", "dev.ringo.format", "dev.ringo.membership..", "dev.ringo.replication..", "dev.ringo.lookup.."
   };
 
   @ArchTest

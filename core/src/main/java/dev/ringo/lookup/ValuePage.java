@@ -1,0 +1,47 @@
+package dev.ringo.lookup;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A key's first values in a part of a domain, without gaps.
+ *
+ * @param searched the ranges in which a repeated search finds these and the remaining values
+ * @param remaining the ranges that may have further values, in order
+ * @param mayBeIncomplete whether a forgotten replica may have more values
+ */
+public record ValuePage<V>(
+    List<ChunkRange> searched, List<V> values, List<ChunkRange> remaining, boolean mayBeIncomplete) {
+
+  /** Returns a page for ranges that have not been read yet. */
+  public static <V> ValuePage<V> unread(List<ChunkRange> ranges, boolean mayBeIncomplete) {
+    return new ValuePage<>(ranges, List.of(), ranges, mayBeIncomplete);
+  }
+
+  /** Returns the page for a read of the indexes {@code from} to {@code upTo} of an open chunk. */
+  public static <V> ValuePage<V> ofOpenChunk(
+      ChunkHits<V> hits, long from, long upTo, boolean mayBeIncomplete) {
+    long chunk = hits.chunk();
+    return new ValuePage<>(
+        hits.isEmpty() ? List.of() : List.of(new ChunkRange(chunk, chunk, from, upTo, 0)),
+        hits.values(),
+        hits.next() == 0 ? List.of() : List.of(new ChunkRange(chunk, chunk, hits.next(), upTo, 0)),
+        mayBeIncomplete);
+  }
+
+  /** Appends the next part's page. If this page is truncated, that part is read again later. */
+  public ValuePage<V> followedBy(ValuePage<V> next) {
+    boolean isContiguous = remaining.isEmpty() || next.values.isEmpty();
+    return new ValuePage<>(
+        concat(searched, next.searched),
+        isContiguous ? concat(values, next.values) : values,
+        concat(remaining, isContiguous ? next.remaining : next.searched),
+        mayBeIncomplete || next.mayBeIncomplete);
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    List<T> both = new ArrayList<>(first);
+    both.addAll(second);
+    return both;
+  }
+}
