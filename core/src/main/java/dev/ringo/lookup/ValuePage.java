@@ -39,6 +39,11 @@ public record ValuePage<V>(
         mayBeIncomplete || next.mayBeIncomplete);
   }
 
+  /** Returns the page that follows this one, given the page of its first remaining range. */
+  public ValuePage<V> continuedWith(ValuePage<V> next) {
+    return next.followedBy(unread(remaining.subList(1, remaining.size()), mayBeIncomplete));
+  }
+
   private static <T> List<T> concat(List<T> first, List<T> second) {
     List<T> both = new ArrayList<>(first);
     both.addAll(second);

@@ -9,6 +9,7 @@ import java.util.OptionalInt;
  *
  * @param replicas total number of replicas, 1 to {@link #MAX_REPLICAS}; by default {@code
  *     ringo.domain.replicas}
+ * @param keycache accepted for compatibility with the original Ringo; has no effect
  * @param timeout request timeout, including retries
  */
 public record CreateOptions(

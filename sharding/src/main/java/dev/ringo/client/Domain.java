@@ -68,6 +68,9 @@ public interface Domain<K, V> {
   /** Returns the first value of a key. */
   CompletionStage<ValueResult<V>> getOne(K key);
 
+  /** Returns the newest value of a key: the last one that {@link #get} would return. */
+  CompletionStage<ValueResult<V>> getLatest(K key);
+
   /**
    * Streams all values of a key, with backpressure. Fails with a {@link ReadException} if they
    * cannot be read.

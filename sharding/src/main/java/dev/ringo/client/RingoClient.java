@@ -154,6 +154,9 @@ public interface RingoClient {
   /** Returns the first value of a key: {@code Found} with one value or none, and no cursor. */
   CompletionStage<ValuesResult<Value>> getOne(DomainName domain, byte[] key, GetOptions options);
 
+  /** Like {@link #getOne}, for the newest value: the last one that a get of all would return. */
+  CompletionStage<ValuesResult<Value>> getLatest(DomainName domain, byte[] key, GetOptions options);
+
   /** Fetches the next page of a get. */
   default CompletionStage<ValuesResult<Value>> next(ValuesResult.Cursor cursor) {
     return cursor.next();

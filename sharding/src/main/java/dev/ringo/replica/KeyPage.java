@@ -22,8 +22,12 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
 
   /** Returns the keys in a reply. Fails if the reply was corrupted in transit. */
   public static KeyPage of(ReadReply reply) {
-    return new KeyPage(
-        reply.frames().stream().map(frame -> Frame.at(frame, 0).key()).toList(), reply.next() > 0);
+    return ofFrames(reply.frames(), reply.next() > 0);
+  }
+
+  /** Returns the keys of frames. Fails if one was corrupted in transit. */
+  public static KeyPage ofFrames(List<byte[]> frames, boolean hasMore) {
+    return new KeyPage(frames.stream().map(frame -> Frame.at(frame, 0).key()).toList(), hasMore);
   }
 
   /**

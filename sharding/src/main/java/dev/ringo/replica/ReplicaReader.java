@@ -37,7 +37,7 @@ public final class ReplicaReader {
   public static final String NAME = "ringo-reader";
 
   public sealed interface Command extends DataMessage
-      permits ConfirmEpoch, Read, Fetch, IdentitiesRequest, TableRequest {}
+      permits ConfirmEpoch, Read, Fetch, IdentitiesRequest, LookupRequest, TableRequest {}
 
   public record ConfirmEpoch(
       ReplicaId replica, ChunkId chunk, Protocol.Confirm confirm, ActorRef<EpochConfirmed> replyTo)
@@ -240,6 +240,7 @@ public final class ReplicaReader {
           BehaviorBuilder<Command> own =
               Behaviors.receive(Command.class)
                   .onMessage(ConfirmEpoch.class, reader::onConfirm)
+                  .onMessage(LookupRequest.class, reader::onLookup)
                   // The values of tables are in memory.
                   .onMessage(TableReadRequest.class, reader::onReadTable)
                   .onMessage(TableScanRequest.class, reader::onScanTable)
@@ -283,6 +284,11 @@ public final class ReplicaReader {
     return Behaviors.same();
   }
 
+  private Behavior<Command> onLookup(LookupRequest lookup) {
+    IndexReader.get(system).serve(lookup);
+    return Behaviors.same();
+  }
+
   private Behavior<Command> onRead(Read read) {
     ReadReply reply =
         replicaOf(read.chunk(), read.replica())
@@ -320,21 +326,27 @@ public final class ReplicaReader {
       if (!isTable && read.isKeyListing() && !replica.stored().hasSortedKeys(upTo)) {
         return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
       }
-      boolean keepPositions = read.selection().kind() != Selection.Kind.KEY;
+      Selection selection = read.selection();
+      boolean keepPositions = selection.kind() == Selection.Kind.ALL;
       long from = read.from();
       StoredLog.Found found;
       List<byte[]> visible;
       do {
         found =
             isTable
-                ? replica.table().keys(read.selection(), upTo, max, bytes)
-                : replica.stored().find(read.selection(), from, upTo, max, bytes);
+                ? replica.table().keys(selection, upTo, max, bytes)
+                : replica.stored().find(selection, from, upTo, max, bytes);
         // Keys are not omitted, as an erased key may have later values.
         visible =
             read.isKeyListing()
                 ? found.frames()
                 : erased.without(replica.info(), found.frames(), keepPositions);
-        from = found.next();
+        if (selection.kind() == Selection.Kind.NEWEST) {
+          // If the newest entry is erased, an earlier one with a later timestamp may not be.
+          selection = Selection.ofKey(selection.key(), selection.times());
+        } else {
+          from = found.next();
+        }
         // An empty reply would mean that the next entry is too large for it.
       } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
       return new ReadReply(

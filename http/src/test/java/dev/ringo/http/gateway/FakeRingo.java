@@ -277,6 +277,12 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
+  public CompletionStage<ValuesResult<Value>> getLatest(
+      DomainName domain, byte[] key, GetOptions options) {
+    throw new UnsupportedOperationException("the newest value is tested on a RealNode");
+  }
+
+  @Override
   public CompletionStage<KeysResult> keys(
       DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
     scanOptions = options;

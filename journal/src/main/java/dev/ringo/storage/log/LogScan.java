@@ -127,10 +127,27 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   }
 
   Found ofKey(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
-    List<byte[]> frames = new ArrayList<>();
-    long bytes = 0;
     int hash = Frame.crcOf(selection.key());
     IntSupplier walk = index.walk(hash, (int) from - 1, (int) upTo - 1);
+    if (selection.kind() == Selection.Kind.KEY) {
+      return collect(selection, hash, walk, maxEntries, maxBytes);
+    }
+    Found newest = collect(selection, hash, reversed(walk), 1, maxBytes);
+    // An entry that does not fit may be erased, so the retry must include the earlier ones.
+    return new Found(newest.frames(), newest.frames().isEmpty() && newest.next() > 0 ? from : 0);
+  }
+
+  private static IntSupplier reversed(IntSupplier walk) {
+    int[] slots = IntStream.generate(walk).takeWhile(slot -> slot != LogIndex.NONE).toArray();
+    PrimitiveIterator.OfInt backward =
+        IntStream.rangeClosed(1, slots.length).map(i -> slots[slots.length - i]).iterator();
+    return () -> backward.hasNext() ? backward.nextInt() : LogIndex.NONE;
+  }
+
+  private Found collect(
+      Selection selection, int hash, IntSupplier walk, int maxEntries, int maxBytes) {
+    List<byte[]> frames = new ArrayList<>();
+    long bytes = 0;
     for (int slot = walk.getAsInt(); slot != LogIndex.NONE; slot = walk.getAsInt()) {
       if (frames.size() == maxEntries) {
         return new Found(frames, slot + 1L);

@@ -33,7 +33,14 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
 
     /** A frame without value for each key, in the order of their unsigned bytes, each key once. */
     @CodecTag(2)
-    KEYS
+    KEYS,
+
+    /**
+     * Like {@link #KEY}, but the reply may omit all entries except the last. Only for nodes that
+     * support the key index.
+     */
+    @CodecTag(3)
+    NEWEST
   }
 
   private static final byte[] NOTHING = {};
@@ -49,13 +56,17 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
     return new Selection(Kind.KEY, key, NOTHING, times);
   }
 
+  public static Selection newestOfKey(byte[] key, TimeSpan times) {
+    return new Selection(Kind.NEWEST, key, NOTHING, times);
+  }
+
   /** Selects the keys that begin with a prefix and come after another key. */
   public static Selection keys(byte[] prefix, byte[] after) {
     return new Selection(Kind.KEYS, prefix, after, TimeSpan.ALWAYS);
   }
 
   /** Returns a lower bound of the selected keys. */
-  byte[] lowerBound() {
+  public byte[] lowerBound() {
     return Arrays.compareUnsigned(key, after) > 0 ? key : after;
   }
 
@@ -71,7 +82,7 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
    *
    * @param sorted keys from {@link #lowerBound} on
    */
-  Found page(Iterator<byte[]> sorted, int maxEntries, int maxBytes) {
+  public Found page(Iterator<byte[]> sorted, int maxEntries, int maxBytes) {
     List<byte[]> frames = new ArrayList<>();
     long bytes = 0;
     while (sorted.hasNext()) {

@@ -363,7 +363,7 @@ public final class StoredLog implements LocalLog {
     boolean isLimited = !times.equals(TimeSpan.ALWAYS) && !damage.hasGapIn(from, upTo);
     long first = isLimited ? Math.max(from, firstSince(times.since())) : from;
     long last = isLimited ? Math.min(upTo, index.endBefore(times.until())) : upTo;
-    if (selection.kind() == Selection.Kind.KEY) {
+    if (selection.kind() != Selection.Kind.ALL) {
       checkKeysAreKnown();
       return scan(LogScan.ONE_ENTRY).ofKey(selection, first, last, maxEntries, maxBytes);
     }

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.ReadException;
+import dev.ringo.lookup.ChunkHits;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
@@ -34,6 +36,16 @@ sealed interface ChunkRead {
   record Values(List<Value> values, long next, long upTo, long chunks, boolean mayBeIncomplete)
       implements Result {
 
+    ChunkHits<Value> hits(long chunk) {
+      return new ChunkHits<>(chunk, values, next, 0);
+    }
+
+    /** Keeps only the last {@code count} values. */
+    Values last(int count) {
+      List<Value> kept = values.subList(Math.max(0, values.size() - count), values.size());
+      return new Values(List.copyOf(kept), next, upTo, chunks, mayBeIncomplete);
+    }
+
     /** Adds the values that follow, or returns the failure to read them. */
     ChunkRead with(ChunkRead following) {
       if (following instanceof Values more) {
@@ -45,7 +57,16 @@ sealed interface ChunkRead {
     }
   }
 
-  record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {}
+  record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {
+
+    /** Returns the first keys of both pages, at most {@code max}. */
+    Keys merge(Keys other, int max) {
+      return new Keys(
+          KeyPage.merged(List.of(page, other.page), max),
+          Math.max(chunks, other.chunks),
+          mayBeIncomplete || other.mayBeIncomplete);
+    }
+  }
 
   /**
    * A page of log entries.
@@ -59,6 +80,14 @@ sealed interface ChunkRead {
 
   record Failed(Failure failure) implements ChunkRead {}
 
+  /** Returns the result of a get or key search, or throws its failure as a {@link ReadException}. */
+  default Result orThrow() {
+    if (this instanceof Failed failed) {
+      throw new ReadException(failed.failure());
+    }
+    return (Result) this;
+  }
+
   /**
    * Returns the empty result for an expired chunk.
    *
@@ -67,7 +96,7 @@ sealed interface ChunkRead {
   static ChunkRead empty(ReadRequest read, long chunks) {
     long upTo = read.from() - 1;
     return switch (read.selection().kind()) {
-      case KEY -> new Values(List.of(), 0, upTo, chunks, false);
+      case KEY, NEWEST -> new Values(List.of(), 0, upTo, chunks, false);
       case ALL -> new Scanned(List.of(), 0, upTo, chunks);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
     };
@@ -78,7 +107,7 @@ sealed interface ChunkRead {
     try {
       return Optional.of(
           switch (read.selection().kind()) {
-            case KEY -> decodeValues(read, reply);
+            case KEY, NEWEST -> decodeValues(read, reply);
             case ALL -> decodeEntries(read, reply);
             case KEYS -> new Keys(KeyPage.of(reply), reply.chunks(), reply.mayBeIncomplete());
           });
@@ -87,11 +116,17 @@ sealed interface ChunkRead {
     }
   }
 
-  private static ChunkRead decodeValues(ReadRequest read, ReadReply reply) {
-    List<Value> values = new ArrayList<>(reply.frames().size());
-    for (byte[] bytes : reply.frames()) {
+  /** Decodes a key's entries; throws {@link DamagedEntryException} if a CRC does not match. */
+  static List<Value> valuesOf(ReadRequest read, List<byte[]> entries) {
+    List<Value> values = new ArrayList<>(entries.size());
+    for (byte[] bytes : entries) {
       values.add(valueOf(read, scanOf(bytes)));
     }
+    return values;
+  }
+
+  private static ChunkRead decodeValues(ReadRequest read, ReadReply reply) {
+    List<Value> values = valuesOf(read, reply.frames());
     return new Values(values, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 

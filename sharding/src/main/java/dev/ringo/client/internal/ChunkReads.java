@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.Feature;
+import dev.ringo.ring.ChunkId;
+import java.util.concurrent.atomic.LongAdder;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.GetOptions;
@@ -10,9 +13,6 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,13 +30,14 @@ final class ChunkReads {
   private final ErasedKeys erased;
   private final Executor readers;
   private final KnownChunks chunks;
-  private final boolean storesReplicas;
+  private final Executor callbacks;
+  private final LongAdder count = new LongAdder();
 
   ChunkReads(ActorSystem<?> system, KnownChunks chunks) {
     this.chunks = chunks;
     this.view = ClusterView.get(system);
     this.local = LocalReplicaInventory.get(system);
-    this.storesReplicas = view.self().isPresent();
+    this.callbacks = system.executionContext();
     this.requests = RequestSender.get(system);
     this.erased = ErasedKeys.get(system);
     this.readers =
@@ -45,30 +46,49 @@ final class ChunkReads {
             : system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
-  /**
-   * Reads this node's closed replicas. Most chunks do not contain the key, so messages would be
-   * wasted.
-   */
-  CompletionStage<Map<Long, ChunkRead>> readLocal(List<ReadRequest> sealed, ReplyBudget budget) {
-    if (sealed.isEmpty() || !storesReplicas) {
-      return CompletableFuture.completedFuture(Map.of());
+  /** Returns the number of reads so far. */
+  long count() {
+    return count.sum();
+  }
+
+  /** Reads this node's replica, if it is closed. */
+  private CompletionStage<Optional<ChunkRead>> readClosed(ReadRequest request, ReplyBudget budget) {
+    ChunkId chunk = request.chunk();
+    if (local.replicaOf(chunk).isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     return CompletableFuture.supplyAsync(
-        () -> {
-          Map<Long, ChunkRead> found = new HashMap<>();
-          for (ReadRequest request : sealed) {
-            if (System.nanoTime() - budget.deadlineNanos() >= 0) {
-              break;
-            }
+        () ->
             local
-                .replicaOf(request.chunk())
-                .filter(PublishedReplica::isClosed)
-                .flatMap(replica -> answer(replica, request))
-                .ifPresent(read -> found.put(request.number(), read));
-          }
-          return found;
-        },
+                .replicaOf(chunk)
+                .filter(replica -> replica.isClosed() && System.nanoTime() - budget.deadlineNanos() < 0)
+                .flatMap(replica -> answer(replica, request)),
         readers);
+  }
+
+  /**
+   * Reads a key's last value in one chunk. Unless the request allows oversized entries, the result
+   * may instead be truncated, without a value.
+   */
+  CompletionStage<ChunkRead> newest(ReadRequest request, boolean isSealed, ReplyBudget budget) {
+    ReadRequest sent = view.allSupport(Feature.KEY_INDEX) ? request.forNewest() : request;
+    return read(sent, isSealed, budget).thenCompose(first -> skipToLast(first, sent, isSealed, budget));
+  }
+
+  /** Pages through a key's values, as nodes of earlier releases return all of them. */
+  private CompletionStage<ChunkRead> skipToLast(
+      ChunkRead outcome, ReadRequest request, boolean isSealed, ReplyBudget budget) {
+    if (!(outcome instanceof ChunkRead.Values page)) {
+      return CompletableFuture.completedFuture(outcome);
+    } else if (page.next() == 0 || !request.allowsOversized()) {
+      return CompletableFuture.completedFuture(page.last(page.next() == 0 ? 1 : 0));
+    }
+    ReadRequest next = request.continueFrom(page.next(), page.upTo());
+    return budget.growTo(next.maxBytes())
+        ? read(next, isSealed, budget)
+            .thenApply(page.last(1)::with)
+            .thenComposeAsync(more -> skipToLast(more, request, isSealed, budget), callbacks)
+        : CompletableFuture.completedFuture(new ChunkRead.Failed(ReplyBudget.EXHAUSTED));
   }
 
   /** Reads a replica on this node; empty if another replica must be asked. */
@@ -82,23 +102,20 @@ final class ChunkReads {
 
   /** Reads one chunk, from this node's replica or another one. */
   CompletionStage<ChunkRead> read(ReadRequest request, boolean isSealed, ReplyBudget budget) {
-    return readLocal(isSealed ? List.of(request) : List.of(), budget)
-        .thenCompose(localReads -> read(request, isSealed, localReads, budget));
+    count.increment();
+    return isSealed
+        ? readClosed(request, budget).thenCompose(found -> read(request, true, found, budget))
+        : read(request, false, Optional.empty(), budget);
   }
 
-  /**
-   * Reads one chunk.
-   *
-   * @param localReads the result of {@link #readLocal}
-   */
-  CompletionStage<ChunkRead> read(
-      ReadRequest request, boolean isSealed, Map<Long, ChunkRead> localReads, ReplyBudget budget) {
+  private CompletionStage<ChunkRead> read(
+      ReadRequest request, boolean isSealed, Optional<ChunkRead> localRead, ReplyBudget budget) {
     if (chunks.isExpired(request.domain(), request.number())) {
       return CompletableFuture.completedFuture(
           ChunkRead.empty(request, chunks.of(request.domain())));
     }
     boolean fromAnyReplica = request.options().read() == GetOptions.Read.ANY;
-    Optional<ChunkRead> found = Optional.ofNullable(localReads.get(request.number()));
+    Optional<ChunkRead> found = localRead;
     if (found.isEmpty() && fromAnyReplica) {
       ReadRequest fullRead =
           request.allowsOversized() ? request.withMaxBytes(budget.max()) : request;

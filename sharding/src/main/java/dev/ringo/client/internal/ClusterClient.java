@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.ValueSearch.Mode;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -107,8 +109,9 @@ final class ClusterClient extends StatusClient implements Extension {
     requests = RequestSender.get(system);
     puts = new Puts(system, chunks, limits);
     ChunkReads reads = new ChunkReads(system, chunks);
-    KeyCache keys = new KeyCache(ringo.getInt("client.keycache-keys"));
-    gets = new Gets(chunks, keys, reads, new UnmergedNodes(view), this);
+    SealedReads sealed =
+        new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
+    gets = new Gets(chunks, reads, sealed, new UnmergedNodes(view), this);
     scans = new Scans(chunks, reads, view);
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
@@ -298,7 +301,7 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        internalName -> get(internalName, key, Integer.MAX_VALUE, options));
+        internalName -> get(internalName, key, Mode.ALL, options));
   }
 
   @Override
@@ -308,29 +311,42 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        internalName -> get(internalName, key, 1, options));
+        internalName -> get(internalName, key, Mode.FIRST, options));
+  }
+
+  @Override
+  public CompletionStage<ValuesResult<Value>> getLatest(
+      DomainName domain, byte[] key, GetOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        internalName -> get(internalName, key, Mode.NEWEST, options));
+  }
+
+  SealedReads sealedReads() {
+    return gets.sealed();
   }
 
   private CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, int max, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return read(
         requests.check(key).or(() -> chunks.checkIsDomain(domain)),
-        gets.firstBytes(domain, Selection.Kind.KEY),
+        Gets.FIRST_BYTES,
         options,
         ValuesResult.Failed::new,
-        budget -> gets.get(domain, key, max, options, budget),
+        budget -> gets.get(domain, key, mode, options, budget),
         requests.getRecorder(true, ClusterClient::bytesOf));
   }
 
   /** Gets the next values of an earlier get. */
-  CompletionStage<ValuesResult<Value>> next(List<ReadRequest> remaining) {
-    ReadRequest next = remaining.get(0);
+  CompletionStage<ValuesResult<Value>> next(ReadRequest template, List<ChunkRange> remaining) {
     return read(
         Optional.empty(),
-        next.maxBytes(),
-        next.options(),
+        LocalLog.MAX_READ_BYTES,
+        template.options(),
         ValuesResult.Failed::new,
-        budget -> gets.next(remaining, budget),
+        budget -> gets.next(template, remaining, budget),
         requests.getRecorder(false, ClusterClient::bytesOf));
   }
 
@@ -366,7 +382,7 @@ final class ClusterClient extends StatusClient implements Extension {
       DomainName domain, Selection selection, int max, GetOptions options) {
     return read(
         requests.checkNodes().or(() -> chunks.checkIsDomain(domain)),
-        gets.firstBytes(domain, Selection.Kind.KEYS),
+        Gets.KEY_BYTES,
         options,
         KeysResult.SearchFailed::new,
         budget -> gets.keys(domain, selection, max, options, budget),

@@ -100,6 +100,11 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   }
 
   @Override
+  public CompletionStage<ValueResult<V>> getLatest(K key) {
+    return reader.getLatest(key);
+  }
+
+  @Override
   public Source<V, NotUsed> values(K key) {
     return reader.allValues(key);
   }

@@ -85,6 +85,13 @@ record DomainReader<K, V>(
         bytes -> client.getOne(name, bytes, options.withTimeout(timeout)).thenCompose(this::first));
   }
 
+  CompletionStage<ValueResult<V>> getLatest(K key) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        ValueResult.Failed::new,
+        bytes -> client.getLatest(name, bytes, options).thenCompose(this::first));
+  }
+
   CompletionStage<ValuesResult<V>> next(Cursor cursor) {
     return client.next(cursor).thenCompose(this::values);
   }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 
 /**
  * A lower bound on each domain's chunk count, from the catalog and from owners' replies.
@@ -55,9 +54,8 @@ final class KnownChunks {
     return policies.apply(domain).isExpired(chunk);
   }
 
-  /** Returns the chunks that have not expired, from {@code from} to before {@code to}. */
-  LongStream live(DomainName domain, long from, long to) {
-    return policies.apply(domain).live(from, to);
+  RetentionPolicy policy(DomainName domain) {
+    return policies.apply(domain);
   }
 
   /** Returns the position, or the beginning of the next live chunk if its chunk has expired. */
@@ -71,10 +69,6 @@ final class KnownChunks {
   /** Returns the failure of a request to a domain if the name belongs to a table. */
   Optional<Failure> checkIsDomain(DomainName name) {
     return catalog.apply(name).filter(CatalogEntry::table).map(table -> IS_TABLE);
-  }
-
-  boolean areKeysCached(DomainName domain) {
-    return catalog.apply(domain).filter(CatalogEntry::keycache).isPresent();
   }
 
   /** Records a lower bound on a domain's chunk count, reported by an owner or a replica. */

@@ -77,6 +77,17 @@ record ReadRequest(
         options);
   }
 
+  ReadRequest allowingOversized() {
+    return new ReadRequest(domain, number, selection, from, upTo, maxEntries, maxBytes, true, options);
+  }
+
+  /** Returns a request whose reply may omit all of the key's values except the last. */
+  ReadRequest forNewest() {
+    Selection newest = Selection.newestOfKey(selection.key(), selection.times());
+    return new ReadRequest(
+        domain, number, newest, from, upTo, maxEntries, maxBytes, allowsOversized, options);
+  }
+
   ReadRequest withMaxBytes(int newMaxBytes) {
     return new ReadRequest(
         domain, number, selection, from, upTo, maxEntries, newMaxBytes, allowsOversized, options);

@@ -1,5 +1,7 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.replica.LookupReply;
+import dev.ringo.replica.LookupRequest;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import akka.actor.ExtendedActorSystem;
@@ -62,6 +64,8 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("H", TableWatchReply.class),
           Map.entry("x", TableReadRequest.class),
           Map.entry("X", TableValues.class),
+          Map.entry("lk", LookupRequest.class),
+          Map.entry("LK", LookupReply.class),
           Map.entry("o", OwnedReadRequest.class),
           Map.entry("O", OwnedReadRequest.OwnedValues.class),
           Map.entry("e", OwnedReadRequest.OwnedEntries.class),

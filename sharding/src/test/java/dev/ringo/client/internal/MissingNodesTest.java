@@ -124,7 +124,7 @@ final class MissingNodesTest {
   }
 
   @Test
-  void theKeyCacheDoesNotMakeSuchAValueAbsent() throws Exception {
+  void sealingTheChunkDoesNotMakeSuchAValueAbsent() throws Exception {
     Map<String, Object> small = new HashMap<>(SOON);
     small.put("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {

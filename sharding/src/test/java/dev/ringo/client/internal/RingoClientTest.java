@@ -45,7 +45,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -310,26 +309,5 @@ final class RingoClientTest {
         .atMost(AWAIT_TIMEOUT)
         .until(() -> Catalog.get(cluster.system(0)).findByChunk(ChunkId.of(1, domain)).isPresent());
     assertThat(values(await(cluster.client(0).get(domain, bytes("k"), GET)))).containsExactly("v");
-  }
-
-  /** The cache may have learned from a log that lost against another one later. */
-  @Test
-  void aKeyCacheEntryExpiresDespiteHits() throws Exception {
-    DomainName domain = withNextChunk("cached");
-    Catalog catalog = Catalog.get(cluster.system(0));
-    KnownChunks chunks = new KnownChunks(catalog::find, catalog::policy);
-    chunks.learn(domain, 2);
-    KeyCache keys = new KeyCache(1);
-    Gets gets = new Gets(chunks, keys, new ChunkReads(cluster.system(0), chunks), null, null);
-    keys.put(
-        domain,
-        bytes("k"),
-        new KeyCache.Locations(1, new long[0], System.nanoTime() + 500_000_000));
-    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, AWAIT_TIMEOUT);
-    Awaitility.await()
-        .atMost(AWAIT_TIMEOUT)
-        .until(
-            () -> values(await(gets.get(domain, bytes("k"), 1, GET, budget))),
-            List.of("v")::equals);
   }
 }

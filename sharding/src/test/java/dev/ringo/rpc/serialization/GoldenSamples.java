@@ -1,5 +1,10 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.Coverage;
+import dev.ringo.lookup.ValueSearch;
+import dev.ringo.replica.LookupReply;
+import dev.ringo.replica.LookupRequest;
 import akka.actor.typed.ActorRef;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
@@ -220,7 +225,7 @@ final class GoldenSamples {
     addEach(
         samples,
         "read",
-        List.of(Selection.Kind.KEY, Selection.Kind.ALL, Selection.Kind.KEYS),
+        List.of(Selection.Kind.KEY, Selection.Kind.ALL, Selection.Kind.KEYS, Selection.Kind.NEWEST),
         kind ->
             new ReplicaReader.Read(
                 Optional.of(REPLICA),
@@ -253,6 +258,28 @@ final class GoldenSamples {
         "owner-read-reply",
         new OwnedReadRequest.OwnedEntries(
             2, Optional.empty(), List.of(readReply(ReplicaReader.ReadStatus.OK))));
+    addLookups(samples, ref);
+  }
+
+  private static void addLookups(Map<String, Object> samples, ActorRef<Object> ref) {
+    ChunkRange range = new ChunkRange(1, 2, 3, 4, 5);
+    TimeSpan times = new TimeSpan(7, 8);
+    List<LookupRequest.Query> queries =
+        List.of(
+            new LookupRequest.Values(KEY, times, new ValueSearch(ValueSearch.Mode.ALL, range, 6)),
+            new LookupRequest.Values(KEY, times, new ValueSearch(ValueSearch.Mode.FIRST, range, 6)),
+            new LookupRequest.Values(KEY, times, new ValueSearch(ValueSearch.Mode.NEWEST, range, 6)),
+            new LookupRequest.Keys(Selection.keys(KEY, new byte[] {9}), new long[] {1, 2}, 3, 4),
+            new LookupRequest.Chunks(KEY, range));
+    samples.put("lookup", new LookupRequest(new DomainName("d"), 9, queries, 10, ref.narrow()));
+    Coverage.Sets sets =
+        new Coverage.Sets(new Coverage.Bitmap(1, new long[] {2}), new Coverage.Bitmap(3, new long[] {4}));
+    List<LookupReply.Result> results =
+        List.of(
+            new LookupReply.Refused(),
+            new LookupReply.Hits(List.of(new LookupReply.Part(5, List.of(FRAME), 6, 7)), 8),
+            new LookupReply.Keys(List.of(FRAME), true));
+    samples.put("lookup-reply", new LookupReply(10, new Coverage.Update(9, Optional.of(sets)), results));
   }
 
   private static ReplicaReader.ReadReply readReply(ReplicaReader.ReadStatus status) {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  ringo simulate --seeds 10000",
       "  ringo simulate --seed 7 --seeds 1",
-      "  ringo simulate --membership --seeds 10000"
+      "  ringo simulate --membership --seeds 10000",
+      "  ringo simulate --lookups --seeds 10000"
     })
 public final class SimulateCommand implements Callable<Integer> {
 
@@ -48,6 +49,11 @@ public final class SimulateCommand implements Callable<Integer> {
       description = "Simulate membership changes and recovery from network partitions.")
   private boolean membership;
 
+  @Option(
+      names = "--lookups",
+      description = "Simulate gets through the key index while chunks and indexes change.")
+  private boolean lookups;
+
   @Option(names = "--trace", description = "Print each step.")
   private boolean trace;
 
@@ -67,7 +73,7 @@ public final class SimulateCommand implements Callable<Integer> {
     long startNanos = System.nanoTime();
     while (run < seeds && broken < MAX_FAILURES) {
       long seed = first + run++;
-      Optional<String> failure = membership ? runMembership(seed, out) : run(seed, out, all);
+      Optional<String> failure = membership ? runMembership(seed, out) : lookups ? runLookups(seed, out) : run(seed, out, all);
       if (failure.isPresent()) {
         broken++;
         out.println(failure.get());
@@ -75,7 +81,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.printf("%,d seeds from %d, %,d broken, %,.0f seeds/s%n", run, first, broken, run / seconds);
-    if (!membership) {
+    if (!membership && !lookups) {
       out.println(all);
     }
     out.flush();
@@ -90,6 +96,11 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private Optional<String> runMembership(long seed, PrintWriter out) {
     return MembershipWorld.run(seed, MembershipVote::new, traceTo(out))
+        .map(failure -> "seed " + seed + ": " + failure);
+  }
+
+  private Optional<String> runLookups(long seed, PrintWriter out) {
+    return LookupWorld.run(seed, LookupWorld.Rule.PRODUCTION, traceTo(out))
         .map(failure -> "seed " + seed + ": " + failure);
   }
 

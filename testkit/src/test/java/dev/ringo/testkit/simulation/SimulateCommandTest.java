@@ -32,6 +32,12 @@ class SimulateCommandTest {
   }
 
   @Test
+  void itSimulatesLookups() {
+    assertThat(run("--lookups", "--seeds", "2", "--trace")).isZero();
+    assertThat(out.toString()).contains("is sealed", " returns [", "2 seeds from 1, 0 broken");
+  }
+
+  @Test
   void anInvalidNumberIsRejected() {
     assertThat(run("--seeds", "many")).isEqualTo(2);
   }

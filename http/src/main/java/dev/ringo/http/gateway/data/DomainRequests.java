@@ -226,6 +226,9 @@ public final class DomainRequests {
 
   private Operation get(Call call, DomainName domain, byte[] key) {
     GetOptions options = call.getOptions();
+    if (call.parameters().flag("latest")) {
+      return () -> client.getLatest(domain, key, options).thenApply(found -> gets.first(call, found));
+    }
     return call.parameters().flag("single")
         ? () -> client.getOne(domain, key, options).thenApply(found -> gets.first(call, found))
         : () -> client.get(domain, key, options).thenApply(found -> gets.all(call, found));

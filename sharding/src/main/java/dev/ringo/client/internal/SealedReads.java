@@ -1,0 +1,180 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.Value;
+import dev.ringo.format.Frame;
+import dev.ringo.lookup.ChunkAssignment;
+import dev.ringo.lookup.ChunkHits;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.ValueMerge;
+import dev.ringo.lookup.ValuePage;
+import dev.ringo.lookup.ValueSearch;
+import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.replica.KeyPage;
+import dev.ringo.replica.LookupReply;
+import dev.ringo.replica.LookupRequest;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.Selection;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/**
+ * Searches a range of sealed chunks: through the nodes' indexes, and directly in the chunks that no
+ * reply covers. A search that cannot account for a chunk fails with a {@link ReadException}.
+ *
+ * @param executor runs the steps of a long search, which would otherwise nest on one stack
+ */
+record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
+
+  /** Total size limit of the replies to one search's concurrent direct reads, in bytes. */
+  private static final int DIRECT_BYTES = 256 * 1024;
+
+  private static final Failure TIMEOUT =
+      new Failure(Failure.Reason.TIMEOUT, "timed out searching the domain's sealed chunks");
+
+  /** Returns a page of a key's values, and reserves memory for the values that were found. */
+  CompletionStage<ValuePage<Value>> values(
+      ReadRequest template, Mode mode, ChunkRange range, ReplyBudget budget) {
+    checkDeadline(budget.deadlineNanos());
+    ValueSearch search = new ValueSearch(mode, range, template.maxBytes());
+    Selection selection = template.selection();
+    return nodes
+        .ask(
+            template.domain(),
+            range,
+            live -> new LookupRequest.Values(selection.key(), selection.times(), search),
+            result ->
+                ((LookupReply.Hits) result)
+                    .decode(part -> ChunkRead.valuesOf(template.ofChunk(part.chunk()), part.entries())),
+            budget.deadlineNanos())
+        .thenCompose(
+            replies ->
+                complete(new ValueMerge<>(search, replies, SealedReads::sizeOf), template, search, budget));
+  }
+
+  private static long sizeOf(Value value) {
+    return Frame.OVERHEAD + (value.isInline() ? value.length() : 0);
+  }
+
+  private CompletionStage<ValuePage<Value>> complete(
+      ValueMerge<Value> merge, ReadRequest template, ValueSearch search, ReplyBudget budget) {
+    if (!budget.growTo(Math.toIntExact(Gets.FIRST_BYTES + merge.bytes()))) {
+      throw new ReadException(ReplyBudget.EXHAUSTED);
+    }
+    List<Long> chunks = merge.advance();
+    if (chunks.isEmpty()) {
+      return completedFuture(merge.page());
+    }
+    ReadRequest each = search.range().isSingleChunk() ? template : shared(template, chunks);
+    return readDirectly(each, chunks, search.isBackward(), budget)
+        .thenComposeAsync(
+            outcomes -> {
+              for (int i = 0; i < chunks.size(); i++) {
+                ChunkRead.Values read = (ChunkRead.Values) outcomes.get(i).orThrow();
+                merge.onRead(read.hits(chunks.get(i)), read.mayBeIncomplete());
+              }
+              return complete(merge, template, search, budget);
+            },
+            executor);
+  }
+
+  private static ReadRequest shared(ReadRequest template, List<Long> chunks) {
+    return template.asProbe(Math.min(template.maxBytes(), DIRECT_BYTES / chunks.size()));
+  }
+
+  private CompletionStage<List<ChunkRead>> readDirectly(
+      ReadRequest template, List<Long> chunks, boolean onlyNewest, ReplyBudget budget) {
+    checkDeadline(budget.deadlineNanos());
+    return RequestSender.all(
+        chunks.stream()
+            .map(template::ofChunk)
+            .map(one -> onlyNewest ? reads.newest(one, true, budget) : reads.read(one, true, budget))
+            .toList());
+  }
+
+  private static void checkDeadline(long deadlineNanos) {
+    if (System.nanoTime() - deadlineNanos >= 0) {
+      throw new ReadException(TIMEOUT);
+    }
+  }
+
+  /** Returns the first keys of a selection. */
+  CompletionStage<ChunkRead.Keys> keys(ReadRequest template, ChunkRange range, ReplyBudget budget) {
+    int max = template.maxEntries();
+    return nodes
+        .ask(
+            template.domain(),
+            range,
+            live -> new LookupRequest.Keys(template.selection(), live.bounds(), max, template.maxBytes()),
+            result -> pageOf((LookupReply.Keys) result),
+            budget.deadlineNanos())
+        .thenCompose(
+            replies -> {
+              ChunkAssignment assignment = replies.assignment();
+              KeyPage page = KeyPage.merged(List.copyOf(replies.results().values()), max);
+              return addUncovered(
+                  new ChunkRead.Keys(page, range.last() + 2, assignment.mayBeIncomplete(range)),
+                  assignment.uncovered().within(range).iterator(),
+                  template,
+                  budget);
+            });
+  }
+
+  private static KeyPage pageOf(LookupReply.Keys keys) {
+    return KeyPage.ofFrames(keys.frames(), keys.hasMore());
+  }
+
+  private CompletionStage<ChunkRead.Keys> addUncovered(
+      ChunkRead.Keys found, Iterator<Long> uncovered, ReadRequest template, ReplyBudget budget) {
+    List<Long> chunks = new ArrayList<>();
+    while (uncovered.hasNext() && chunks.size() < ValueMerge.PARALLELISM) {
+      chunks.add(uncovered.next());
+    }
+    if (chunks.isEmpty()) {
+      return completedFuture(found);
+    }
+    return readDirectly(shared(template, chunks), chunks, false, budget)
+        .thenComposeAsync(
+            outcomes -> {
+              ChunkRead.Keys all = found;
+              for (ChunkRead outcome : outcomes) {
+                all = all.merge((ChunkRead.Keys) outcome.orThrow(), template.maxEntries());
+              }
+              return addUncovered(all, uncovered, template, budget);
+            },
+            executor);
+  }
+
+  /** Returns the live chunks in which an index has a key, or that no reply covers, ascending. */
+  CompletionStage<List<Long>> chunksWith(
+      DomainName domain, byte[] key, ChunkRange range, long deadlineNanos) {
+    return nodes
+        .ask(
+            domain,
+            range,
+            live -> new LookupRequest.Chunks(key, range),
+            result -> ((LookupReply.Hits) result).decode(part -> List.of(part.chunk())),
+            deadlineNanos)
+        .thenComposeAsync(
+            replies -> {
+              checkDeadline(deadlineNanos);
+              ValueMerge<Long> merge =
+                  new ValueMerge<>(new ValueSearch(Mode.ALL, range, Integer.MAX_VALUE), replies, chunk -> 0);
+              for (List<Long> next = merge.advance(); !next.isEmpty(); next = merge.advance()) {
+                next.forEach(chunk -> merge.onRead(ChunkHits.complete(chunk, List.of(chunk)), false));
+              }
+              ValuePage<Long> page = merge.page();
+              return page.remaining().isEmpty()
+                  ? completedFuture(page.values())
+                  : chunksWith(domain, key, page.remaining().get(0), deadlineNanos)
+                      .thenApply(more -> Stream.concat(page.values().stream(), more.stream()).toList());
+            },
+            executor);
+  }
+}

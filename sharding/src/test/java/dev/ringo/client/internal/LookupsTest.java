@@ -1,0 +1,209 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.format.EntryId;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.ring.DomainName;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Gets from a member without replicas, through the indexes of three nodes. */
+final class LookupsTest {
+
+  private static final int NODES = 3;
+  private static final int CHUNK_BYTES = 1024;
+  private static final int CONCURRENT_GETS = 64;
+  private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2);
+  private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
+  private static final byte[] KEY = bytes("k1");
+  private static final byte[] EMPTY = {};
+
+  @AutoClose private static LocalCluster cluster;
+  private static RingoClient client;
+  private static DomainName small;
+  private static DomainName large;
+
+  @BeforeAll
+  static void start() throws Exception {
+    // Enough for each get's first reply and one hit, but not for anything per chunk.
+    int replyBytes = CONCURRENT_GETS * (Gets.FIRST_BYTES + 2 * CHUNK_BYTES);
+    cluster =
+        LocalCluster.start(
+            NODES, 1, Map.of("ringo.domain.chunk-size", CHUNK_BYTES, "ringo.client.max-reply-bytes", replyBytes));
+    client = cluster.client(NODES);
+    small = fill(cluster.create("small", CREATE), 4);
+    large = fill(cluster.create("large", CREATE), 40);
+  }
+
+  private static DomainName fill(DomainName domain, int chunks) throws Exception {
+    for (int chunk = 0; chunk < chunks; chunk++) {
+      put(domain, bytes("k" + chunk), CHUNK_BYTES, PUT);
+    }
+    put(domain, bytes("open"), 1, PUT);
+    awaitIndexed(domain);
+    return domain;
+  }
+
+  private static void put(DomainName domain, byte[] key, int length, PutOptions options) throws Exception {
+    assertThat(await(client.put(domain, key, new byte[length], options))).isInstanceOf(PutResult.Stored.class);
+  }
+
+  private static void awaitIndexed(DomainName domain) {
+    awaitConstantCost(() -> client.get(domain, bytes("absent"), GET));
+  }
+
+  private static KeyLookups.Stats stats() {
+    return KeyLookups.stats(cluster.system(NODES));
+  }
+
+  private static long probes() {
+    return IntStream.range(0, NODES)
+        .mapToLong(node -> LocalReplicaInventory.get(cluster.system(node)).keyIndex().stats().probes())
+        .sum();
+  }
+
+  /** Retries while chunks are being indexed. Any two of the nodes have all chunks. */
+  private static void awaitConstantCost(Supplier<CompletionStage<?>> get) {
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              KeyLookups.Stats before = stats();
+              long probes = probes();
+              assertThat((Object) await(get.get())).isNotInstanceOf(FailedResult.class);
+              assertThat(stats().chunkReads() - before.chunkReads()).isEqualTo(1);
+              assertThat(stats().remoteLookups() - before.remoteLookups())
+                  .isBetween(1L, 2L)
+                  .isEqualTo(probes() - probes);
+            });
+  }
+
+  /** Returns the lengths of the values on all pages. */
+  private static List<Integer> lengths(CompletionStage<ValuesResult<Value>> get) throws Exception {
+    assertThat(await(get)).isInstanceOf(ValuesResult.Found.class);
+    ValuesResult.Found<Value> page = (ValuesResult.Found<Value>) await(get);
+    List<Integer> lengths = new ArrayList<>();
+    page.values().forEach(value -> lengths.add(value.bytes().length));
+    if (page.more().isPresent()) {
+      lengths.addAll(lengths(client.next(page.more().get())));
+    }
+    return lengths;
+  }
+
+  @Test
+  void messagesAndProbesDoNotDependOnTheNumberOfChunks() {
+    for (DomainName domain : List.of(small, large)) {
+      awaitConstantCost(() -> client.get(domain, KEY, GET));
+      awaitConstantCost(() -> client.get(domain, bytes("absent"), GET));
+      awaitConstantCost(() -> client.get(domain, KEY, GET.withRead(GetOptions.Read.ANY)));
+      awaitConstantCost(() -> client.get(domain, KEY, GET.since(Instant.ofEpochSecond(1))));
+      awaitConstantCost(() -> client.getOne(domain, KEY, GET));
+      awaitConstantCost(() -> client.getLatest(domain, KEY, GET));
+      awaitConstantCost(() -> client.keys(domain, EMPTY, EMPTY, 100, GET));
+    }
+  }
+
+  @Test
+  void concurrentGetsReserveMemoryPerHit() throws Exception {
+    List<Runnable> resume = new ArrayList<>();
+    List<CompletionStage<ValuesResult<Value>>> gets = new ArrayList<>();
+    try {
+      for (int node = 0; node < NODES; node++) {
+        resume.add(cluster.suspend(node, ReplicaReader.NAME));
+      }
+      for (int i = 0; i < CONCURRENT_GETS; i++) {
+        gets.add(client.get(large, KEY, GET));
+      }
+    } finally {
+      resume.forEach(Runnable::run);
+    }
+    for (CompletionStage<ValuesResult<Value>> get : gets) {
+      assertThat(lengths(get)).containsExactly(CHUNK_BYTES);
+    }
+  }
+
+  @Test
+  void anUnresponsiveNodeIsReplacedByTheIndexesOfTheOthers() throws Exception {
+    Runnable resume = cluster.suspend(0, ReplicaReader.NAME);
+    try {
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .untilAsserted(
+              () -> {
+                long overdue = stats().overdueLookups();
+                // Uncovered chunks would be listed too.
+                assertThat(await(KeyLookups.chunksWith(cluster.system(NODES), large, KEY, 40, AWAIT_TIMEOUT)))
+                    .containsExactly(1L);
+                assertThat(stats().overdueLookups()).isGreaterThan(overdue);
+              });
+    } finally {
+      resume.run();
+    }
+  }
+
+  @Test
+  void valuesThatExceedAReplyAreReturnedInOrder() throws Exception {
+    DomainName domain = cluster.create("paged", CREATE);
+    List<Integer> lengths = List.of(20_000, 1, 2, 200_000, 3, 9_000, 9_001, 4, 1_000_000);
+    for (int length : lengths) {
+      put(domain, KEY, length, PUT);
+      assertThat(lengths(client.getLatest(domain, KEY, GET))).containsExactly(length);
+    }
+    put(domain, bytes("open"), 1, PUT);
+    awaitIndexed(domain);
+
+    assertThat(lengths(client.get(domain, KEY, GET))).isEqualTo(lengths);
+    assertThat(lengths(client.getOne(domain, KEY, GET))).containsExactly(20_000);
+    assertThat(lengths(client.getLatest(domain, KEY, GET))).containsExactly(1_000_000);
+  }
+
+  @Test
+  void aTimeSpanSelectsValuesInOpenAndInSealedChunks() throws Exception {
+    DomainName domain = cluster.create("timed", CREATE);
+    Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond());
+    for (int i = 1; i <= 4; i++) {
+      put(domain, KEY, i, PUT.withId(EntryId.at(start.getEpochSecond() + i)));
+    }
+    GetOptions middle = GET.since(start.plusSeconds(2)).until(start.plusSeconds(4));
+    assertThat(lengths(client.getLatest(domain, KEY, middle))).containsExactly(3);
+    fill(domain, 1);
+
+    assertThat(lengths(client.get(domain, KEY, middle))).containsExactly(2, 3);
+    assertThat(lengths(client.getOne(domain, KEY, middle))).containsExactly(2);
+    assertThat(lengths(client.getLatest(domain, KEY, middle))).containsExactly(3);
+  }
+
+  @Test
+  void aNoindexDomainListsItsKeysButFindsNoValues() throws Exception {
+    CreateOptions noindex = new CreateOptions(OptionalInt.of(2), false, true, AWAIT_TIMEOUT);
+    DomainName domain = fill(cluster.create("noindex", noindex), 3);
+
+    assertThat(lengths(client.get(domain, KEY, GET))).isEmpty();
+    assertThat(((KeysResult.Keys) await(client.keys(domain, bytes("k"), EMPTY, 9, GET))).page().keys())
+        .containsExactly(bytes("k0"), KEY, bytes("k2"));
+  }
+}

@@ -1,0 +1,260 @@
+package dev.ringo.testkit.simulation;
+
+import dev.ringo.lookup.ChunkHits;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.ChunkSet;
+import dev.ringo.lookup.Coverage;
+import dev.ringo.lookup.CoverageCache;
+import dev.ringo.lookup.LookupRound;
+import dev.ringo.lookup.NodeHits;
+import dev.ringo.lookup.ValueMerge;
+import dev.ringo.lookup.ValuePage;
+import dev.ringo.lookup.ValueSearch;
+import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.ring.NodeId;
+import dev.ringo.testkit.simulation.LookupWorld.Entry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * One get in a {@link LookupWorld}, through all its pages. It carries the messages and timers of
+ * the classes in {@code dev.ringo.lookup}, and checks their answer against the acknowledged entries.
+ * A get that cannot read a chunk fails, and has no answer.
+ */
+final class SimulatedGet {
+
+  private static final int HEDGE_MILLIS = 30;
+  private static final int MAX_WAIT_MILLIS = 300;
+  private static final int MAX_PAGES = 2_000;
+  private static final Comparator<Entry> LOG_ORDER =
+      Comparator.comparingLong(Entry::chunk).thenComparingLong(Entry::index);
+
+  private final LookupWorld world;
+  private final CoverageCache cache;
+  private final int key;
+  private final Mode mode;
+  private final int replyBytes;
+  private final List<Entry> acknowledgedBefore;
+  private final List<Entry> removedBefore;
+  private final List<Entry> values = new ArrayList<>();
+  private int pages;
+  private int directReads;
+  private boolean isAnswered;
+
+  SimulatedGet(LookupWorld world, CoverageCache cache, int key, Mode mode) {
+    this.world = world;
+    this.cache = cache;
+    this.key = key;
+    this.mode = mode;
+    this.replyBytes = world.pick(List.of(4, 30, 1_000));
+    this.acknowledgedBefore = world.entriesOf(key).toList();
+    this.removedBefore = acknowledgedBefore.stream().filter(this::isRemoved).toList();
+  }
+
+  boolean isAnswered() {
+    return isAnswered;
+  }
+
+  int directReads() {
+    return directReads;
+  }
+
+  /** Starts the get in a client that knows of {@code end} chunks, which may be too few. */
+  void start(long end) {
+    if (mode != Mode.NEWEST) {
+      readFrom(0, end, this::onPage);
+      return;
+    }
+    afterDelay(
+        () -> {
+          long open = world.chunks.size() - 1L;
+          ValuePage<Entry> page = readThroughOwner(open, 1, Long.MAX_VALUE);
+          search(ChunkRange.sealed(0, open - 1), older -> onPage(page.followedBy(older)));
+        });
+  }
+
+  private void afterDelay(Runnable read) {
+    world.timeline.schedule(world.random.nextInt(1, 30), () -> this + " reads a chunk", read);
+  }
+
+  /** Reads the sealed chunks and the open one concurrently, and those that the latter reveals. */
+  private void readFrom(long from, long end, Consumer<ValuePage<Entry>> done) {
+    Map<Integer, ValuePage<Entry>> halves = new HashMap<>();
+    BiConsumer<Integer, ValuePage<Entry>> join =
+        (half, page) -> {
+          halves.put(half, page);
+          if (halves.size() == 2) {
+            done.accept(halves.get(0).followedBy(halves.get(1)));
+          }
+        };
+    search(ChunkRange.sealed(from, end - 2), page -> join.accept(0, page));
+    afterDelay(
+        () -> {
+          ValuePage<Entry> open = readThroughOwner(end - 1, 1, Long.MAX_VALUE);
+          if (world.chunks.size() == end) {
+            join.accept(1, open);
+          } else {
+            readFrom(end, world.chunks.size(), later -> join.accept(1, open.followedBy(later)));
+          }
+        });
+  }
+
+  private ValuePage<Entry> readThroughOwner(long chunk, long from, long upTo) {
+    List<Entry> log = world.chunks.get((int) chunk).stream().limit(upTo).toList();
+    return ValuePage.ofOpenChunk(read(chunk, log, from), from, log.size(), false);
+  }
+
+  /** Reads one replica, whose replies hold two values. */
+  private ChunkHits<Entry> read(long chunk, List<Entry> log, long from) {
+    List<Entry> found =
+        log.stream().filter(one -> one.key() == key && one.index() >= from && !isRemoved(one)).toList();
+    if (mode == Mode.NEWEST) {
+      return ChunkHits.complete(chunk, found.subList(Math.max(0, found.size() - 1), found.size()));
+    }
+    return found.size() <= 2
+        ? ChunkHits.complete(chunk, found)
+        : new ChunkHits<>(chunk, found.subList(0, 2), found.get(2).index(), 0);
+  }
+
+  private void search(ChunkRange range, Consumer<ValuePage<Entry>> done) {
+    if (range.last() < range.first()) {
+      done.accept(ValuePage.unread(List.of(), false));
+    } else {
+      new Search(new ValueSearch(mode, range, Math.max(replyBytes, range.entryBytes())), done).advance();
+    }
+  }
+
+  private void onPage(ValuePage<Entry> page) {
+    Violation.unless(++pages < MAX_PAGES, "each page of a get makes progress", this);
+    page.values().stream().limit(mode == Mode.ALL ? Long.MAX_VALUE : 1).forEach(values::add);
+    if (page.remaining().isEmpty() || (mode != Mode.ALL && !values.isEmpty())) {
+      check(page.mayBeIncomplete());
+      return;
+    }
+    ChunkRange range = page.remaining().get(0);
+    Consumer<ValuePage<Entry>> done = next -> onPage(page.continuedWith(next));
+    if (range.isSealed()) {
+      search(range, done);
+    } else {
+      afterDelay(() -> done.accept(readThroughOwner(range.first(), range.from(), range.upTo())));
+    }
+  }
+
+  private boolean isRemoved(Entry entry) {
+    return world.erased.contains(entry) || world.expired.contains(entry.chunk());
+  }
+
+  private void check(boolean mayBeIncomplete) {
+    isAnswered = true;
+    world.trace.log(() -> this + " returns " + values);
+    Violation.unless(
+        values.equals(values.stream().distinct().sorted(LOG_ORDER).toList()),
+        "values are returned once and in order",
+        this,
+        values);
+    Violation.unless(
+        Collections.disjoint(values, removedBefore), "erased and expired values stay removed", this, values);
+    Comparator<Entry> order = mode == Mode.NEWEST ? LOG_ORDER.reversed() : LOG_ORDER;
+    for (Entry entry : acknowledgedBefore) {
+      boolean isWanted = mode == Mode.ALL || values.isEmpty() || order.compare(entry, values.get(0)) < 0;
+      boolean isExcused = isRemoved(entry) || (mayBeIncomplete && world.lost.contains(entry));
+      Violation.unless(
+          !isWanted || isExcused || values.contains(entry),
+          "a get is complete or says that it is not",
+          this,
+          entry);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "get " + mode + " of key " + key;
+  }
+
+  /** The search for one page in sealed chunks. */
+  private final class Search {
+    private final ValueSearch search;
+    private final Consumer<ValuePage<Entry>> done;
+    private final LookupRound<NodeHits<Entry>> round;
+    private int readsInFlight;
+
+    Search(ValueSearch search, Consumer<ValuePage<Entry>> done) {
+      this.search = search;
+      this.done = done;
+      ChunkSet live =
+          ChunkSet.of(LongStream.range(0, world.chunks.size() - 1L).filter(chunk -> !world.expired.contains(chunk)));
+      this.round = new LookupRound<>(cache, live, search.range(), world.candidates());
+    }
+
+    void advance() {
+      if (round.outcome().isEmpty()) {
+        List<NodeId> next = round.advance();
+        world.nodes.stream().filter(node -> next.contains(node.id())).forEach(this::ask);
+        round.outcome().ifPresent(replies -> merge(new ValueMerge<>(search, replies, Entry::bytes)));
+      }
+    }
+
+    private void ask(IndexedNode node) {
+      Coverage known = cache.of(node.id());
+      world.network.send(
+          Network.OUTSIDE, node.number(), () -> node + " receives " + search, () -> serve(node, known));
+      world.timeline.schedule(HEDGE_MILLIS, () -> "hedge timer", step(() -> round.onOverdue(node.id())));
+      world.timeline.schedule(MAX_WAIT_MILLIS, () -> "timeout", step(() -> round.onFailure(node.id())));
+    }
+
+    private Runnable step(Runnable event) {
+      return () -> {
+        event.run();
+        advance();
+      };
+    }
+
+    private void serve(IndexedNode node, Coverage known) {
+      if (node.isRunning()) {
+        Optional<IndexedNode.Answer> answer = node.lookUp(key, search, known.version());
+        Runnable receive =
+            () ->
+                answer.ifPresentOrElse(
+                    one -> round.onReply(node.id(), one.coverage().applyTo(known).orElseThrow(), one.hits()),
+                    () -> round.onFailure(node.id()));
+        world.network.send(node.number(), Network.OUTSIDE, () -> node + " replies", step(receive));
+      }
+    }
+
+    private void merge(ValueMerge<Entry> merge) {
+      List<Long> chunks = merge.advance();
+      Violation.unless(chunks.size() <= ValueMerge.PARALLELISM, "direct reads are bounded");
+      readsInFlight = chunks.size();
+      directReads += chunks.size();
+      chunks.forEach(chunk -> afterDelay(() -> readDirectly(chunk, merge)));
+      if (chunks.isEmpty()) {
+        done.accept(merge.page());
+      }
+    }
+
+    private void readDirectly(long chunk, ValueMerge<Entry> merge) {
+      List<IndexedNode.Replica> replicas =
+          world.nodes.stream().flatMap(node -> node.readable(chunk).stream()).toList();
+      if (world.expired.contains(chunk)) {
+        merge.onRead(ChunkHits.complete(chunk, List.of()), false);
+      } else if (replicas.isEmpty()) {
+        world.trace.log(() -> SimulatedGet.this + " fails at chunk " + chunk);
+        return;
+      } else {
+        IndexedNode.Replica replica = world.pick(replicas);
+        merge.onRead(read(chunk, replica.entries(), search.range().from()), replica.isRecovered());
+      }
+      if (--readsInFlight == 0) {
+        merge(merge);
+      }
+    }
+  }
+}
