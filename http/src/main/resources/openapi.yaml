@@ -180,18 +180,19 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/data/{domain}/{key}:
     get:
-      summary: 'All values of a key, or the first one (single)'
+      summary: 'All values of a key, the first one (single), or the newest one (latest)'
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
         - $ref: '#/components/parameters/single'
+        - $ref: '#/components/parameters/latest'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
         - $ref: '#/components/parameters/until'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single`, or JSON
+          description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
           content:
             application/octet-stream: {}
             application/json: {}
@@ -1079,14 +1080,21 @@ components:
     keycache:
       in: query
       name: keycache
-      description: A flag. The domain has no key index and can only be scanned
+      description: A flag. Accepted for clients of the original Ringo, and has no effect
       allowEmptyValue: true
       schema:
         type: string
     noindex:
       in: query
       name: noindex
-      description: A flag. Clients cache which chunks of the domain contain a key
+      description: A flag. The domain has no key index and can only be scanned
+      allowEmptyValue: true
+      schema:
+        type: string
+    latest:
+      in: query
+      name: latest
+      description: A flag. The newest value only, in the format of `single`. Takes precedence over `single`
       allowEmptyValue: true
       schema:
         type: string

@@ -36,6 +36,11 @@ public class ChunkAssignment {
     return uncovered;
   }
 
+  /** Returns the covered live chunks that had a forced recovery. */
+  public ChunkSet incomplete() {
+    return incomplete;
+  }
+
   /** Whether a forgotten replica of a covered chunk in the range may have more entries. */
   public boolean mayBeIncomplete(ChunkRange range) {
     return incomplete.intersects(range);

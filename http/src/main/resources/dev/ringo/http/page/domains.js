@@ -17,14 +17,13 @@ const replicasOf = (domain) => (domain.replicas === 'all' ? 'every node' : count
 
 export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? '' : `/${key}`}`;
 
-async function create({ name, kind, replicas, partitions, everywhere, keycache, noindex, encoded }) {
+async function create({ name, kind, replicas, partitions, everywhere, noindex, encoded }) {
   const path = api.pathOf(name.value, encoded.checked);
   const isTable = kind.value === 'table';
   const options = [
     replicas.value && !(isTable && everywhere.checked) && `replicas=${replicas.value}`,
     isTable && everywhere.checked && 'replicas=all',
     isTable && partitions.value && `partitions=${partitions.value}`,
-    !isTable && keycache.checked && 'keycache',
     !isTable && noindex.checked && 'noindex'].filter(Boolean);
   const fewer = await (isTable ? api.createTable : api.createDomain)(path, options);
   return typeof fewer === 'string' ? `Created with ${fewer} replicas: there are too few nodes.` : 'Created.';
@@ -48,7 +47,6 @@ const New = ({ onCreated }) => html`
         <div class="fields">
           <${Field} label="Partitions of a table"><input name="partitions" type="number" min="1" max="1024" placeholder="default" /><//>
           <${Check} name="everywhere" label="table with a replica on every node" />
-          <${Check} name="keycache" label="domain with keycache" />
           <${Check} name="noindex" label="domain with noindex" />
           <${Check} name="encoded" label="the name is percent-encoded" />
         </div>

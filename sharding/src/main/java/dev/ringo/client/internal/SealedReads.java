@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.Set;
+import java.util.TreeSet;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
@@ -21,7 +23,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
@@ -151,7 +152,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             executor);
   }
 
-  /** Returns the live chunks in which an index has a key, or that no reply covers, ascending. */
+  /** Implements {@link KeyLookups#chunksWith}. */
   CompletionStage<List<Long>> chunksWith(
       DomainName domain, byte[] key, ChunkRange range, long deadlineNanos) {
     return nodes
@@ -170,10 +171,17 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
                 next.forEach(chunk -> merge.onRead(ChunkHits.complete(chunk, List.of(chunk)), false));
               }
               ValuePage<Long> page = merge.page();
-              return page.remaining().isEmpty()
-                  ? completedFuture(page.values())
-                  : chunksWith(domain, key, page.remaining().get(0), deadlineNanos)
-                      .thenApply(more -> Stream.concat(page.values().stream(), more.stream()).toList());
+              Set<Long> found = new TreeSet<>(page.values());
+              replies.assignment().incomplete().within(range).findFirst().ifPresent(found::add);
+              CompletionStage<List<Long>> rest =
+                  page.remaining().isEmpty()
+                      ? completedFuture(List.of())
+                      : chunksWith(domain, key, page.remaining().get(0), deadlineNanos);
+              return rest.thenApply(
+                  more -> {
+                    found.addAll(more);
+                    return List.copyOf(found);
+                  });
             },
             executor);
   }

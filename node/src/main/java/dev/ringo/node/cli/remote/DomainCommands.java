@@ -42,7 +42,7 @@ public final class DomainCommands {
               paramLabel = "N",
               description = "Total number of replicas (default: ringo.domain.replicas).")
           Integer replicas,
-      @Option(names = "--keycache", description = "Lets clients cache which chunks contain a key.")
+      @Option(names = "--keycache", description = "Accepted for compatibility; has no effect.")
           boolean keycache,
       @Option(
               names = "--noindex",
