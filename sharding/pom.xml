@@ -24,6 +24,10 @@
       <artifactId>ringo-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.ringo</groupId>
       <artifactId>ringo-journal</artifactId>
     </dependency>

@@ -39,7 +39,7 @@ public record IndexedDomain(
           @Override
           public boolean mayMatch(long chunk) {
             PublishedReplica replica = replicas.get(chunk);
-            return replica == null || (!replica.info().noindex() && mayOverlap(replica, times));
+            return replica == null || mayOverlap(replica, times);
           }
         };
     return LookupReply.Hits.of(IndexScan.run(search, entries));

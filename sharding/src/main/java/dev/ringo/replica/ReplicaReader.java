@@ -285,7 +285,7 @@ public final class ReplicaReader {
   }
 
   private Behavior<Command> onLookup(LookupRequest lookup) {
-    IndexReader.get(system).serve(lookup);
+    LookupServer.get(system).serve(lookup);
     return Behaviors.same();
   }
 

@@ -67,7 +67,8 @@ record Gets(
     Parts<ValuePage<Value>> parts =
         new Parts<>(
             range -> sealed.values(template, mode, range, budget), Gets::pageOf, ValuePage::followedBy);
-    return (mode == Mode.NEWEST ? newest(template, budget) : readFrom(0, end, template, parts, budget))
+    long from = chunks.isUnindexed(domain) ? end - 1 : 0;
+    return (mode == Mode.NEWEST ? newest(template, budget) : readFrom(from, end, template, parts, budget))
         .thenCompose(page -> answer(page, template, mode, budget))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
@@ -116,7 +117,7 @@ record Gets(
                 return newest(template, budget);
               }
               ValuePage<Value> page = pageOf(open, read);
-              return open.number() == 0 || !page.values().isEmpty()
+              return open.number() == 0 || !page.values().isEmpty() || chunks.isUnindexed(open.domain())
                   ? completedFuture(page)
                   : sealed
                       .values(template, Mode.NEWEST, ChunkRange.sealed(0, open.number() - 1), budget)

@@ -71,6 +71,11 @@ final class KnownChunks {
     return catalog.apply(name).filter(CatalogEntry::table).map(table -> IS_TABLE);
   }
 
+  /** Whether the catalog lists a domain as {@code noindex}, so that gets find nothing in it. */
+  boolean isUnindexed(DomainName domain) {
+    return catalog.apply(domain).filter(CatalogEntry::noindex).isPresent();
+  }
+
   /** Records a lower bound on a domain's chunk count, reported by an owner or a replica. */
   void learn(DomainName domain, long chunks) {
     if (chunks > of(domain)) {

@@ -14,7 +14,7 @@ import dev.ringo.lookup.ChunkSet;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.LookupRound.Replies;
-import dev.ringo.replica.IndexReader;
+import dev.ringo.replica.LookupServer;
 import dev.ringo.replica.LookupReply;
 import dev.ringo.replica.LookupRequest;
 import dev.ringo.retention.RetentionPolicy;
@@ -158,7 +158,7 @@ final class NodeLookups {
     long waitNanos = limited(MAX_WAIT, deadlineNanos, 2).toNanos();
     if (self.filter(node::equals).isPresent()) {
       CompletableFuture<Answer> answer =
-          IndexReader.get(system)
+          LookupServer.get(system)
               .execute(domain, List.of(query))
               .thenApply(answers -> new Answer(answers.coverage(), answers.results().get(0)))
               .toCompletableFuture();

@@ -200,7 +200,18 @@ final class LookupsTest {
   @Test
   void aNoindexDomainListsItsKeysButFindsNoValues() throws Exception {
     CreateOptions noindex = new CreateOptions(OptionalInt.of(2), false, true, AWAIT_TIMEOUT);
-    DomainName domain = fill(cluster.create("noindex", noindex), 3);
+    DomainName domain = cluster.create("noindex", noindex);
+    for (int chunk = 0; chunk < 3; chunk++) {
+      put(domain, bytes("k" + chunk), CHUNK_BYTES, PUT);
+    }
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              long reads = KeyLookups.stats(cluster.system(0)).chunkReads();
+              assertThat(lengths(cluster.client(0).get(domain, KEY, GET))).isEmpty();
+              assertThat(KeyLookups.stats(cluster.system(0)).chunkReads()).isEqualTo(reads + 1);
+            });
 
     assertThat(lengths(client.get(domain, KEY, GET))).isEmpty();
     assertThat(((KeysResult.Keys) await(client.keys(domain, bytes("k"), EMPTY, 9, GET))).page().keys())

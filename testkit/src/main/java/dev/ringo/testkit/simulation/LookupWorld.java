@@ -33,7 +33,7 @@ final class LookupWorld {
       return new CoverageCache();
     }
 
-    default NodeHits<Entry> scan(ValueSearch search, IndexScan.KeyEntries<Entry> entries) {
+    default NodeHits<LogEntry> scan(ValueSearch search, IndexScan.KeyEntries<LogEntry> entries) {
       return IndexScan.run(search, entries);
     }
 
@@ -48,7 +48,7 @@ final class LookupWorld {
   }
 
   /** An acknowledged entry. */
-  record Entry(long chunk, long index, int key, int bytes) {}
+  record LogEntry(long chunk, long index, int key, int bytes) {}
 
   static final int KEYS = 8;
   private static final int FAULTY_MILLIS = 2_000;
@@ -59,19 +59,19 @@ final class LookupWorld {
   final Timeline timeline;
   final Network network;
   final Trace trace;
-  final List<IndexedNode> nodes = new ArrayList<>();
+  final List<LookupNode> nodes = new ArrayList<>();
 
   /** All acknowledged entries, by chunk. The last chunk is open. */
-  final List<List<Entry>> chunks = new ArrayList<>();
+  final List<List<LogEntry>> chunks = new ArrayList<>();
 
-  final Set<Entry> erased = new HashSet<>();
+  final Set<LogEntry> erased = new HashSet<>();
   final Set<Long> expired = new HashSet<>();
 
   /** Entries that a forced recovery removed from their chunk. A merge appends them again. */
-  final Set<Entry> lost = new HashSet<>();
+  final Set<LogEntry> lost = new HashSet<>();
 
   /** The intact contents of each sealed chunk. */
-  private final List<IndexedNode.Replica> sealed = new ArrayList<>();
+  private final List<LookupNode.Replica> sealed = new ArrayList<>();
 
   private final List<CoverageCache> clients;
   private boolean isHealed;
@@ -85,7 +85,7 @@ final class LookupWorld {
     this.network = new Network(random, size, Network.FaultRates.draw(random), timeline, new Counters());
     this.clients = List.of(rule.newCache(), rule.newCache());
     for (int node = 0; node < size; node++) {
-      nodes.add(new IndexedNode(this, node));
+      nodes.add(new LookupNode(this, node));
     }
   }
 
@@ -159,7 +159,7 @@ final class LookupWorld {
   Candidates candidates() {
     List<NodeId> responsive = new ArrayList<>();
     List<NodeId> slow = new ArrayList<>();
-    for (IndexedNode node : nodes) {
+    for (LookupNode node : nodes) {
       if (node.isRunning() || random.nextBoolean()) {
         (!isHealed && random.nextInt(20) == 0 ? slow : responsive).add(node.id());
       }
@@ -171,12 +171,12 @@ final class LookupWorld {
 
   private void put(int key) {
     int number = chunks.size() - 1;
-    List<Entry> open = chunks.get(number);
+    List<LogEntry> open = chunks.get(number);
     int bytes = random.nextInt(10) == 0 ? random.nextInt(1, 100) : random.nextInt(1, 4);
-    open.add(new Entry(number, open.size() + 1L, key, bytes));
+    open.add(new LogEntry(number, open.size() + 1L, key, bytes));
     if (random.nextInt(3) == 0) {
       trace.log(() -> "chunk " + number + " is sealed");
-      sealed.add(new IndexedNode.Replica(List.copyOf(open), false, false));
+      sealed.add(new LookupNode.Replica(List.copyOf(open), false, false));
       chunks.add(new ArrayList<>());
       for (int replica = 0; replica < 3; replica++) {
         pick(nodes).store(number, sealed.get(number));
@@ -198,7 +198,7 @@ final class LookupWorld {
       case 1 -> erase(random.nextInt(KEYS));
       case 2 -> recoverByForce(chunk);
       case 3, 4 -> {
-        IndexedNode node = pick(nodes);
+        LookupNode node = pick(nodes);
         node.damageReplica(chunk);
         later(node + " repairs chunk " + chunk, () -> node.store(chunk, sealed.get(chunk)));
       }
@@ -220,18 +220,18 @@ final class LookupWorld {
     nodes.forEach(node -> later(node + " purges its index", node::purge));
   }
 
-  Stream<Entry> entriesOf(int key) {
+  Stream<LogEntry> entriesOf(int key) {
     return chunks.stream().flatMap(List::stream).filter(entry -> entry.key() == key);
   }
 
   /** One replica continues with a shorter log. The others stay readable until they are merged. */
   private void recoverByForce(int chunk) {
-    List<Entry> log = sealed.get(chunk).entries();
+    List<LogEntry> log = sealed.get(chunk).entries();
     int kept = random.nextInt(log.size() + 1);
     trace.log(() -> "chunk " + chunk + " is recovered with " + kept + " entries");
-    List<Entry> divergent = log.subList(kept, log.size());
+    List<LogEntry> divergent = log.subList(kept, log.size());
     lost.addAll(divergent);
-    sealed.set(chunk, new IndexedNode.Replica(log.subList(0, kept), true, false));
+    sealed.set(chunk, new LookupNode.Replica(log.subList(0, kept), true, false));
     pick(nodes).store(chunk, sealed.get(chunk));
     later(
         "the divergent log of chunk " + chunk + " is merged",
@@ -243,7 +243,7 @@ final class LookupWorld {
   }
 
   private void injectFault() {
-    IndexedNode node = pick(nodes);
+    LookupNode node = pick(nodes);
     if (random.nextInt(4) == 0) {
       node.damageIndex();
     } else if (node.isRunning()) {
@@ -257,6 +257,6 @@ final class LookupWorld {
     network.heal();
     drain();
     trace.log(() -> "all faults are healed");
-    nodes.forEach(IndexedNode::indexAll);
+    nodes.forEach(LookupNode::indexAll);
   }
 }

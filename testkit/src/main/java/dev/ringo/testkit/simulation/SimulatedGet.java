@@ -12,7 +12,7 @@ import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.ring.NodeId;
-import dev.ringo.testkit.simulation.LookupWorld.Entry;
+import dev.ringo.testkit.simulation.LookupWorld.LogEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,17 +34,17 @@ final class SimulatedGet {
   private static final int HEDGE_MILLIS = 30;
   private static final int MAX_WAIT_MILLIS = 300;
   private static final int MAX_PAGES = 2_000;
-  private static final Comparator<Entry> LOG_ORDER =
-      Comparator.comparingLong(Entry::chunk).thenComparingLong(Entry::index);
+  private static final Comparator<LogEntry> LOG_ORDER =
+      Comparator.comparingLong(LogEntry::chunk).thenComparingLong(LogEntry::index);
 
   private final LookupWorld world;
   private final CoverageCache cache;
   private final int key;
   private final Mode mode;
   private final int replyBytes;
-  private final List<Entry> acknowledgedBefore;
-  private final List<Entry> removedBefore;
-  private final List<Entry> values = new ArrayList<>();
+  private final List<LogEntry> acknowledgedBefore;
+  private final List<LogEntry> removedBefore;
+  private final List<LogEntry> values = new ArrayList<>();
   private int pages;
   private int directReads;
   private boolean isAnswered;
@@ -76,7 +76,7 @@ final class SimulatedGet {
     afterDelay(
         () -> {
           long open = world.chunks.size() - 1L;
-          ValuePage<Entry> page = readThroughOwner(open, 1, Long.MAX_VALUE);
+          ValuePage<LogEntry> page = readThroughOwner(open, 1, Long.MAX_VALUE);
           search(ChunkRange.sealed(0, open - 1), older -> onPage(page.followedBy(older)));
         });
   }
@@ -86,9 +86,9 @@ final class SimulatedGet {
   }
 
   /** Reads the sealed chunks and the open one concurrently, and those that the latter reveals. */
-  private void readFrom(long from, long end, Consumer<ValuePage<Entry>> done) {
-    Map<Integer, ValuePage<Entry>> halves = new HashMap<>();
-    BiConsumer<Integer, ValuePage<Entry>> join =
+  private void readFrom(long from, long end, Consumer<ValuePage<LogEntry>> done) {
+    Map<Integer, ValuePage<LogEntry>> halves = new HashMap<>();
+    BiConsumer<Integer, ValuePage<LogEntry>> join =
         (half, page) -> {
           halves.put(half, page);
           if (halves.size() == 2) {
@@ -98,7 +98,7 @@ final class SimulatedGet {
     search(ChunkRange.sealed(from, end - 2), page -> join.accept(0, page));
     afterDelay(
         () -> {
-          ValuePage<Entry> open = readThroughOwner(end - 1, 1, Long.MAX_VALUE);
+          ValuePage<LogEntry> open = readThroughOwner(end - 1, 1, Long.MAX_VALUE);
           if (world.chunks.size() == end) {
             join.accept(1, open);
           } else {
@@ -107,14 +107,14 @@ final class SimulatedGet {
         });
   }
 
-  private ValuePage<Entry> readThroughOwner(long chunk, long from, long upTo) {
-    List<Entry> log = world.chunks.get((int) chunk).stream().limit(upTo).toList();
+  private ValuePage<LogEntry> readThroughOwner(long chunk, long from, long upTo) {
+    List<LogEntry> log = world.chunks.get((int) chunk).stream().limit(upTo).toList();
     return ValuePage.ofOpenChunk(read(chunk, log, from), from, log.size(), false);
   }
 
   /** Reads one replica, whose replies hold two values. */
-  private ChunkHits<Entry> read(long chunk, List<Entry> log, long from) {
-    List<Entry> found =
+  private ChunkHits<LogEntry> read(long chunk, List<LogEntry> log, long from) {
+    List<LogEntry> found =
         log.stream().filter(one -> one.key() == key && one.index() >= from && !isRemoved(one)).toList();
     if (mode == Mode.NEWEST) {
       return ChunkHits.complete(chunk, found.subList(Math.max(0, found.size() - 1), found.size()));
@@ -124,7 +124,7 @@ final class SimulatedGet {
         : new ChunkHits<>(chunk, found.subList(0, 2), found.get(2).index(), 0);
   }
 
-  private void search(ChunkRange range, Consumer<ValuePage<Entry>> done) {
+  private void search(ChunkRange range, Consumer<ValuePage<LogEntry>> done) {
     if (range.last() < range.first()) {
       done.accept(ValuePage.unread(List.of(), false));
     } else {
@@ -132,7 +132,7 @@ final class SimulatedGet {
     }
   }
 
-  private void onPage(ValuePage<Entry> page) {
+  private void onPage(ValuePage<LogEntry> page) {
     Violation.unless(++pages < MAX_PAGES, "each page of a get makes progress", this);
     page.values().stream().limit(mode == Mode.ALL ? Long.MAX_VALUE : 1).forEach(values::add);
     if (page.remaining().isEmpty() || (mode != Mode.ALL && !values.isEmpty())) {
@@ -140,7 +140,7 @@ final class SimulatedGet {
       return;
     }
     ChunkRange range = page.remaining().get(0);
-    Consumer<ValuePage<Entry>> done = next -> onPage(page.continuedWith(next));
+    Consumer<ValuePage<LogEntry>> done = next -> onPage(page.continuedWith(next));
     if (range.isSealed()) {
       search(range, done);
     } else {
@@ -148,7 +148,7 @@ final class SimulatedGet {
     }
   }
 
-  private boolean isRemoved(Entry entry) {
+  private boolean isRemoved(LogEntry entry) {
     return world.erased.contains(entry) || world.expired.contains(entry.chunk());
   }
 
@@ -162,8 +162,8 @@ final class SimulatedGet {
         values);
     Violation.unless(
         Collections.disjoint(values, removedBefore), "erased and expired values stay removed", this, values);
-    Comparator<Entry> order = mode == Mode.NEWEST ? LOG_ORDER.reversed() : LOG_ORDER;
-    for (Entry entry : acknowledgedBefore) {
+    Comparator<LogEntry> order = mode == Mode.NEWEST ? LOG_ORDER.reversed() : LOG_ORDER;
+    for (LogEntry entry : acknowledgedBefore) {
       boolean isWanted = mode == Mode.ALL || values.isEmpty() || order.compare(entry, values.get(0)) < 0;
       boolean isExcused = isRemoved(entry) || (mayBeIncomplete && world.lost.contains(entry));
       Violation.unless(
@@ -182,11 +182,11 @@ final class SimulatedGet {
   /** The search for one page in sealed chunks. */
   private final class Search {
     private final ValueSearch search;
-    private final Consumer<ValuePage<Entry>> done;
-    private final LookupRound<NodeHits<Entry>> round;
+    private final Consumer<ValuePage<LogEntry>> done;
+    private final LookupRound<NodeHits<LogEntry>> round;
     private int readsInFlight;
 
-    Search(ValueSearch search, Consumer<ValuePage<Entry>> done) {
+    Search(ValueSearch search, Consumer<ValuePage<LogEntry>> done) {
       this.search = search;
       this.done = done;
       ChunkSet live =
@@ -198,11 +198,11 @@ final class SimulatedGet {
       if (round.outcome().isEmpty()) {
         List<NodeId> next = round.advance();
         world.nodes.stream().filter(node -> next.contains(node.id())).forEach(this::ask);
-        round.outcome().ifPresent(replies -> merge(new ValueMerge<>(search, replies, Entry::bytes)));
+        round.outcome().ifPresent(replies -> merge(new ValueMerge<>(search, replies, LogEntry::bytes)));
       }
     }
 
-    private void ask(IndexedNode node) {
+    private void ask(LookupNode node) {
       Coverage known = cache.of(node.id());
       world.network.send(
           Network.OUTSIDE, node.number(), () -> node + " receives " + search, () -> serve(node, known));
@@ -217,9 +217,9 @@ final class SimulatedGet {
       };
     }
 
-    private void serve(IndexedNode node, Coverage known) {
+    private void serve(LookupNode node, Coverage known) {
       if (node.isRunning()) {
-        Optional<IndexedNode.Answer> answer = node.lookUp(key, search, known.version());
+        Optional<LookupNode.Answer> answer = node.lookUp(key, search, known.version());
         Runnable receive =
             () ->
                 answer.ifPresentOrElse(
@@ -229,7 +229,7 @@ final class SimulatedGet {
       }
     }
 
-    private void merge(ValueMerge<Entry> merge) {
+    private void merge(ValueMerge<LogEntry> merge) {
       List<Long> chunks = merge.advance();
       Violation.unless(chunks.size() <= ValueMerge.PARALLELISM, "direct reads are bounded");
       readsInFlight = chunks.size();
@@ -240,8 +240,8 @@ final class SimulatedGet {
       }
     }
 
-    private void readDirectly(long chunk, ValueMerge<Entry> merge) {
-      List<IndexedNode.Replica> replicas =
+    private void readDirectly(long chunk, ValueMerge<LogEntry> merge) {
+      List<LookupNode.Replica> replicas =
           world.nodes.stream().flatMap(node -> node.readable(chunk).stream()).toList();
       if (world.expired.contains(chunk)) {
         merge.onRead(ChunkHits.complete(chunk, List.of()), false);
@@ -249,7 +249,7 @@ final class SimulatedGet {
         world.trace.log(() -> SimulatedGet.this + " fails at chunk " + chunk);
         return;
       } else {
-        IndexedNode.Replica replica = world.pick(replicas);
+        LookupNode.Replica replica = world.pick(replicas);
         merge.onRead(read(chunk, replica.entries(), search.range().from()), replica.isRecovered());
       }
       if (--readsInFlight == 0) {

@@ -115,7 +115,7 @@ final class LookupWorldTest {
         COMPLETE,
         new LookupWorld.Rule() {
           @Override
-          public NodeHits<LookupWorld.Entry> scan(ValueSearch search, IndexScan.KeyEntries<LookupWorld.Entry> entries) {
+          public NodeHits<LookupWorld.LogEntry> scan(ValueSearch search, IndexScan.KeyEntries<LookupWorld.LogEntry> entries) {
             return new NodeHits<>(IndexScan.run(search, entries).chunks(), ChunkSet.NONE);
           }
         });

@@ -6,7 +6,7 @@ import dev.ringo.lookup.IndexScan;
 import dev.ringo.lookup.NodeHits;
 import dev.ringo.lookup.ValueSearch;
 import dev.ringo.ring.NodeId;
-import dev.ringo.testkit.simulation.LookupWorld.Entry;
+import dev.ringo.testkit.simulation.LookupWorld.LogEntry;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
@@ -20,19 +20,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A node of a {@link LookupWorld}: its closed replicas, and a model of its index over them. */
-final class IndexedNode {
+final class LookupNode {
 
   /** A closed replica. A damaged one cannot be read. */
-  record Replica(List<Entry> entries, boolean isRecovered, boolean isDamaged) {}
+  record Replica(List<LogEntry> entries, boolean isRecovered, boolean isDamaged) {}
 
   /** The reply to a lookup. */
-  record Answer(Coverage.Update coverage, NodeHits<Entry> hits) {}
+  record Answer(Coverage.Update coverage, NodeHits<LogEntry> hits) {}
 
   private final LookupWorld world;
   private final int number;
   private final NodeId id;
   private final SortedMap<Long, Replica> replicas = new TreeMap<>();
-  private final NavigableMap<Long, List<Entry>> index = new TreeMap<>();
+  private final NavigableMap<Long, List<LogEntry>> index = new TreeMap<>();
 
   /** The chunks whose index file is being written. */
   private final SortedSet<Long> writing = new TreeSet<>();
@@ -41,7 +41,7 @@ final class IndexedNode {
   private boolean isIndexDamaged;
   private boolean isRunning = true;
 
-  IndexedNode(LookupWorld world, int number) {
+  LookupNode(LookupWorld world, int number) {
     this.world = world;
     this.number = number;
     this.id = NodeId.parse(String.format("%032x", number + 1));
@@ -153,10 +153,10 @@ final class IndexedNode {
             world.rule.scan(search, (chunk, from) -> hits(key, search.isBackward(), chunk, from))));
   }
 
-  private Iterator<IndexScan.Hit<Entry>> hits(int key, boolean isBackward, long chunk, long from) {
-    Deque<IndexScan.Hit<Entry>> hits = new ArrayDeque<>();
-    for (List<Entry> log : (isBackward ? index.headMap(chunk, true) : index.tailMap(chunk)).values()) {
-      for (Entry entry : log) {
+  private Iterator<IndexScan.Hit<LogEntry>> hits(int key, boolean isBackward, long chunk, long from) {
+    Deque<IndexScan.Hit<LogEntry>> hits = new ArrayDeque<>();
+    for (List<LogEntry> log : (isBackward ? index.headMap(chunk, true) : index.tailMap(chunk)).values()) {
+      for (LogEntry entry : log) {
         if (entry.key() == key && (entry.chunk() != chunk || entry.index() >= from)) {
           hits.add(new IndexScan.Hit<>(entry.chunk(), entry.index(), entry.bytes(), () -> read(entry)));
         }
@@ -165,7 +165,7 @@ final class IndexedNode {
     return isBackward ? hits.descendingIterator() : hits.iterator();
   }
 
-  private Optional<Entry> read(Entry entry) {
+  private Optional<LogEntry> read(LogEntry entry) {
     if (replicas.get(entry.chunk()).isDamaged) {
       throw new DamagedEntryException(0, "simulated damage");
     }

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs lookups in this node's index, for its own client and for other members. Thread-safe. */
-public final class IndexReader implements Extension {
+public final class LookupServer implements Extension {
 
-  private static final ExtensionId<IndexReader> ID = new OnePerSystem<>(IndexReader::new);
-  private static final Logger LOG = LoggerFactory.getLogger(IndexReader.class);
+  private static final ExtensionId<LookupServer> ID = new OnePerSystem<>(LookupServer::new);
+  private static final Logger LOG = LoggerFactory.getLogger(LookupServer.class);
 
   /** A batch is split into tasks of this size, so that a slow disk is read in parallel. */
   private static final int QUERIES_PER_TASK = 4;
@@ -45,7 +45,7 @@ public final class IndexReader implements Extension {
   private final Executor blocking;
   private final Semaphore capacity = new Semaphore(MAX_QUERIES_IN_FLIGHT);
 
-  private IndexReader(ActorSystem<?> system) {
+  private LookupServer(ActorSystem<?> system) {
     local = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     erased = ErasedKeys.get(system);
@@ -53,7 +53,7 @@ public final class IndexReader implements Extension {
     blocking = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
-  public static IndexReader get(ActorSystem<?> system) {
+  public static LookupServer get(ActorSystem<?> system) {
     return ID.apply(system);
   }
 
