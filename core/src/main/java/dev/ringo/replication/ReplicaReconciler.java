@@ -82,6 +82,9 @@ public final class ReplicaReconciler {
   /** The entry that each learner has to reach in its current round. */
   private final Map<ReplicaId, Pending> rounds = new HashMap<>();
 
+  /** The log index of the replica set from which the last step was planned. */
+  private long plannedAt;
+
   /**
    * Creates the reconciler of an ownership.
    *
@@ -102,6 +105,7 @@ public final class ReplicaReconciler {
     ownership.learners().forEach(this::awaitIfClose);
     excuse();
     if (ownership.phase() == Ownership.Phase.SERVING && ownership.isReplicaSetCommitted()) {
+      plannedAt = ownership.replicaSetAt().position().index();
       Optional<Step> next = plan().next();
       if (next.isEmpty() && ownership.learners().isEmpty()) {
         nodes.onMovesFinished();
@@ -113,6 +117,33 @@ public final class ReplicaReconciler {
   /** Whether all replicas are in place and up to date. */
   public boolean isSettled() {
     return ownership.isSettled() && plan().isDone();
+  }
+
+  /**
+   * Whether only the return or the replacement of absent nodes is outstanding: the other replicas are
+   * a majority, in place and up to date.
+   */
+  public boolean awaitsOnlyAbsentNodes() {
+    Set<ReplicaId> present = new TreeSet<>(ownership.replicas().members());
+    return present.removeIf(replica -> !nodes.stores().containsKey(replica.node()))
+        && ownership.replicas().hasMajority(present)
+        && ownership.committed() == ownership.log().last()
+        && ownership.holding(ownership.committed()).containsAll(present)
+        && ownership.learners().isEmpty()
+        && plan().next().isEmpty();
+  }
+
+  /** Whether the last step has completed, so that the next {@link #tick} need not wait its period. */
+  public boolean hasCompletedStep() {
+    if (ownership.phase() != Ownership.Phase.SERVING || !ownership.isReplicaSetCommitted()) {
+      return false;
+    }
+    for (ReplicaId learner : ownership.quorum.learners) {
+      if (ownership.matchOf(learner) >= ownership.committed()) {
+        return true;
+      }
+    }
+    return ownership.replicaSetAt().position().index() != plannedAt;
   }
 
   /** Marks lost replicas as gone, and long-absent ones only if the rest are not a majority. */

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
@@ -29,6 +30,20 @@ class CatalogView {
 
   /** Keyed by internal name. */
   private final Map<DomainName, RetentionPolicy> policy = new ConcurrentHashMap<>();
+
+  private final List<Consumer<DomainName>> domainListeners = new CopyOnWriteArrayList<>();
+
+  /**
+   * Calls a listener with a domain's internal name after its entry or retention policy has changed,
+   * or it was deleted. The listener runs under the catalog's lock and must not block.
+   */
+  public void subscribe(Consumer<DomainName> listener) {
+    domainListeners.add(listener);
+  }
+
+  private void changed(DomainName internalName) {
+    domainListeners.forEach(listener -> listener.accept(internalName));
+  }
 
   /** Adds an entry. Returns false if it is not new. */
   boolean learn(CatalogEntry entry) {
@@ -60,6 +75,7 @@ class CatalogView {
     long known = find(entry.domain()).map(CatalogEntry::chunks).orElse(0L);
     byName.put(entry.domain().baseName().latin1(), merged);
     index(merged, LongStream.range(known, merged.chunks()));
+    changed(entry.domain());
     return true;
   }
 
@@ -109,6 +125,7 @@ class CatalogView {
                       LongStream.concat(
                           LongStream.range(before.first(), merged.first()),
                           merged.toggledChunks())));
+      changed(internalName);
     }
   }
 
@@ -131,6 +148,7 @@ class CatalogView {
       deletions.put(internalName.baseName(), before + 1);
       policy.remove(name);
       forget(name);
+      changed(name);
     }
   }
 

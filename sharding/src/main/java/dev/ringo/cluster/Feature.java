@@ -17,6 +17,9 @@ public enum Feature {
 
   /** Batched requests for the time spans and the ends of a node's replicas. */
   REPLICA_BOUNDS(1),
+
+  /** Comparison of two nodes' replicas by fingerprints. */
+  INVENTORY_DIFF(1),
   ;
 
   /** The feature level of this release. */

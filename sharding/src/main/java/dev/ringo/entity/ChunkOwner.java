@@ -51,6 +51,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private static final Duration TICK = Duration.ofMillis(100);
 
+  /** The tick of an owner that waits only for a copy, a permit or an absent node. */
+  private static final Duration SLOW_TICK = Duration.ofSeconds(1);
+
   public static final EntityTypeKey<OwnerMessage> TYPE_KEY =
       EntityTypeKey.create(OwnerMessage.class, "domain");
 
@@ -125,6 +128,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private int slowClaims;
 
   private long childrenStarted;
+
+  /** The interval of the timer; zero while it is stopped. */
+  private Duration tickInterval = Duration.ZERO;
 
   private ChunkOwner(
       ActorContext<OwnerMessage> context,
@@ -269,9 +275,28 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   /** Starts the timer, which stops when nothing is left to do: most chunks are idle. */
   private void startTimer() {
-    if (!timers.isTimerActive(Tick.INSTANCE)) {
-      timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
+    tickEvery(TICK);
+  }
+
+  private void tickEvery(Duration interval) {
+    if (interval.equals(tickInterval)) {
+      return;
     }
+    tickInterval = interval;
+    if (interval.isZero()) {
+      timers.cancel(Tick.INSTANCE);
+    } else {
+      timers.startTimerWithFixedDelay(Tick.INSTANCE, interval);
+    }
+  }
+
+  private Duration neededTickInterval() {
+    if (owned == null) {
+      return waiting.needsChunk() ? TICK : Duration.ZERO;
+    } else if (waiting.hasRequests() || owned.isUrgent()) {
+      return TICK;
+    }
+    return owned.isWaiting() ? SLOW_TICK : Duration.ZERO;
   }
 
   private void serve(Request request) {
@@ -315,7 +340,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private Behavior<OwnerMessage> onChildReport(ChildReport message) {
     if (owned != null) {
       owned.step(() -> owned.onChildReport(message.sender(), message.report()));
+      owned.advancePlacement();
       advance();
+      if (!tickInterval.equals(SLOW_TICK) || owned == null || owned.isUrgent()) {
+        startTimer();
+      }
     }
     return this;
   }
@@ -407,14 +436,12 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     } else {
       handleFinding(takeover.tick(waiting.creation()));
     }
-    if (!waiting.needsChunk() && (owned == null || !owned.isWaiting())) {
-      timers.cancel(Tick.INSTANCE);
-    }
+    tickEvery(neededTickInterval());
     return this;
   }
 
   private Behavior<OwnerMessage> onIdle() {
-    if (owned == null || owned.isIdle()) {
+    if (owned == null ? !waiting.needsChunk() : owned.isIdle()) {
       passivate();
     } else {
       // Releases expired idempotency keys.

@@ -108,7 +108,7 @@ public final class HandOver implements Extension {
   private Done handOver() {
     long started = System.nanoTime();
     long reported = started;
-    while (!chunks().isEmpty() && !view.membership().ring().isEmpty()) {
+    while (hasChunks() && !view.membership().ring().isEmpty()) {
       long now = System.nanoTime();
       if (now - started > timeout.toNanos()) {
         LOG.warn(
@@ -136,6 +136,10 @@ public final class HandOver implements Extension {
       isWatched = true;
     }
     return replicas;
+  }
+
+  private boolean hasChunks() {
+    return !local.after(Optional.empty()).isEmpty() || !chunks().isEmpty();
   }
 
   /** Returns the chunks that this node has a replica of, readable or not, or owns. */

@@ -6,7 +6,6 @@ import dev.ringo.replica.CatchUpPermits;
 import dev.ringo.ring.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,7 +21,7 @@ record NodeLimits(
     long maxUncommitted,
     AtomicLong uncommitted,
     RateLimit catchUp,
-    Semaphore moves,
+    MovePermits moves,
     Map<NodeId, CatchUpPermits> catchUpPermits,
     AtomicLong keys,
     EarlierIdempotencyKeys earlierKeys) {
@@ -33,7 +32,7 @@ record NodeLimits(
         settings.maxUncommittedBytesOfNode(),
         new AtomicLong(),
         new RateLimit(settings.catchUpBytesPerSecond()),
-        new Semaphore(settings.maxConcurrentMoves()),
+        new MovePermits(settings.maxConcurrentMoves()),
         new ConcurrentHashMap<>(),
         new AtomicLong(),
         new EarlierIdempotencyKeys(

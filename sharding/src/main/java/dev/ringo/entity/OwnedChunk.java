@@ -8,6 +8,7 @@ import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.ChunkInfo;
@@ -33,8 +34,14 @@ import java.util.function.LongSupplier;
  */
 final class OwnedChunk extends Replicators {
 
-  /** The idle time after which the owner of a closed chunk stops. */
-  private static final Duration CLOSED_IDLE_TIMEOUT = Duration.ofSeconds(10);
+  /** The idle timeout of an owner that clients do not use. Exceeds the interval of reports. */
+  private static final Duration UNUSED_IDLE_TIMEOUT = Duration.ofMillis(1500);
+
+  /** The idle timeout of an owner whose chunk is closed, or whose children poll an absent node. */
+  private static final Duration SHORT_IDLE_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The time for the replicas to learn of a commit, in units of {@code resend-after}. */
+  private static final int COMMIT_RESEND_INTERVALS = 3;
 
   /** Number of previous owners of an open chunk at which the idle timeout doubles. */
   private static final int OWNERS_TO_DOUBLE_TIMEOUT = 10;
@@ -61,6 +68,17 @@ final class OwnedChunk extends Replicators {
 
   /** The last time when entries were committed, or none were waiting for that. */
   private long progressNanos = System.nanoTime();
+
+  private long committedNanos = startedNanos;
+  private long reportedNanos = startedNanos;
+
+  /** Whether clients have used this ownership, and whether they have read since it was closed. */
+  private boolean wasUsed;
+
+  private boolean wasReadClosed;
+
+  /** The result of {@link #awaitsOnlyAbsentNodes} at the last tick. */
+  private boolean isParked;
 
   private Epoch lostTo = Epoch.NONE;
 
@@ -146,19 +164,64 @@ final class OwnedChunk extends Replicators {
    */
   Duration idleTimeout() {
     long base = chunk.settings().idleAfter().toMillis();
+    if (isUnused()) {
+      return Duration.ofMillis(Math.min(base, UNUSED_IDLE_TIMEOUT.toMillis()));
+    }
     long longer =
         base
             * (OWNERS_TO_DOUBLE_TIMEOUT + ownership.log().runs().size())
             / OWNERS_TO_DOUBLE_TIMEOUT;
     return Duration.ofMillis(
-        ownership.isClosed()
-            ? Math.min(base, CLOSED_IDLE_TIMEOUT.toMillis())
+        ownership.isClosed() || isParked
+            ? Math.min(base, SHORT_IDLE_TIMEOUT.toMillis())
             : Math.min(longer, MAX_IDLE_TIMEOUT.toMillis()));
   }
 
   /** Whether nothing is in flight, and no client has read the chunk since the last call. */
   boolean isIdle() {
-    return !isWaiting() && !chunk.local().owned().wasRead(id);
+    if (chunk.local().owned().wasRead(id)) {
+      wasUsed = true;
+      return false;
+    }
+    return !hasWorkLeft() && !(isUnused() && isFinishing());
+  }
+
+  /** Whether the owner was woken only for reconciliation, or its clients have moved on. */
+  private boolean isUnused() {
+    return !info.isTable() && !(ownership.isClosed() ? wasReadClosed : wasUsed);
+  }
+
+  /** Whether the last commit may not have reached the replicas, or a node is still reporting. */
+  private boolean isFinishing() {
+    long now = System.nanoTime();
+    long sinceCommit = now - committedNanos;
+    return sinceCommit < COMMIT_RESEND_INTERVALS * chunk.settings().resendAfter().toNanos()
+        || now - reportedNanos < UNUSED_IDLE_TIMEOUT.toNanos();
+  }
+
+  private boolean hasWorkLeft() {
+    return isWaiting() && !awaitsOnlyAbsentNodes();
+  }
+
+  /**
+   * Whether the owner may stop although replicas are absent. Their nodes find what they have missed
+   * when they return, and otherwise the surviving replicas wake an owner to replace them.
+   */
+  private boolean awaitsOnlyAbsentNodes() {
+    return !info.isTable() && !isUrgent() && placement.awaitsOnlyAbsentNodes();
+  }
+
+  /** Whether the owner needs frequent ticks, because a client or a commit may depend on them. */
+  boolean isUrgent() {
+    return !isServing()
+        || ownership.committed() < ownership.log().last()
+        || service.isWaiting()
+        || placement.awaitsPing();
+  }
+
+  /** Continues reconciling after a replica's progress, without waiting for a tick. */
+  void advancePlacement() {
+    step(placement::advance);
   }
 
   /** Whether clients wait for the owner, or the owner waits for replicas. */
@@ -194,10 +257,15 @@ final class OwnedChunk extends Replicators {
       chunk.deduplication().resume(chunk.holders(chunk.deduplication().last()));
     }
     step(placement::tick);
+    isParked = awaitsOnlyAbsentNodes();
   }
 
   /** Handles a node's report that its replica is out of date or superfluous. */
   void reconcile(ChunkOwner.Reconcile ask) {
+    // If reports lead to nothing, the owner stops, and the next one starts afresh.
+    if (System.nanoTime() - committedNanos < SHORT_IDLE_TIMEOUT.toNanos()) {
+      reportedNanos = System.nanoTime();
+    }
     if (service.mayDrop(ask)) {
       drop(ask.replica());
     }
@@ -210,6 +278,8 @@ final class OwnedChunk extends Replicators {
 
   /** Starts to serve a request. Puts are allowed only if {@link #isReadyForPuts}. */
   void serve(Request request) {
+    wasUsed = true;
+    wasReadClosed |= ownership.isClosed() && request instanceof ReplicaReader.Read;
     step(
         () -> {
           if (request instanceof CreateChunk create) {
@@ -247,9 +317,8 @@ final class OwnedChunk extends Replicators {
    * Closes the links. Waiting clients get no reply, because the outcome of their writes is unknown.
    */
   void close() {
-    if (isWaiting() && chunk.local().replicaOf(id).isPresent()) {
-      // An excused replica may lag without knowing it, so the periodic check has to wake the next
-      // owner.
+    if (hasWorkLeft() && chunk.local().replicaOf(id).isPresent()) {
+      // An excused replica may lag without knowing it, so the next owner has to be woken.
       chunk.local().suspect().add(id);
     }
     chunk.local().owned().unpublish(id);
@@ -309,6 +378,7 @@ final class OwnedChunk extends Replicators {
   @Override
   public void committed(long committed, long byAll) {
     progressNanos = System.nanoTime();
+    committedNanos = progressNanos;
     service.onCommitted();
     super.committed(committed, byAll);
   }

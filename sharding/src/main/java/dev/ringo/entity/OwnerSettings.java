@@ -1,10 +1,12 @@
 package dev.ringo.entity;
 
 import com.typesafe.config.Config;
+import dev.ringo.cluster.Membership;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.IdempotencyKeyIndex;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Replicator;
 import java.time.Duration;
 
@@ -31,7 +33,7 @@ public record OwnerSettings(
     Reconciliation reconciliation,
     long catchUpBytesPerSecond,
     int maxConcurrentMoves,
-    int reconcilesPerSecond,
+    int maxConcurrentReconciliations,
     int maxConcurrentRebalances) {
 
   /**
@@ -43,7 +45,19 @@ public record OwnerSettings(
       Duration replaceAfter,
       Duration forcedRecoveryAfter,
       Duration stragglerAfter,
-      boolean onDisk) {}
+      boolean onDisk) {
+
+    /**
+     * Whether a replica's node may rejoin, in which case it keeps its replicas although it is not on
+     * the ring yet.
+     */
+    boolean mayComeBack(ReplicaId replica, Membership membership, Duration absence) {
+      Long store = membership.stores().get(replica.node());
+      return store == null
+          ? absence.compareTo(replaceAfter) < 0
+          : store == replica.store() && membership.joining().contains(replica.node());
+    }
+  }
 
   /** Reads and validates {@code domain.replicas} in the section {@code ringo}. */
   public static int defaultReplicas(Config ringo) {
@@ -87,7 +101,7 @@ public record OwnerSettings(
             ringo.getBoolean("store.on-disk")),
         replication.getBytes("catch-up-bytes-per-second"),
         section.atLeastOne("replication.max-concurrent-moves"),
-        section.atLeastOne("replication.reconciliations-per-second"),
+        section.atLeastOne("replication.max-concurrent-reconciliations"),
         section.atLeastOne("domain.rebalance-parallelism"));
   }
 

@@ -13,7 +13,6 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.OnePerSystem;
-import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.ForChunk;
 import dev.ringo.replica.OwnerMessage.Request;
@@ -21,7 +20,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.Ring;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.DataTransport;
-import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Entry point to the sharded owners of the cluster. A node that stores replicas also runs owners;
@@ -31,14 +30,12 @@ public final class Owners implements Extension {
 
   private static final ExtensionId<Owners> ID = new OnePerSystem<>(Owners::new);
 
-  /** Interval between checks. The limit of {@link PeriodicReplicaCheck} assumes one second. */
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
   static final String REGION = "sharding/" + ChunkOwner.TYPE_KEY.name();
 
   private final ClusterView view;
   private final DataTransport transport;
   private final ActorRef<OwnerMessage> region;
+  private final Optional<ReconcileScheduler> scheduler;
 
   private Owners(ActorSystem<?> system) {
     view = ClusterView.get(system);
@@ -62,13 +59,8 @@ public final class Owners implements Extension {
                     settings.maxConcurrentRebalances()));
     region = ClusterSharding.get(system).init(entity);
     transport = DataTransport.get(system);
-    if (view.self().isPresent()) {
-      PeriodicReplicaCheck check =
-          new PeriodicReplicaCheck(system, settings.reconcilesPerSecond(), region::tell);
-      BackgroundTask.repeat(system, "ringo-replica-check", CHECK_INTERVAL, check::check);
-      BackgroundTask.repeat(
-          system, "ringo-start-check", CHECK_INTERVAL, new StartCheck(system)::check);
-    }
+    scheduler = view.self().map(node -> ReconcileScheduler.start(system, settings, region::tell));
+    view.self().ifPresent(node -> StartCheck.start(system));
   }
 
   public static Owners get(ActorSystem<?> system) {
@@ -88,6 +80,11 @@ public final class Owners implements Extension {
   /** Sends a message from one owner to another. */
   void route(ForChunk message) {
     region.tell(message);
+  }
+
+  /** Returns this node's reconciliation work; empty on a member that stores no replicas. */
+  public Optional<ReconcileStats> reconcileStats() {
+    return scheduler.map(ReconcileScheduler::stats);
   }
 
   private boolean tellDirectly(Request request) {

@@ -1,8 +1,9 @@
 package dev.ringo.entity;
 
+import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
-import dev.ringo.cluster.Membership;
+import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -28,13 +28,16 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final ClusterView view;
   private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
-  private final Semaphore permits;
+  private final MovePermits permits;
+  private final Runnable wakeOwner;
   private final ReplicaReconciler reconciler;
 
   /** Whether a replica move holds one of the node's permits, and since when. */
   private boolean isMoving;
 
   private long movingSinceNanos;
+
+  private boolean awaitsPing;
 
   ReplicaPlacement(ChunkContext chunk) {
     this.ownership = chunk.ownership();
@@ -43,6 +46,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     this.connectivity = Connectivity.get(chunk.actor().getSystem());
     this.settings = chunk.settings().reconciliation();
     this.permits = chunk.limits().moves();
+    ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
+    this.wakeOwner = () -> owner.tell(ChunkOwner.Tick.INSTANCE);
     this.reconciler =
         new ReplicaReconciler(ownership, info.nrepl(), settings.stragglerAfter().toNanos(), this);
   }
@@ -52,7 +57,24 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
       // A replica that cannot catch up must not block the moves of other chunks.
       onMovesFinished();
     }
+    awaitsPing = false;
     reconciler.tick();
+  }
+
+  /** Takes the next step if the last one has just completed. */
+  void advance() {
+    if (reconciler.hasCompletedStep()) {
+      tick();
+    }
+  }
+
+  /** Whether a move waits for its target to answer a ping. The answer is valid only briefly. */
+  boolean awaitsPing() {
+    return awaitsPing;
+  }
+
+  boolean awaitsOnlyAbsentNodes() {
+    return reconciler.awaitsOnlyAbsentNodes();
   }
 
   boolean isSettled() {
@@ -108,28 +130,17 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return view.membership().stores();
   }
 
-  /**
-   * Whether a node may rejoin, in which case it keeps its replicas although it is not on the ring
-   * yet.
-   */
   @Override
   public boolean mayComeBack(ReplicaId replica) {
-    Membership membership = view.membership();
-    boolean isRejoining =
-        membership.joining().contains(replica.node())
-            && Long.valueOf(replica.store()).equals(membership.stores().get(replica.node()));
-    boolean isAbsent =
-        !membership.stores().containsKey(replica.node())
-            && absence(replica).compareTo(settings.replaceAfter()) < 0;
-    return isRejoining || isAbsent;
+    return settings.mayComeBack(replica, view.membership(), absence(replica));
   }
 
   @Override
   public boolean mayMoveTo(NodeId node) {
-    boolean mayBegin =
-        (view.isSettled() || isAnyLeaving())
-            && connectivity.reaches(node, RingAllocation.MAX_PING_AGE);
-    if (mayBegin && !isMoving && permits.tryAcquire()) {
+    boolean isDue = view.isSettled() || isAnyLeaving();
+    awaitsPing = isDue && !connectivity.reaches(node, RingAllocation.MAX_PING_AGE);
+    boolean mayBegin = isDue && !awaitsPing;
+    if (mayBegin && !isMoving && permits.tryAcquire(wakeOwner)) {
       isMoving = true;
       movingSinceNanos = now();
     }
@@ -145,10 +156,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public void onMovesFinished() {
-    if (isMoving) {
-      isMoving = false;
-      permits.release();
-    }
+    isMoving = false;
+    permits.release(wakeOwner);
   }
 
   @Override

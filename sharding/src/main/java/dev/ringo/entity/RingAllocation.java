@@ -42,6 +42,13 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   /** The shards that are between two regions, and the time when they left the old one. */
   private final Map<String, Long> moving = new HashMap<>();
 
+  /** The inputs of a search for misplaced shards. */
+  private record Layout(
+      Map<ActorRef, IndexedSeq<String>> shards, Membership membership, boolean isSettled) {}
+
+  /** The last layout that needed no move. The coordinator asks five times a second. */
+  private Optional<Layout> balanced = Optional.empty();
+
   RingAllocation(
       ClusterView view, Connectivity connectivity, Address self, int maxConcurrentMoves) {
     this.view = view;
@@ -87,11 +94,15 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   @Override
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+    Membership membership = view.membership();
+    Layout layout = new Layout(Map.copyOf(current), membership, view.isSettled());
+    if (balanced.filter(layout::equals).isPresent()) {
+      return Future.successful(Set.of());
+    }
     forgetMoved(current);
     Set<String> inFlight = new HashSet<>(inProgress);
     inFlight.addAll(moving.keySet());
     int free = maxConcurrentMoves - inFlight.size();
-    Membership membership = view.membership();
     Map<Address, ActorRef> regions = byAddress(current.keySet());
     if (free <= 0 || !membership.isStable() || !allBelongToMembers(regions.keySet(), membership)) {
       return Future.successful(Set.of());
@@ -105,7 +116,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     Set<String> moves =
         current.entrySet().stream()
             .sorted(Comparator.comparing(entry -> staying.contains(entry.getKey())))
-            .filter(entry -> view.isSettled() || !staying.contains(entry.getKey()))
+            .filter(entry -> layout.isSettled() || !staying.contains(entry.getKey()))
             .flatMap(
                 entry ->
                     CollectionConverters.asJava(entry.getValue()).stream()
@@ -117,6 +128,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
                                     .isPresent()))
             .limit(free)
             .collect(Collectors.toSet());
+    balanced = moves.isEmpty() && inFlight.isEmpty() ? Optional.of(layout) : Optional.empty();
     if (moves.isEmpty() || !connectivity.reachesAll(MAX_PING_AGE)) {
       return Future.successful(Set.of());
     }

@@ -1,7 +1,19 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.UniqueAddress;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
+import dev.ringo.cluster.Membership;
+import dev.ringo.entity.InventoryDiff.Compare;
+import dev.ringo.entity.InventoryDiff.Differences;
+import dev.ringo.entity.InventoryDiff.RemoteReplica;
+import dev.ringo.extension.PermanentActor;
+import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
@@ -15,119 +27,205 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
- * Compares this node's replicas with those of the other nodes at startup. The node's directory may
- * come from a backup or a snapshot of its machine: then its replicas are missing entries that they
- * acknowledged, which no owner would notice. Or the others continued without this node, and its
- * replicas may hold entries that no other replica has. In both cases, the {@link
- * PeriodicReplicaCheck} wakes the owners. A node with longer replicas is asked again until the
- * local replicas have caught up: their last entries may never be committed, and then they are
- * truncated.
+ * Compares this node's replicas with those of the other nodes at startup. The node may have missed
+ * entries, or its directory may come from a backup or a snapshot of its machine: then it lacks
+ * entries or whole replicas that it acknowledged, which no owner would notice. Or the others
+ * continued without this node, and its replicas may hold entries that no other replica has. In all
+ * cases, the {@link ReconcileScheduler} wakes the owners of only those chunks. A node with longer
+ * replicas is asked again until the local replicas have caught up: their last entries may never be
+ * committed, and then they are truncated.
  *
- * <p>Not thread-safe. Blocks until the other nodes have replied.
+ * <p>The comparison is repeated when another node is lost or restarts, because only an owner on it
+ * may have known that a replica here is lagging.
+ *
+ * <p>Runs on its own thread, which blocks until the other nodes have replied.
  */
 final class StartCheck {
 
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * The number of calls of {@link #check} after which nodes with longer replicas are asked again.
-   */
+  /** The number of intervals after which nodes with longer replicas are asked again. */
   private static final int RECHECK_EVERY = 5;
 
   private final ClusterView view;
   private final LocalReplicaInventory local;
+  private final Catalog catalog;
+  private final NodeId self;
+
+  /** The nodes whose newer and longer replicas are recorded. */
   private final Set<NodeId> checked = new HashSet<>();
 
-  /** Whether all replicas of this node were read from the disk. */
-  private boolean isLoaded;
+  /** The processes that were compared since a member was last lost. */
+  private final Set<UniqueAddress> compared = new HashSet<>();
+
+  private Set<UniqueAddress> members = Set.of();
+
+  /** Whether all replicas that this node had at startup are published. */
+  private volatile boolean isLoaded;
 
   private long checks;
 
-  StartCheck(ActorSystem<?> system) {
+  private StartCheck(ActorSystem<?> system) {
     view = ClusterView.get(system);
     local = LocalReplicaInventory.get(system);
+    catalog = Catalog.get(system);
+    self = view.self().orElseThrow().id();
   }
 
-  /** Asks the nodes that have not answered yet. Must be called periodically, as others may join. */
-  void check() {
-    NodeId self = view.self().orElseThrow().id();
-    Set<NodeId> onRing = view.membership().ring().hosts().keySet();
-    isLoaded = isLoaded || (onRing.contains(self) && areAllLoaded(self));
-    if (isLoaded && onRing.contains(self)) {
-      List<NodeId> others =
-          onRing.stream()
-              .filter(node -> !node.equals(self))
-              .filter(view.membership().reachable()::contains)
-              .toList();
-      if (++checks % RECHECK_EVERY == 0) {
-        recheckLonger(others);
+  /** Starts the check of a node, and the actor that replies to the checks of the others. */
+  static void start(ActorSystem<?> system) {
+    StartCheck check = new StartCheck(system);
+    PermanentActor.start(
+        system,
+        Behaviors.<Compare>receiveMessage(check::reply),
+        InventoryDiff.NAME,
+        DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+    BackgroundTask.repeat(system, "ringo-start-check", INTERVAL, check::check);
+  }
+
+  /** Does not reply before the inventory is complete, which would hide differences. */
+  private Behavior<Compare> reply(Compare request) {
+    InventoryDiff.Page page = request.page();
+    areAllLoaded()
+        .thenAccept(
+            loaded -> {
+              if (loaded) {
+                request.replyTo().tell(InventoryDiff.compare(page, local.after(page.after())));
+              }
+            });
+    return Behaviors.same();
+  }
+
+  private CompletionStage<Boolean> areAllLoaded() {
+    return isLoaded
+        ? CompletableFuture.completedFuture(true)
+        : view.<ReplicaHost.Command, Boolean>ask(
+                self, ReplicaHost.NAME, ReplicaHost.AreAllLoaded::new, REPLY_TIMEOUT)
+            .thenApply(reply -> reply.orElse(false));
+  }
+
+  /** Asks the nodes that have not answered yet. */
+  private void check() {
+    Membership membership = view.membership();
+    Set<NodeId> onRing = membership.ring().hosts().keySet();
+    if (!onRing.contains(self) || !areAllLoaded().toCompletableFuture().join()) {
+      return;
+    }
+    isLoaded = true;
+    Set<UniqueAddress> before = members;
+    members = Set.copyOf(membership.addresses().values());
+    if (!members.containsAll(before)) {
+      compared.clear();
+    }
+    List<NodeId> others =
+        onRing.stream()
+            .filter(node -> !node.equals(self))
+            .filter(membership.reachable()::contains)
+            .toList();
+    if (++checks % RECHECK_EVERY == 0) {
+      checked.removeIf(local.longer()::areOn);
+      local.longer().retainOnly(others);
+    }
+    others.forEach(node -> checkNode(node, membership));
+    if (checked.containsAll(others)) {
+      local.newer().markAllCompared();
+    }
+  }
+
+  private void checkNode(NodeId node, Membership membership) {
+    UniqueAddress process = membership.addresses().get(node);
+    long store = membership.stores().get(self);
+    if (!checked.contains(node)) {
+      Map<ChunkId, Long> longer = new HashMap<>();
+      if (compareWith(node, store, other -> recordDifference(other, store, longer))) {
+        local.longer().update(node, longer);
+        checked.add(node);
+        compared.add(process);
       }
-      others.stream()
-          .filter(
-              node ->
-                  !checked.contains(node) && compareWith(node, Optional.empty(), new HashMap<>()))
-          .forEach(checked::add);
-      if (checked.containsAll(others)) {
-        local.newer().markAllCompared();
+    } else if (!compared.contains(process) && compareWith(node, store, this::suspectIfBehind)) {
+      compared.add(process);
+    }
+  }
+
+  /** Passes on the replicas of a node that may differ. Returns false if it does not respond. */
+  private boolean compareWith(NodeId node, long store, Consumer<RemoteReplica> handler) {
+    Optional<ChunkId> after = Optional.empty();
+    do {
+      Optional<Differences> page =
+          view.supports(node, Feature.INVENTORY_DIFF) ? diff(node, store, after) : list(node, after);
+      if (page.isEmpty()) {
+        return false;
       }
-    }
-  }
-
-  /**
-   * Schedules another check of nodes with longer replicas, and forgets those of unreachable nodes.
-   */
-  private void recheckLonger(List<NodeId> reachable) {
-    checked.removeIf(local.longer()::areOn);
-    local.longer().retainOnly(reachable);
-  }
-
-  private boolean areAllLoaded(NodeId self) {
-    return view.<ReplicaHost.Command, Boolean>await(
-            self, ReplicaHost.NAME, ReplicaHost.AreAllLoaded::new, REPLY_TIMEOUT)
-        .orElse(false);
-  }
-
-  /**
-   * Compares the chunks after the given one with a node's replicas. Returns false if the node does
-   * not respond.
-   *
-   * @param longer collects the last indexes of the node's longer replicas
-   */
-  private boolean compareWith(NodeId node, Optional<ChunkId> after, Map<ChunkId, Long> longer) {
-    Optional<ReplicaList> page =
-        view.await(
-            node,
-            ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.ListReplicas(Optional.empty(), after, replyTo),
-            REPLY_TIMEOUT);
-    if (page.isEmpty()) {
-      return false;
-    }
-    List<ReplicaList.ReplicaStatus> replicas = page.get().replicas();
-    replicas.forEach(
-        other ->
-            local
-                .replicaOf(other.info().id())
-                .ifPresent(replica -> compare(replica, other, longer)));
-    if (page.get().more()) {
-      return compareWith(node, Optional.of(replicas.get(replicas.size() - 1).info().id()), longer);
-    }
-    local.longer().update(node, longer);
+      page.get().replicas().forEach(handler);
+      after = page.get().continueAfter();
+    } while (after.isPresent());
     return true;
   }
 
-  private void compare(
-      PublishedReplica replica, ReplicaList.ReplicaStatus other, Map<ChunkId, Long> longer) {
-    ChunkId chunk = replica.info().id();
-    boolean isShorter = replica.log().last() < other.last();
-    if (local.newer().isMissedBy(replica, other.list()) || isShorter) {
-      local.suspect().add(chunk);
+  private Optional<Differences> diff(NodeId node, long store, Optional<ChunkId> after) {
+    InventoryDiff.Page page = InventoryDiff.page(self, store, after, local.after(after));
+    return view.await(
+        node, InventoryDiff.NAME, replyTo -> new Compare(page, replyTo), REPLY_TIMEOUT);
+  }
+
+  /** Lists all replicas of a node that runs an earlier release. */
+  private Optional<Differences> list(NodeId node, Optional<ChunkId> after) {
+    return view.<ReplicaHost.Command, ReplicaList>await(
+            node,
+            ReplicaHost.NAME,
+            replyTo -> new ReplicaHost.ListReplicas(Optional.empty(), after, replyTo),
+            REPLY_TIMEOUT)
+        .map(StartCheck::differencesOf);
+  }
+
+  private static Differences differencesOf(ReplicaList page) {
+    List<RemoteReplica> all =
+        page.replicas().stream()
+            .map(status -> new RemoteReplica(status.info(), status.list(), status.last()))
+            .toList();
+    return new Differences(
+        all, page.more() ? Optional.of(all.get(all.size() - 1).info().id()) : Optional.empty());
+  }
+
+  /** Records a difference; {@code longer} collects the last indexes of longer replicas. */
+  private void recordDifference(RemoteReplica other, long store, Map<ChunkId, Long> longer) {
+    ChunkId chunk = other.info().id();
+    Optional<PublishedReplica> found = local.replicaOf(chunk);
+    if (found.isEmpty()) {
+      if (other.lists(self, store) && !catalog.isRemoved(other.info())) {
+        local.suspect().add(chunk);
+      }
+      return;
     }
+    PublishedReplica replica = found.get();
+    boolean isShorter = replica.log().last() < other.last();
     // The last entries of a replica with an older replica set do not belong to the log any more.
-    if (isShorter && other.list().compareTo(replica.replicaSetAt()) >= 0) {
+    boolean isLagging = isShorter && other.replicaSet().compareTo(replica.replicaSetAt()) >= 0;
+    if (isLagging) {
       longer.put(chunk, other.last());
     }
+    boolean hasMissedSet = local.newer().isMissedBy(replica, other.replicaSet());
+    if (!hasMissedSet && isShorter && (!isLagging || replica.isClosed())) {
+      local.suspect().add(chunk);
+    }
+  }
+
+  /** Records nothing lasting, because the other replica may be the one that has to give way. */
+  private void suspectIfBehind(RemoteReplica other) {
+    ChunkId chunk = other.info().id();
+    local
+        .replicaOf(chunk)
+        .filter(
+            replica -> {
+              int order = other.replicaSet().compareTo(replica.replicaSetAt());
+              return order > 0 || (order == 0 && replica.log().last() < other.last());
+            })
+        .ifPresent(behind -> local.suspect().add(chunk));
   }
 }

@@ -174,8 +174,8 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   }
 
   /**
-   * Returns the chunks whose local replica may be stale, lagging or lost, so that the periodic
-   * check has to wake their owners.
+   * Returns the chunks whose local replica may be stale, lagging or lost, so that their owners
+   * have to be woken.
    */
   public Set<ChunkId> suspect() {
     return suspect;

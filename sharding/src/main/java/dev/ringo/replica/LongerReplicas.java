@@ -33,9 +33,9 @@ public final class LongerReplicas {
     listeners.forEach(listener -> lastIndexes.keySet().forEach(listener::onChange));
   }
 
-  /** Forgets the replicas of all other nodes. */
+  /** Forgets the replicas of all other nodes, and of nodes that are no longer ahead. */
   public void retainOnly(Collection<NodeId> nodes) {
-    lastIndexesByNode.keySet().retainAll(nodes);
+    lastIndexesByNode.keySet().removeIf(node -> !nodes.contains(node) || !areOn(node));
   }
 
   /** Whether a local replica has not reached the end of a longer one yet. */

@@ -1,0 +1,259 @@
+package dev.ringo.replication;
+
+import dev.ringo.ring.ChunkId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which chunks a node reports to their owners, and when. A bounded window of chunks is in
+ * progress, most endangered first, and each completion admits the next one. Modelled on the resync
+ * queue of Garage.
+ *
+ * <pre>
+ *   delayed ──due──> ready ──a slot is free──> running ──reconciled──> removed
+ *      ^──── its lease has expired, and another chunk needs the slot ────┘
+ * </pre>
+ *
+ * <p>Holds at most one task per chunk. Times are nanoseconds since a recent origin. Pure; not
+ * thread-safe.
+ */
+public final class ReconcileQueue {
+
+  /** Why a node reports a chunk. Orders chunks that are equally endangered. */
+  public enum Role {
+    /** Only this node knows of the problem. */
+    WITNESS,
+    /** All holders of a replica know of the problem, and this node is the one to report it. */
+    PRIMARY,
+    /** Another node should report the problem, so this one gives it a head start. */
+    BACKUP
+  }
+
+  /**
+   * The work that a chunk needs.
+   *
+   * @param survivors number of usable replicas; the lowest goes first
+   * @param isMove whether the chunk is fully replicated, and only misplaced
+   * @param bytes how much may have to be copied
+   */
+  public record Need(int survivors, Role role, boolean isMove, long bytes) {}
+
+  /**
+   * The limits of a queue.
+   *
+   * @param window maximum number of running chunks
+   * @param moves maximum number of those that are moves
+   * @param bytesPerSecond expected copy rate of the whole window
+   */
+  public record Limits(int window, int moves, long bytesPerSecond) {}
+
+  static final long BACKUP_DELAY = TimeUnit.SECONDS.toNanos(5);
+  static final long MIN_LEASE = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_LEASE = TimeUnit.MINUTES.toNanos(10);
+  private static final long MIN_BACKOFF = TimeUnit.SECONDS.toNanos(2);
+  private static final long MAX_BACKOFF = TimeUnit.MINUTES.toNanos(1);
+
+  /** The first report only wakes the owner, which acts on later ones. */
+  private static final long MIN_RESEND = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long MAX_RESEND = TimeUnit.SECONDS.toNanos(1);
+
+  /** A lease is at least this multiple of the average time to completion. */
+  private static final int LEASE_FACTOR = 3;
+
+  /** The number of completions that dominate that average. */
+  private static final int SMOOTHING = 8;
+
+  /** While other chunks are ready, retries get the window divided by this. */
+  private static final int RETRY_SHARE = 4;
+
+  private static final Comparator<Task> BY_URGENCY =
+      Comparator.<Task, Boolean>comparing(task -> task.need.isMove())
+          .thenComparingInt(task -> task.need.survivors())
+          .thenComparing(task -> task.need.role())
+          .thenComparingLong(task -> task.sequence);
+
+  /** A chunk in the queue. The fields that order it do not change while it is ready. */
+  private static final class Task {
+    final ChunkId chunk;
+    Need need;
+    long sequence;
+
+    /** The backoff after the last expired lease; 0 if none has expired. */
+    long backoff;
+
+    OptionalLong admitted = OptionalLong.empty();
+    long resendInterval;
+
+    Task(ChunkId chunk, Need need) {
+      this.chunk = chunk;
+      this.need = need;
+    }
+
+    boolean isRetry() {
+      return backoff > 0;
+    }
+  }
+
+  private final Limits limits;
+  private final Map<ChunkId, Task> tasks = new HashMap<>();
+  private final DueQueue<Task> delayed = new DueQueue<>();
+  private final NavigableSet<Task> ready = new TreeSet<>(BY_URGENCY);
+
+  /** Retries take turns, so that chunks that are stuck for good cannot starve the others. */
+  private final NavigableSet<Task> readyRetries =
+      new TreeSet<>(
+          Comparator.<Task, Boolean>comparing(task -> task.need.isMove())
+              .thenComparingLong(task -> task.sequence));
+
+  private final Set<Task> running = new LinkedHashSet<>();
+  private final DueQueue<Task> reports = new DueQueue<>();
+  private long sequence;
+  private long averageDuration;
+
+  public ReconcileQueue(Limits limits) {
+    this.limits = limits;
+  }
+
+  /** Adds a chunk, or updates its need. */
+  public void offer(ChunkId chunk, Need need, long now) {
+    Task task = tasks.get(chunk);
+    if (task == null) {
+      task = new Task(chunk, need);
+      tasks.put(chunk, task);
+      delayed.schedule(task, need.role() == Role.BACKUP ? now + BACKUP_DELAY : now);
+    } else if (!task.need.equals(need)) {
+      boolean wasReady = readySetOf(task).remove(task);
+      boolean isMoreUrgent =
+          need.survivors() < task.need.survivors() || need.role().compareTo(task.need.role()) < 0;
+      task.need = need;
+      if (isMoreUrgent && !running.contains(task)) {
+        task.backoff = 0;
+        delayed.schedule(task, now);
+      } else if (wasReady) {
+        readySetOf(task).add(task);
+      }
+    }
+  }
+
+  /** Removes a chunk that needs nothing now, which frees its slot. */
+  public void remove(ChunkId chunk, long now) {
+    Task task = tasks.remove(chunk);
+    if (task == null) {
+      return;
+    }
+    delayed.remove(task);
+    readySetOf(task).remove(task);
+    running.remove(task);
+    reports.remove(task);
+    if (tasks.isEmpty()) {
+      averageDuration = 0;
+    } else if (task.admitted.isPresent()) {
+      averageDuration += (now - task.admitted.getAsLong() - averageDuration) / SMOOTHING;
+    }
+  }
+
+  /** Fills the window, and returns the chunks to report now. Call it by {@link #nextDue}. */
+  public List<ChunkId> poll(long now) {
+    for (Task task : delayed.poll(now, Integer.MAX_VALUE)) {
+      task.sequence = ++sequence;
+      readySetOf(task).add(task);
+    }
+    boolean isAdmitted = true;
+    while (isAdmitted) {
+      isAdmitted = admitNext(now);
+    }
+    List<Task> due = reports.poll(now, limits.window());
+    for (Task task : due) {
+      reports.schedule(task, now + task.resendInterval);
+      task.resendInterval = Math.min(2 * task.resendInterval, MAX_RESEND);
+    }
+    return due.stream().map(task -> task.chunk).toList();
+  }
+
+  private boolean admitNext(long now) {
+    long retries = running.stream().filter(Task::isRetry).count();
+    boolean retryFirst =
+        retries < limits.window() / RETRY_SHARE
+            && !readyRetries.isEmpty()
+            && !readyRetries.first().need.isMove();
+    return (retryFirst && admitFirst(readyRetries, now))
+        || admitFirst(ready, now)
+        || admitFirst(readyRetries, now);
+  }
+
+  private boolean admitFirst(NavigableSet<Task> candidates, long now) {
+    if (candidates.isEmpty() || !makeRoomFor(candidates.first(), now)) {
+      return false;
+    }
+    Task task = candidates.pollFirst();
+    task.admitted = OptionalLong.of(now);
+    task.resendInterval = MIN_RESEND;
+    running.add(task);
+    reports.schedule(task, now);
+    return true;
+  }
+
+  private boolean makeRoomFor(Task task, long now) {
+    List<Task> moves = running.stream().filter(other -> other.need.isMove()).toList();
+    if (task.need.isMove() && moves.size() >= limits.moves()) {
+      return evictOneOf(moves, now);
+    }
+    return running.size() < limits.window() || evictOneOf(running, now);
+  }
+
+  private boolean evictOneOf(Collection<Task> candidates, long now) {
+    Optional<Task> expired =
+        candidates.stream()
+            .filter(task -> now - task.admitted.getAsLong() >= leaseOf(task))
+            .findFirst();
+    expired.ifPresent(
+        task -> {
+          running.remove(task);
+          reports.remove(task);
+          task.backoff = Math.min(Math.max(MIN_BACKOFF, 2 * task.backoff), MAX_BACKOFF);
+          delayed.schedule(task, now + task.backoff);
+        });
+    return expired.isPresent();
+  }
+
+  /**
+   * Returns the time after which a chunk counts as stuck. Its owner continues without a slot, so a
+   * lease that did not adapt to a slow cluster would let owners pile up.
+   */
+  private long leaseOf(Task task) {
+    long copySeconds = task.need.bytes() * limits.window() / Math.max(1, limits.bytesPerSecond());
+    long expected = Math.max(TimeUnit.SECONDS.toNanos(copySeconds), LEASE_FACTOR * averageDuration);
+    return MIN_LEASE + Math.min(expected, MAX_LEASE);
+  }
+
+  private NavigableSet<Task> readySetOf(Task task) {
+    return task.isRetry() ? readyRetries : ready;
+  }
+
+  /** Returns when to {@link #poll} next; {@link Long#MAX_VALUE} if the queue is empty. */
+  public long nextDue() {
+    return Math.min(delayed.nextDue(), reports.nextDue());
+  }
+
+  /** Returns a snapshot of the chunks in the window. */
+  public Set<ChunkId> running() {
+    return running.stream().map(task -> task.chunk).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the number of chunks that are running or waiting. */
+  public int size() {
+    return tasks.size();
+  }
+}

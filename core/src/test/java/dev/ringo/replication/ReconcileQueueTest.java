@@ -1,0 +1,115 @@
+package dev.ringo.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.replication.ReconcileQueue.Need;
+import dev.ringo.replication.ReconcileQueue.Role;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ReconcileQueueTest {
+
+  private static final int WINDOW = 8;
+  private static final int MOVES = 2;
+  private static final long SECOND = 1_000_000_000;
+
+  private final ReconcileQueue queue =
+      new ReconcileQueue(new ReconcileQueue.Limits(WINDOW, MOVES, 1000));
+
+  private static Need repair(int survivors) {
+    return new Need(survivors, Role.PRIMARY, false, 0);
+  }
+
+  private List<ChunkId> offer(String domain, int count, Need need) {
+    List<ChunkId> chunks =
+        IntStream.range(0, count).mapToObj(i -> ChunkId.of(i, DomainName.of(domain))).toList();
+    chunks.forEach(chunk -> queue.offer(chunk, need, 0));
+    return chunks;
+  }
+
+  @Test
+  void eachCompletionAdmitsTheMostEndangeredChunk() {
+    List<ChunkId> two = offer("two", 5000, repair(2));
+    List<ChunkId> one = offer("one", 5000, repair(1));
+    List<ChunkId> order = new ArrayList<>(queue.poll(0));
+    for (int done = 0; done < order.size(); done++) {
+      assertThat(order).hasSize(Math.min(10_000, done + WINDOW));
+      queue.remove(order.get(done), 0);
+      order.addAll(queue.poll(0));
+    }
+    assertThat(order).isEqualTo(Stream.concat(one.stream(), two.stream()).toList());
+    assertThat(queue.nextDue()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void aChunkThatLosesAnotherReplicaOvertakesTheOthers() {
+    List<ChunkId> chunks = offer("d", 100, repair(2));
+    queue.remove(queue.poll(0).get(0), 0);
+    queue.offer(chunks.get(99), repair(1), 0);
+    assertThat(queue.poll(0)).containsExactly(chunks.get(99));
+  }
+
+  @Test
+  void stuckChunksYieldTheirSlotsAndAreRetriedInAShareOfTheWindow() {
+    List<ChunkId> stuck = offer("stuck", WINDOW, repair(1));
+    List<ChunkId> others = offer("others", 100, repair(2));
+    assertThat(queue.poll(0)).isEqualTo(stuck);
+    assertThat(queue.poll(ReconcileQueue.MIN_LEASE - 1)).isEqualTo(stuck);
+    assertThat(queue.poll(ReconcileQueue.MIN_LEASE)).isEqualTo(others.subList(0, WINDOW));
+    queue.running().forEach(chunk -> queue.remove(chunk, ReconcileQueue.MIN_LEASE));
+    assertThat(queue.poll(60 * SECOND)).hasSize(WINDOW).filteredOn(stuck::contains).hasSize(2);
+  }
+
+  @Test
+  void aChunkIsReportedEverySecondWhileNoOtherWaits() {
+    List<ChunkId> stuck = offer("stuck", 1, repair(1));
+    for (int second = 0; second < 100; second++) {
+      assertThat(queue.poll(second * SECOND)).isEqualTo(stuck);
+    }
+  }
+
+  @Test
+  void aLargeChunkKeepsItsSlotForTheTimeOfItsCopy() {
+    offer("d", 100, new Need(2, Role.PRIMARY, false, 10_000));
+    List<ChunkId> first = queue.poll(0);
+    assertThat(queue.poll(80 * SECOND)).isEqualTo(first);
+    assertThat(queue.poll(90 * SECOND)).hasSize(WINDOW).doesNotContainAnyElementsOf(first);
+  }
+
+  @Test
+  void ownersDoNotPileUpWhenCopiesAreSlowerThanExpected() {
+    offer("d", 2000, repair(2));
+    Set<ChunkId> working = new LinkedHashSet<>();
+    for (int second = 1; second <= 3000; second++) {
+      working.addAll(queue.poll(second * SECOND));
+      assertThat(working).hasSizeLessThanOrEqualTo(3 * WINDOW);
+      if (second % 3 == 0) {
+        ChunkId done = working.iterator().next();
+        working.remove(done);
+        queue.remove(done, second * SECOND);
+      }
+    }
+  }
+
+  @Test
+  void movesLeaveSlotsForRepairs() {
+    offer("moves", 100, new Need(3, Role.PRIMARY, true, 0));
+    assertThat(queue.poll(0)).hasSize(MOVES);
+    List<ChunkId> repairs = offer("repairs", WINDOW - MOVES, repair(2));
+    assertThat(queue.poll(0)).isEqualTo(repairs);
+  }
+
+  @Test
+  void aBackupReportsOnlyAfterThePrimarysHeadStart() {
+    List<ChunkId> chunks = offer("d", 1, new Need(2, Role.BACKUP, false, 0));
+    assertThat(queue.poll(ReconcileQueue.BACKUP_DELAY - 1)).isEmpty();
+    assertThat(queue.poll(queue.nextDue())).isEqualTo(chunks);
+  }
+}

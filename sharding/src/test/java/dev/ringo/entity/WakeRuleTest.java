@@ -1,0 +1,113 @@
+package dev.ringo.entity;
+
+import static dev.ringo.entity.ClosedReplicas.STORE;
+import static dev.ringo.entity.ClosedReplicas.chunks;
+import static dev.ringo.entity.ClosedReplicas.node;
+import static dev.ringo.entity.ClosedReplicas.replica;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.cluster.Membership;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.ReconcileQueue.Need;
+import dev.ringo.replication.ReconcileQueue.Role;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+final class WakeRuleTest {
+
+  private static final int CHUNKS = 2000;
+  private static final OwnerSettings.Reconciliation ON_DISK =
+      new OwnerSettings.Reconciliation(
+          Duration.ofMinutes(5), Duration.ofMinutes(1), Duration.ofSeconds(1), true);
+
+  private static Membership membership(int nodes) {
+    Map<NodeId, String> hosts = new HashMap<>();
+    Map<NodeId, Long> stores = new HashMap<>();
+    for (int i = 1; i <= nodes; i++) {
+      hosts.put(node(i), "host" + i);
+      stores.put(node(i), STORE);
+    }
+    return new Membership(Ring.of(hosts, 8), Map.of(), hosts, stores, Set.of(), hosts.keySet(), true);
+  }
+
+  private static WakeRule rule(int nodes, int absentSeconds, boolean mayRebalance) {
+    Membership membership = membership(nodes);
+    Predicate<ReplicaId> isDead = replica -> !membership.stores().containsKey(replica.node());
+    return new WakeRule(
+        membership,
+        ON_DISK,
+        replica -> Duration.ofSeconds(isDead.test(replica) ? absentSeconds : 0),
+        isDead,
+        mayRebalance);
+  }
+
+  /** Returns what the surviving holders find, for each chunk that was placed on some nodes. */
+  private static List<List<Need>> needs(int nodesBefore, WakeRule rule) {
+    Ring before = membership(nodesBefore).ring();
+    return chunks(CHUNKS)
+        .map(
+            chunk -> {
+              List<NodeId> holders = before.placement(chunk.id(), 3);
+              return holders.stream()
+                  .filter(rule.membership().reachable()::contains)
+                  .flatMap(node -> rule.needOf(replica(chunk, node, holders, 9), false, false).stream())
+                  .toList();
+            })
+        .filter(needs -> !needs.isEmpty())
+        .toList();
+  }
+
+  @Test
+  void noOwnerIsWokenWhileANodeMayComeBack() {
+    assertThat(needs(5, rule(4, 299, false))).isEmpty();
+  }
+
+  @Test
+  void noOwnerIsWokenWithoutASpareNode() {
+    assertThat(needs(3, rule(2, 301, true))).isEmpty();
+  }
+
+  @Test
+  void oneHolderWakesTheOwnerOfEachChunkOfALostNode() {
+    Ring before = membership(5).ring();
+    long affected = chunks(CHUNKS).filter(it -> before.placement(it.id(), 3).contains(node(5))).count();
+    assertThat(needs(5, rule(4, 301, false)))
+        .hasSize((int) affected)
+        .allSatisfy(
+            needs ->
+                assertThat(needs)
+                    .containsExactlyInAnyOrder(
+                        new Need(2, Role.PRIMARY, false, 0), new Need(2, Role.BACKUP, false, 0)));
+  }
+
+  @Test
+  void aLastReplicaWakesItsOwnerAsSoonAsAForcedRecoveryIsAllowed() {
+    assertThat(needs(5, rule(3, 59, false))).isEmpty();
+    assertThat(needs(5, rule(3, 61, false)))
+        .containsOnly(List.of(new Need(1, Role.PRIMARY, false, 0)));
+  }
+
+  @Test
+  void chunksMoveToANewNodeOnlyWhenRebalancingIsAllowed() {
+    assertThat(needs(4, rule(5, 0, false))).isEmpty();
+    assertThat(needs(4, rule(5, 0, true))).isNotEmpty().allMatch(needs -> needs.get(0).isMove());
+  }
+
+  @Test
+  void aChunkIsExaminedAgainAtEachTimeoutOfItsAbsentNode() {
+    PublishedReplica replica =
+        replica(chunks(1).toList().get(0), node(1), List.of(node(1), node(2), node(5)), 9);
+    assertThat(rule(5, 0, true).nextTimeout(replica)).isEmpty();
+    assertThat(rule(4, 10, true).nextTimeout(replica)).contains(Duration.ofSeconds(50));
+    assertThat(rule(4, 100, true).nextTimeout(replica)).contains(Duration.ofSeconds(200));
+    assertThat(rule(4, 301, true).nextTimeout(replica)).isEmpty();
+  }
+}
