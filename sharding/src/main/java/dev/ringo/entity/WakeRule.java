@@ -107,9 +107,10 @@ record WakeRule(
    * Whether an owner could only remove lost replicas from the set, which would then have to be copied
    * again if their nodes return. A table needs the smaller majority, as it has no forced recovery.
    */
-  private static boolean lacksSpareNode(
+  private boolean lacksSpareNode(
       ChunkInfo chunk, List<ReplicaId> survivors, List<NodeId> placement) {
-    return !chunk.isTable()
+    return settings.onDisk()
+        && !chunk.isTable()
         && placement.size() < chunk.replicationFactor()
         && survivors.stream()
             .map(ReplicaId::node)
