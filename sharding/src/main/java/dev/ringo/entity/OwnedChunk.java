@@ -71,6 +71,7 @@ final class OwnedChunk extends Replicators {
 
   private long committedNanos = startedNanos;
   private long reportedNanos = startedNanos;
+  private long usedNanos = startedNanos;
 
   /** Whether clients have used this ownership, and whether they have read since it was closed. */
   private boolean wasUsed;
@@ -180,7 +181,7 @@ final class OwnedChunk extends Replicators {
   /** Whether nothing is in flight, and no client has read the chunk since the last call. */
   boolean isIdle() {
     if (chunk.local().owned().wasRead(id)) {
-      wasUsed = true;
+      markUsed();
       return false;
     }
     return !hasWorkLeft() && !(isUnused() && isFinishing());
@@ -188,7 +189,15 @@ final class OwnedChunk extends Replicators {
 
   /** Whether the owner was woken only for reconciliation, or its clients have moved on. */
   private boolean isUnused() {
+    if (isParked && System.nanoTime() - usedNanos > SHORT_IDLE_TIMEOUT.toNanos()) {
+      return true;
+    }
     return !info.isTable() && !(ownership.isClosed() ? wasReadClosed : wasUsed);
+  }
+
+  private void markUsed() {
+    wasUsed = true;
+    usedNanos = System.nanoTime();
   }
 
   /** Whether the last commit may not have reached the replicas, or a node is still reporting. */
@@ -278,7 +287,7 @@ final class OwnedChunk extends Replicators {
 
   /** Starts to serve a request. Puts are allowed only if {@link #isReadyForPuts}. */
   void serve(Request request) {
-    wasUsed = true;
+    markUsed();
     wasReadClosed |= ownership.isClosed() && request instanceof ReplicaReader.Read;
     step(
         () -> {
