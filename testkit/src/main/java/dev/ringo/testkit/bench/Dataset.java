@@ -44,7 +44,6 @@ final class Dataset implements AutoCloseable {
   private static final String DOMAIN = "bench";
   private static final String DATA = "/mon/data/" + DOMAIN;
   private static final int PAGE_KEYS = 100;
-  private static final int BATCH_BYTES = 512 * 1024;
   private static final int MAX_BATCH_ATTEMPTS = 20;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(70);
   private static final Duration INDEX_TIMEOUT = Duration.ofHours(1);
@@ -142,10 +141,9 @@ final class Dataset implements AutoCloseable {
     return value;
   }
 
-  /** Puts a number of new keys in batches. */
-  void grow(long count, int connections) throws IOException {
+  /** Puts a number of new keys, {@code batch} of them per request. */
+  void grow(long count, int batch, int connections) throws IOException {
     long end = keys + count;
-    int batch = Math.max(1, BATCH_BYTES / (KEY_BYTES + filler.length));
     InParallel.run(
         connections,
         Math.toIntExact((count + batch - 1) / batch),

@@ -38,8 +38,8 @@ final class GrowthBench implements Callable<Void> {
   private static final int VALUE_BYTES = 1000;
   private static final int MIN_CHUNKS = 10;
 
-  /** Fewer than fit, so that loading does not overshoot. */
-  private static final int KEYS_PER_CHUNK = 50;
+  /** Just enough to fill a chunk. A chunk would take all of a larger batch. */
+  private static final int KEYS_PER_CHUNK = 65;
 
   private static final int MAX_CHUNKS_PER_STEP = 500;
   private static final int REPETITIONS = 5;
@@ -100,7 +100,7 @@ final class GrowthBench implements Callable<Void> {
   private static void load(Dataset data, int size) throws IOException {
     for (long chunks = data.chunks(); chunks < size; chunks = data.chunks()) {
       System.err.printf(Locale.ROOT, "loading: %,d of %,d chunks%n", chunks, size);
-      data.grow(KEYS_PER_CHUNK * Math.min(size - chunks, MAX_CHUNKS_PER_STEP), 1);
+      data.grow(KEYS_PER_CHUNK * Math.min(size - chunks, MAX_CHUNKS_PER_STEP), KEYS_PER_CHUNK, 1);
     }
     data.awaitSettled();
   }

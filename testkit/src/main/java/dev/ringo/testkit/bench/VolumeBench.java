@@ -27,6 +27,7 @@ final class VolumeBench implements Callable<Void> {
 
   private static final int VALUE_BYTES = 100;
   private static final int CONNECTIONS = 4;
+  private static final int KEYS_PER_BATCH = 4_000;
   private static final long KEYS_PER_STEP = 2_000_000;
   private static final int WARM_UP_GETS = 20_000;
   private static final int FIRST_GETS = 1_000;
@@ -70,7 +71,7 @@ final class VolumeBench implements Callable<Void> {
     long start = System.nanoTime();
     while (data.keys() < keys) {
       System.err.printf(Locale.ROOT, "loading: %,d of %,d keys%n", data.keys(), keys);
-      data.grow(Math.min(KEYS_PER_STEP, keys - data.keys()), CONNECTIONS);
+      data.grow(Math.min(KEYS_PER_STEP, keys - data.keys()), KEYS_PER_BATCH, CONNECTIONS);
     }
     data.awaitSettled();
     if (missing > 0) {

@@ -65,6 +65,11 @@ final class ChaosOptions {
   boolean tables;
 
   @Option(
+      names = "--removals",
+      description = "Also checks gets and key listings in domains whose values are erased or expire.")
+  boolean removals;
+
+  @Option(
       names = "--read",
       defaultValue = "CONFIRMED",
       paramLabel = "HOW",
@@ -135,6 +140,9 @@ final class ChaosOptions {
     }
     if (domains < 0 || (domains == 0 && !tables)) {
       return "--domains must be positive, or 0 with --tables";
+    }
+    if (data == null && kinds.equals(Set.of(FaultKind.INDEX))) {
+      return "--faults INDEX requires --data";
     }
     if (nodes < 3) {
       return "--nodes must be at least 3, so that a minority can fail";

@@ -74,6 +74,11 @@ final class ChaosRun {
     if (options.domains > 0) {
       workloads.add(new DomainWorkload(options, cluster));
     }
+    if (options.removals) {
+      for (RemovalWorkload.Removal removal : RemovalWorkload.Removal.values()) {
+        workloads.add(new RemovalWorkload(options, cluster, removal));
+      }
+    }
     return workloads;
   }
 

@@ -6,7 +6,8 @@ enum FaultKind {
   STOP("SIGSTOP for some seconds"),
   LEAVE("SIGTERM and a new node in its place"),
   JOIN("an additional node"),
-  PARTITION("one node isolated for a few seconds");
+  PARTITION("one node isolated for a few seconds"),
+  INDEX("kill -9 and a restart with a damaged, missing or stale key index");
 
   private final String description;
 

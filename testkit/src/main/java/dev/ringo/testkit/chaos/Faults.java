@@ -1,5 +1,6 @@
 package dev.ringo.testkit.chaos;
 
+import java.nio.file.Path;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
@@ -29,7 +30,10 @@ final class Faults {
   private final RunLog log;
   private final Random random;
   private final int size;
-  private final boolean isInMemory;
+
+  /** The parent of the nodes' directories; empty for nodes in memory. */
+  private final Optional<Path> data;
+
   private final List<FaultKind> kinds;
   private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
 
@@ -53,10 +57,11 @@ final class Faults {
     this.random = random;
     // A JOIN fault temporarily adds one node.
     this.size = options.nodes;
-    this.isInMemory = options.data == null;
+    this.data = Optional.ofNullable(options.data);
     this.kinds =
         options.kinds.stream()
             .filter(kind -> kind != FaultKind.PARTITION || cluster.canPartition())
+            .filter(kind -> kind != FaultKind.INDEX || data.isPresent())
             .toList();
   }
 
@@ -77,7 +82,7 @@ final class Faults {
     FaultKind kind = next.orElseGet(() -> kinds.get(random.nextInt(kinds.size())));
     next = Optional.of(kind);
     int nodes = fleet.nodes().size();
-    if ((isInMemory || kind.losesDisk())
+    if ((data.isEmpty() || kind.losesDisk())
         && !workloads.stream().allMatch(w -> w.toleratesLoss(nodes))) {
       return false;
     }
@@ -95,6 +100,11 @@ final class Faults {
       case RESTART -> {
         fleet.kill(node);
         later(random.nextInt(MAX_DOWN_SECONDS), () -> fleet.restart(node.id()));
+      }
+      case INDEX -> {
+        fleet.kill(node);
+        damageIndex(node);
+        fleet.restart(node.id());
       }
       case REPLACE -> {
         fleet.kill(node);
@@ -126,6 +136,19 @@ final class Faults {
         later(1 + random.nextInt(MAX_FAULT_SECONDS), this::heal);
       }
     }
+  }
+
+  /** Applies the kinds of damage in turn, so that a short run has them all. */
+  private void damageIndex(ProcessNode node) {
+    IndexDamage[] all = IndexDamage.values();
+    IndexDamage damage = all[(done.get(FaultKind.INDEX) - 1) % all.length];
+    log.info("key index: " + damage);
+    damage.applyTo(directoryOf(node), random);
+    fleet.nodes().forEach(other -> IndexDamage.save(directoryOf(other)));
+  }
+
+  private Path directoryOf(ProcessNode node) {
+    return data.orElseThrow().resolve(node.id().toString());
   }
 
   private void later(int seconds, Runnable end) {

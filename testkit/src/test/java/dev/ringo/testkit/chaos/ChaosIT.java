@@ -1,5 +1,8 @@
 package dev.ringo.testkit.chaos;
 
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.Main;
@@ -16,31 +19,34 @@ final class ChaosIT {
 
   @Test
   void nothingIsLostInTwoMinutesOfFaults() {
-    String logs = Path.of("target", "chaos").toString();
+    assertGuaranteesHold("chaos", "--tables --removals --minutes 2 --every 15");
+  }
+
+  @Test
+  void answersAreCompleteWhileKeyIndexesAreDamaged(@TempDir Path data) {
+    assertGuaranteesHold(
+        "chaos-on-disk",
+        "--removals --faults INDEX --nodes 4 --domains 1 --minutes 1 --every 5 --settle 0",
+        "--data",
+        data.toString());
+  }
+
+  private static void assertGuaranteesHold(String name, String options, String... more) {
+    List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
+    arguments.addAll(List.of(more));
+    arguments.addAll(List.of("--seed=1", "--rate=20", "--logs=" + Path.of("target", name)));
+    arguments.add("--set=ringo.domain.chunk-size=10KiB");
+    // Other tests run at the same time.
+    arguments.add("--set=akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
     StringWriter printed = new StringWriter();
     CommandLine command = Main.commandLine(new ChaosCommand());
     command.setOut(new PrintWriter(printed, true));
     command.setErr(new PrintWriter(printed, true));
-    int exitCode =
-        command.execute(
-            "--tables",
-            "--minutes",
-            "2",
-            "--seed",
-            "1",
-            "--rate",
-            "20",
-            "--every",
-            "15",
-            "--logs",
-            logs,
-            "--set",
-            "ringo.domain.chunk-size=10KiB",
-            // Other tests run at the same time.
-            "--set",
-            "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
+
+    int exitCode = command.execute(arguments.toArray(String[]::new));
+
     assertThat(exitCode).as(printed.toString()).isZero();
-    assertThat(printed.toString()).contains("all guarantees held");
+    assertThat(printed.toString()).contains("verdict: all guarantees held");
     System.out.println(printed);
   }
 
