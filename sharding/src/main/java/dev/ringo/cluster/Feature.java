@@ -20,6 +20,9 @@ public enum Feature {
 
   /** Comparison of two nodes' replicas by fingerprints. */
   INVENTORY_DIFF(1),
+
+  /** The announcement of a key that is about to be erased. */
+  ERASURE_HINTS(1),
   ;
 
   /** The feature level of this release. */

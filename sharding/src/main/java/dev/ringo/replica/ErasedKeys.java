@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.concurrent.atomic.LongAdder;
 import dev.ringo.ring.DomainName;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -47,6 +48,8 @@ public final class ErasedKeys extends ErasureList implements Extension {
 
   private final List<Consumer<DomainName>> listeners = new CopyOnWriteArrayList<>();
 
+  private final LongAdder searchedReplicas = new LongAdder();
+
   private volatile long newest;
   private volatile long generation;
 
@@ -84,6 +87,15 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** Adds a listener that receives the domain of each new or extended erasure. Must not block. */
   public void onNewErasure(Consumer<DomainName> listener) {
     listeners.add(listener);
+  }
+
+  public void countSearchedReplica() {
+    searchedReplicas.increment();
+  }
+
+  /** Returns how many replicas erasures have read since the node started. */
+  public long searchedReplicas() {
+    return searchedReplicas.sum();
   }
 
   /** Returns a counter that increases whenever a new or extended erasure is added. */

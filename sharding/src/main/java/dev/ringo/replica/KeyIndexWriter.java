@@ -123,7 +123,7 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
         stats.blockReads());
   }
 
-  private void load() {
+  void load() {
     if (!isLoaded) {
       index.load();
       isLoaded = true;

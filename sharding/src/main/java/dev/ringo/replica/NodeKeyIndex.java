@@ -175,6 +175,15 @@ final class NodeKeyIndex implements SealedKeyIndex {
   }
 
   @Override
+  public CompletionStage<Void> whenLoaded() {
+    return ask(
+        index -> {
+          index.load();
+          return null;
+        });
+  }
+
+  @Override
   public Stats stats() {
     return writer.map(KeyIndexWriter::stats).orElse(new Stats(0, 0, 0, 0, 0, 0));
   }

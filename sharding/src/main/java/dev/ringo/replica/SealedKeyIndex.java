@@ -96,5 +96,8 @@ public interface SealedKeyIndex {
    */
   CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches);
 
+  /** Completes once views reflect the files that the index had when the node started. */
+  CompletionStage<Void> whenLoaded();
+
   Stats stats();
 }

@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.Feature;
+import dev.ringo.ring.NodeId;
+import java.util.ArrayList;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
@@ -14,7 +17,6 @@ import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
-import dev.ringo.client.Table;
 import dev.ringo.client.TableItem;
 import dev.ringo.client.UpdateResult;
 import dev.ringo.client.Value;
@@ -30,9 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 /** Commits key erasures and reports their progress on the nodes. */
 record Erasures(StatusClient client) {
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final int PAGE_SIZE = 1000;
 
@@ -189,37 +189,63 @@ record Erasures(StatusClient client) {
    */
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
       ChunkInfo newest, byte[] key, Existing values, long deadline) {
-    return client
-        .replicasOf(newest.domain(), REPLY_TIMEOUT)
+    return Eraser.table(client)
+        .create(Eraser.options(remaining(deadline)))
+        .thenApply(FailedResult::orThrow)
+        .thenCompose(created -> prepare(newest, key))
         .thenCompose(
-            replicas -> {
-              Map<Long, ChunkInfo> others = new HashMap<>();
-              replicas.forEach(
-                  replica -> others.put(replica.state().info().creation(), replica.state().info()));
-              others.remove(newest.creation());
+            creations -> {
+              DomainName domain = newest.domain();
               CompletionStage<TableItem<String, ErasedKey>> last =
                   CompletableFuture.completedFuture(null);
-              for (ChunkInfo other : others.values()) {
-                last = last.thenCompose(before -> commit(other, key, values, deadline));
+              for (long other : creations) {
+                if (other != newest.creation()) {
+                  last = last.thenCompose(before -> commit(domain, other, key, values, deadline));
+                }
               }
-              return last.thenCompose(before -> commit(newest, key, values, deadline));
+              return last.thenCompose(
+                  before -> commit(domain, newest.creation(), key, values, deadline));
             });
   }
 
+  /** Announces the key to the reachable nodes, and returns the domain's creation ids on them. */
+  private CompletionStage<List<Long>> prepare(ChunkInfo newest, byte[] key) {
+    List<CompletionStage<List<Long>>> replies = new ArrayList<>();
+    for (NodeId node : client.view.membership().reachable()) {
+      if (client.view.supports(node, Feature.ERASURE_HINTS)) {
+        replies.add(prepare(node, newest, key));
+      }
+    }
+    if (!client.view.allSupport(Feature.ERASURE_HINTS)) {
+      replies.add(
+          client
+              .replicasOf(newest.domain(), REPLY_TIMEOUT)
+              .thenApply(all -> all.stream().map(one -> one.state().info().creation()).toList()));
+    }
+    return RequestSender.all(replies)
+        .thenApply(all -> all.stream().flatMap(List::stream).distinct().toList());
+  }
+
+  private CompletionStage<List<Long>> prepare(NodeId node, ChunkInfo newest, byte[] key) {
+    return client
+        .view
+        .<Eraser.Prepare, Eraser.Prepared>ask(
+            node,
+            Eraser.NAME,
+            replyTo -> new Eraser.Prepare(newest.domain(), newest.creation(), key, replyTo),
+            REPLY_TIMEOUT)
+        .thenApply(reply -> reply.map(Eraser.Prepared::creations).orElse(List.of()));
+  }
+
   private CompletionStage<TableItem<String, ErasedKey>> commit(
-      ChunkInfo chunk, byte[] key, Existing values, long deadline) {
+      DomainName internalName, long creation, byte[] key, Existing values, long deadline) {
     long now = now();
-    String domain = chunk.domain().latin1();
+    String domain = internalName.latin1();
     ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
-    String hash = Erasure.hash(chunk.creation(), key);
-    Table<String, ErasedKey> table = Eraser.table(client).withWriteTimeout(remaining(deadline));
-    return table
-        .create(Eraser.options(remaining(deadline)))
-        .thenCompose(
-            created -> {
-              FailedResult.orThrow(created);
-              return table.update(hash, fresh, fresh::merge);
-            })
+    String hash = Erasure.hash(creation, key);
+    return Eraser.table(client)
+        .withWriteTimeout(remaining(deadline))
+        .update(hash, fresh, fresh::merge)
         .thenApply(
             updated -> {
               UpdateResult.Updated<ErasedKey> committed =

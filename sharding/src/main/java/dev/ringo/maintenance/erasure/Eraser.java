@@ -1,5 +1,12 @@
 package dev.ringo.maintenance.erasure;
 
+import akka.actor.typed.javadsl.AskPattern;
+import dev.ringo.replica.LocalReplicaInventory;
+import java.util.concurrent.TimeUnit;
+import akka.actor.typed.Behavior;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -41,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * completes the erasures that the node left unfinished or missed.
  *
  * <pre>
- *   table of erasures ──> {@link ErasedKeys} ──> {@link ErasurePass} over all replicas ──> done
+ *   table of erasures ──> {@link ErasedKeys} ──> {@link ErasurePass} ──> done
  * </pre>
  */
 public final class Eraser {
@@ -52,13 +59,16 @@ public final class Eraser {
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** Backoff after the first failed pass. It doubles, as each pass reads all replicas. */
+  /** Backoff after the first failed pass. It doubles, as a pass may read many replicas. */
   private static final Duration MIN_BACKOFF = Duration.ofSeconds(10);
 
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
   /** Number of erasures that are resubmitted concurrently. */
   private static final int PARALLELISM = 16;
+
+  /** Maximum time for which erasures wait for the node to load its replicas and its index. */
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -71,7 +81,21 @@ public final class Eraser {
 
   private static final Duration REWATCH_DELAY_PER_ERASURE = Duration.ofMillis(10);
 
-  public record GetProgress(ActorRef<Progress> replyTo) implements ControlMessage {}
+  public sealed interface Command {}
+
+  public record GetProgress(ActorRef<Progress> replyTo) implements Command, ControlMessage {}
+
+  /**
+   * Announces a key whose erasure is about to be committed to the existing table, so that the node
+   * can look it up in its index. Erases nothing by itself.
+   *
+   * @param creation the creation id of the domain's newest chunk
+   */
+  public record Prepare(DomainName domain, long creation, byte[] key, ActorRef<Prepared> replyTo)
+      implements Command, ControlMessage {}
+
+  /** The domain's creation ids on a node. Each side of a network partition may have created it. */
+  public record Prepared(List<Long> creations) implements ControlMessage {}
 
   /** The version up to which the erasures are complete in all replicas of the node. */
   public record Progress(long done) implements ControlMessage {}
@@ -79,7 +103,10 @@ public final class Eraser {
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
   private final ActorRef<ReplicaHost.Command> host;
-  private boolean isFollowing;
+  private final long startNanos = System.nanoTime();
+  private final KeyHints hints = new KeyHints();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final AtomicBoolean isFollowing = new AtomicBoolean();
 
   /** {@link ErasedKeys#generation} at the last pass, and the backoff after it if it failed. */
   private long tried;
@@ -101,14 +128,29 @@ public final class Eraser {
     Eraser eraser = new Eraser(system, host);
     PermanentActor.start(
         system,
-        Behaviors.<GetProgress>receiveMessage(
-            ask -> {
-              ask.replyTo().tell(new Progress(eraser.erased.completedVersion()));
-              return Behaviors.same();
-            }),
+        Behaviors.receive(Command.class)
+            .onMessage(GetProgress.class, eraser::onGetProgress)
+            .onMessage(Prepare.class, eraser::onPrepare)
+            .build(),
         NAME,
         Props.empty());
-    BackgroundTask.repeat(system, NAME, CHECK_INTERVAL, eraser::check);
+    eraser.erased.onNewErasure(domain -> eraser.wakeUps.release());
+    BackgroundTask.repeat(system, NAME, CHECK_INTERVAL, eraser.wakeUps, eraser::check);
+  }
+
+  private Behavior<Command> onGetProgress(GetProgress request) {
+    request.replyTo().tell(new Progress(erased.completedVersion()));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPrepare(Prepare request) {
+    Set<Long> creations = ErasurePass.creationsOf(system, request.domain());
+    creations.forEach(creation -> hints.add(creation, request.key()));
+    hints.add(request.creation(), request.key());
+    request.replyTo().tell(new Prepared(List.copyOf(creations)));
+    // The catalog may not list the table yet.
+    follow();
+    return Behaviors.same();
   }
 
   /** Returns the table of erasures, which exists only after the first one. */
@@ -123,20 +165,19 @@ public final class Eraser {
 
   private void check() {
     Catalog catalog = Catalog.get(system);
-    if (!isFollowing
-        && (catalog.find(BuiltInTables.ERASURES).isPresent()
-            || catalog.isDeleted(BuiltInTables.ERASURES))) {
-      isFollowing = true;
+    hints.removeExpired();
+    if (catalog.find(BuiltInTables.ERASURES).isPresent()
+        || catalog.isDeleted(BuiltInTables.ERASURES)) {
       follow();
     }
     long learned = erased.generation();
     boolean isNew = learned != tried;
     boolean isDue = isNew || System.nanoTime() - backoffUntil >= 0;
-    if (hasCaughtUp && isDue && !erased.unfinished().isEmpty()) {
+    if (hasCaughtUp && isDue && !erased.unfinished().isEmpty() && hasNodeStarted()) {
       backoff = isNew ? MIN_BACKOFF : backoff.multipliedBy(2);
       tried = learned;
       try {
-        new ErasurePass(system, host, erased).run();
+        new ErasurePass(system, host, erased, hints).run();
       } catch (IOException | RuntimeException e) {
         backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff : MAX_BACKOFF;
         backoffUntil = System.nanoTime() + backoff.toNanos();
@@ -145,7 +186,24 @@ public final class Eraser {
     }
   }
 
+  /** Whether the replicas and the key index are loaded. An earlier pass would read all replicas. */
+  private boolean hasNodeStarted() {
+    return System.nanoTime() - startNanos > START_TIMEOUT.toNanos()
+        || AskPattern.<ReplicaHost.Command, Boolean>ask(
+                host, ReplicaHost.AreAllLoaded::new, CHECK_INTERVAL, system.scheduler())
+            .toCompletableFuture()
+            .thenCombine(
+                LocalReplicaInventory.get(system).keyIndex().whenLoaded(),
+                (areLoaded, index) -> areLoaded)
+            .orTimeout(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(notYet -> false)
+            .join();
+  }
+
   private void follow() {
+    if (isFollowing.getAndSet(true)) {
+      return;
+    }
     Table<String, ErasedKey> table = table(RingoClient.get(system));
     RestartSettings restarts =
         RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2)
@@ -172,6 +230,7 @@ public final class Eraser {
     } else if (change instanceof TableChange.CaughtUp<String, ErasedKey>) {
       erased.readUpTo(listed.stream().mapToLong(Erasure::version).max().orElse(0));
       hasCaughtUp = true;
+      wakeUps.release();
       return Source.fromJavaStream(erased::all)
           .filterNot(listed::contains)
           .mapAsync(PARALLELISM, erasure -> resubmit(erasure, table))

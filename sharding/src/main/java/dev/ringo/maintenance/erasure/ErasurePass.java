@@ -1,5 +1,11 @@
 package dev.ringo.maintenance.erasure;
 
+import dev.ringo.replica.SealedKeyIndex;
+import dev.ringo.replica.StoreHealth;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -44,10 +50,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A pass over the replicas of one node, on disk or in memory, which erases all entries that {@link
- * ErasedKeys} covers. Blocks its thread.
+ * ErasedKeys} covers. It reads a replica unless the key index shows that it has none of the keys.
+ * Blocks its thread.
  *
  * <pre>
- *   wait for appends that began before ──> clear the commit log ──> erase in each file
+ *   wait for earlier appends ──> clear the commit log ──> erase in the files ──> purge the index
  * </pre>
  *
  * <p>After that, nothing on the node can bring the entries back: replicas store only their
@@ -58,9 +65,17 @@ final class ErasurePass {
   private static final Logger LOG = LoggerFactory.getLogger(ErasurePass.class);
 
   /** Time after which a replica is asked again, as it may have stopped without replying. */
-  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+  private static final long MIN_REPLY_MILLIS = 25;
+
+  private static final long MAX_REPLY_MILLIS = 1000;
+
+  /** Maximum wait for a replica that is not published, which may stay unreadable. */
+  private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(5);
 
   private static final long DISK_TIMEOUT_MINUTES = 5;
+
+  /** Time to hash all keys of a domain, which may be billions. */
+  private static final long KEY_SCAN_TIMEOUT_MINUTES = 24 * 60;
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
@@ -68,20 +83,40 @@ final class ErasurePass {
   private final Set<Erasure> unfinished;
   private final LocalReplicaInventory local;
   private final ActorRef<ReplicaHost.Command> host;
-  private final Set<DomainName> domains;
+  private final KeyHints hints;
+  private final Map<DomainName, KeysToErase> domains = new HashMap<>();
+
+  /** The numbers of each domain's chunks that have nothing to erase. */
+  private final Map<DomainName, BitSet> ruledOut = new HashMap<>();
 
   /** The failure of the first replica that could not be read or written. */
   private Optional<IOException> failure = Optional.empty();
 
   /** Creates a pass for all erasures that are known now. */
-  ErasurePass(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host, ErasedKeys erased) {
+  ErasurePass(
+      ActorSystem<?> system, ActorRef<ReplicaHost.Command> host, ErasedKeys erased, KeyHints hints) {
     this.system = system;
     this.erased = erased;
     this.known = erased.all().toList();
     this.unfinished = erased.unfinished();
     this.local = LocalReplicaInventory.get(system);
     this.host = host;
-    this.domains = unfinished.stream().map(Erasure::domain).collect(Collectors.toSet());
+    this.hints = hints;
+    unfinished.stream()
+        .collect(Collectors.groupingBy(Erasure::domain))
+        .forEach(
+            (domain, erasures) ->
+                domains.put(domain, new KeysToErase(erasures, creationsOf(system, domain), hints)));
+  }
+
+  /** Returns the creation ids of a domain in this node's replicas and catalog. */
+  static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
+    return Stream.concat(
+            LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
+                .map(PublishedReplica::info),
+            Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
+        .map(ChunkInfo::creation)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -89,30 +124,69 @@ final class ErasurePass {
    * pass.
    */
   void run() throws IOException {
-    local.ofDomains().values().stream()
-        .filter(replica -> isSearched(replica.info()))
-        .forEach(replica -> awaitAppends(replica.info().id()));
+    for (DomainName domain : domains.keySet()) {
+      local.ofDomain(domain).values().stream()
+          .filter(replica -> !replica.isClosed() && isSearched(replica.info()))
+          .forEach(replica -> awaitAppends(replica.info().id()));
+      ruledOut.put(
+          domain, domains.get(domain).chunksWithoutKeys(() -> local.keyIndex().open(domain)));
+    }
     if (local.areInMemory()) {
       // Includes the replicas that are not published, as they are reading their events.
       NodeMemory.get(system).chunks().stream()
-          .filter(this::isSearched)
+          .filter(chunk -> isSearched(chunk) && mayHaveKeys(chunk.id()))
           .forEach(this::eraseInMemory);
     } else {
-      // If the disk hangs, the pass fails and is repeated, as nothing is erased yet.
-      FileJournal.clearCommitLog(system)
-          .toCompletableFuture()
-          .copy()
-          .orTimeout(DISK_TIMEOUT_MINUTES, TimeUnit.MINUTES)
-          .join();
+      await(FileJournal.clearCommitLog(system));
       eraseOnDisk();
     }
     if (!isStopped()) {
+      domains.forEach(this::purgeIndex);
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    if (!isStopped()) {
+      unfinished.forEach(hints::remove);
       erased.markFinished(known, unfinished);
     }
   }
 
+  private void purgeIndex(DomainName domain, KeysToErase keys) {
+    SealedKeyIndex index = local.keyIndex();
+    if (keys.hasUnknown()) {
+      // The files also have the keys of dropped replicas, and of those indexed during the pass.
+      await(index.findStoredKeys(domain, keys::matchesUnknown), KEY_SCAN_TIMEOUT_MINUTES)
+          .forEach(keys::offer);
+    }
+    keys.known().forEach(key -> await(index.purge(domain, key)));
+  }
+
+  /** If the disk hangs, the pass fails and is repeated. */
+  private static <T> T await(CompletionStage<T> step) {
+    return await(step, DISK_TIMEOUT_MINUTES);
+  }
+
+  private static <T> T await(CompletionStage<T> step, long minutes) {
+    return step.toCompletableFuture().copy().orTimeout(minutes, TimeUnit.MINUTES).join();
+  }
+
   private boolean isSearched(ChunkInfo chunk) {
-    return !chunk.isTable() && domains.contains(chunk.domain());
+    return !chunk.isTable() && domains.containsKey(chunk.domain());
+  }
+
+  /** Whether a replica is known to have nothing to erase, without reading it. */
+  private boolean isRuledOut(PublishedReplica replica) {
+    ChunkInfo info = replica.info();
+    return !isSearched(info)
+        || (replica.isClosed()
+            && !info.noindex()
+            && !replica.stored().isDamaged()
+            && ruledOut.get(info.domain()).get(Math.toIntExact(info.number())));
+  }
+
+  private boolean mayHaveKeys(ChunkId chunk) {
+    return local.replicaOf(chunk).filter(this::isRuledOut).isEmpty();
   }
 
   private boolean isStopped() {
@@ -130,12 +204,15 @@ final class ErasurePass {
    */
   private void awaitAppends(ChunkId chunk) {
     boolean hasReplied = false;
-    while (!hasReplied && !isStopped() && local.replicaOf(chunk).isPresent()) {
+    long restartDeadline = System.nanoTime() + RESTART_TIMEOUT.toNanos();
+    for (long millis = MIN_REPLY_MILLIS;
+        !hasReplied && !isStopped() && mayReply(chunk, restartDeadline);
+        millis = Math.min(2 * millis, MAX_REPLY_MILLIS)) {
       hasReplied =
           AskPattern.<ReplicaHost.Command, Done>ask(
                   host,
                   replyTo -> new ReplicaHost.ForReplica(chunk, new Replica.AwaitAppends(replyTo)),
-                  REPLY_TIMEOUT,
+                  Duration.ofMillis(millis),
                   system.scheduler())
               .handle((reply, failure) -> failure == null)
               .toCompletableFuture()
@@ -143,22 +220,32 @@ final class ErasurePass {
     }
   }
 
+  private boolean mayReply(ChunkId chunk, long restartDeadline) {
+    return local.replicaOf(chunk).isPresent()
+        || (System.nanoTime() - restartDeadline < 0
+            && await(StoreHealth.get(system).hasReplica(chunk)));
+  }
+
   private void eraseInMemory(ChunkInfo info) {
     ChunkId chunk = info.id();
+    erased.countSearchedReplica();
     boolean isChanged =
         NodeMemory.get(system)
             .replaceBatches(
                 Replica.persistenceIdOf(chunk).id(), batches -> erased.without(info, batches));
     if (isChanged) {
       tellReplica(chunk, Replica.Reload.INSTANCE);
+      awaitAppends(chunk);
     }
   }
 
   private void eraseOnDisk() throws IOException {
     Path node = FileJournal.directory(system);
-    for (Path directory : ChunkFile.in(node)) {
-      ChunkId chunk = ChunkId.ofDirectory(directory.getFileName().toString()).orElseThrow();
-      attempt(directory, chunk, info -> erase(chunk, info, directory));
+    for (ChunkId chunk : chunksIn(node)) {
+      Path directory = node.resolve(chunk.directoryName());
+      if (mayHaveKeys(chunk) && EventReader.existsIn(directory)) {
+        attempt(directory, chunk, info -> erase(chunk, info, directory));
+      }
     }
     try (DirectoryStream<Path> quarantined =
         Files.newDirectoryStream(node, ErasurePass::isQuarantined)) {
@@ -175,8 +262,16 @@ final class ErasurePass {
                     directory, isErased(info), derivedFileDeleter(chunk, directory)));
       }
     }
-    if (failure.isPresent()) {
-      throw failure.get();
+    local.blobs().orElseThrow().files().unchecked().chunks().forEach(this::deleteOrphans);
+  }
+
+  /** Lists the replicas' directories, also those that are not published, without opening them. */
+  private static List<ChunkId> chunksIn(Path node) throws IOException {
+    try (Stream<Path> files = Files.list(node)) {
+      return files
+          .flatMap(file -> ChunkId.ofDirectory(file.getFileName().toString()).stream())
+          .sorted()
+          .toList();
     }
   }
 
@@ -235,6 +330,7 @@ final class ErasurePass {
 
   private void erase(ChunkId chunk, ChunkInfo info, Path directory) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
+    erased.countSearchedReplica();
     long startNanos = System.nanoTime();
     List<ErasedRange> ranges = new ArrayList<>();
     Consumer<List<ErasedRange>> deleteDerived = derivedFileDeleter(chunk, directory);
@@ -258,9 +354,7 @@ final class ErasurePass {
         awaitAppends(chunk);
       }
     }
-    if (local.replicaOf(chunk).filter(PublishedReplica::isClosed).isPresent()) {
-      deleteOrphans(chunk);
-    }
+    deleteOrphans(chunk);
   }
 
   private static Map<Long, Long> sizesOf(List<ErasedRange> ranges) {
@@ -278,6 +372,9 @@ final class ErasurePass {
 
   /** Deletes the blobs of puts that were redirected to the next chunk because this one was full. */
   private void deleteOrphans(ChunkId chunk) {
+    if (local.replicaOf(chunk).filter(it -> it.isClosed() && isSearched(it.info())).isEmpty()) {
+      return;
+    }
     try {
       local
           .blobs()

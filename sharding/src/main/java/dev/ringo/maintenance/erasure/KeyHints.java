@@ -1,0 +1,41 @@
+package dev.ringo.maintenance.erasure;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.ringo.format.file.Erasure;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The keys that are about to be erased, by their hashes. They exist only in memory and must never be
+ * logged. A missing hint makes an erasure slower, but not less complete. Thread-safe.
+ */
+final class KeyHints {
+
+  private static final int MAX_KEYS = 4096;
+  private static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+  private final Cache<String, byte[]> keys =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_KEYS)
+          .expireAfterWrite(MAX_AGE)
+          .executor(Runnable::run)
+          .build();
+
+  void add(long creation, byte[] key) {
+    keys.put(Erasure.hash(creation, key), key);
+  }
+
+  Optional<byte[]> keyOf(Erasure erasure) {
+    return Optional.ofNullable(keys.getIfPresent(erasure.key()));
+  }
+
+  void remove(Erasure erasure) {
+    keys.invalidate(erasure.key());
+  }
+
+  /** Forgets the keys whose erasure never arrived. */
+  void removeExpired() {
+    keys.cleanUp();
+  }
+}

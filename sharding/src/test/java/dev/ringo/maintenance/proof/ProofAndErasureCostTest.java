@@ -1,0 +1,228 @@
+package dev.ringo.maintenance.proof;
+
+import dev.ringo.storage.lsm.DiskStorage;
+import dev.ringo.client.FailedResult;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.proof.GrowthProof;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.SealedKeyIndex;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Proofs and erasures in a small and a large domain, on two nodes in memory and one on disk. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ProofAndErasureCostTest {
+
+  private static final int SMALL = 3;
+  private static final int LARGE = 15;
+  private static final int IN_MEMORY = 0;
+  private static final int ON_DISK = 2;
+  private static final int CHUNK_BYTES = 20_000;
+
+  @TempDir private static Path root;
+  private static NodeDirectory disk;
+  private static LocalCluster cluster;
+  private static RingoClient client;
+
+  @BeforeAll
+  static void fillDomains() throws Exception {
+    disk = NodeDirectory.create(root, NodeId.random());
+    cluster = LocalCluster.start(2, 0, Map.of("ringo.domain.chunk-size", CHUNK_BYTES));
+    cluster.join(disk);
+    client = RingoClient.get(cluster.system(0));
+    for (int size : List.of(SMALL, LARGE)) {
+      await(client.create(domain(size), CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3)));
+      for (int chunk = 0; chunk < size; chunk++) {
+        // No two keys share a prefix, which the index would omit.
+        for (String name : chunk == 1 ? List.of("ada", "bob", "cy", "dee") : List.<String>of()) {
+          put(size, key(name, size), bytes("value of " + key(name, size)));
+        }
+        put(size, "filler", new byte[CHUNK_BYTES]);
+      }
+      put(size, "last", new byte[1]);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static DomainName domain(int size) {
+    return DomainName.of("people-" + size);
+  }
+
+  private static String key(String name, int size) {
+    return name + "@" + size + ".example.com";
+  }
+
+  private static void put(int size, String key, byte[] value) throws Exception {
+    assertThat(await(client.put(domain(size), bytes(key), value, PutOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(Stored.class);
+  }
+
+  private static void awaitIndexed(int size) {
+    for (int node = 0; node <= ON_DISK; node++) {
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(node));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .untilAsserted(
+              () -> {
+                assertThat(local.ofDomain(domain(size))).hasSize(size + 1);
+                try (SealedKeyIndex.View view = local.keyIndex().open(domain(size))) {
+                  assertThat(view.chunks().cardinality()).isEqualTo(size);
+                }
+              });
+    }
+  }
+
+  @Order(2)
+  @Test
+  void lostRootsAreRecordedAgainWithoutAProof() throws Exception {
+    GrowthProof proof =
+        await(Proofs.get(cluster.system(0)).since(domain(LARGE), 0, 1, AWAIT_TIMEOUT));
+    assertThat(proof.isValid()).isTrue();
+    assertThat(proof.closed()).hasSize(LARGE);
+
+    FailedResult.orThrow(await(client.deleteTable(BuiltInTables.ROOTS, AWAIT_TIMEOUT)));
+
+    ClosedRoots roots = new ClosedRoots(cluster.system(0));
+    String created = proof.signed().state().created();
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(await(roots.find(created, LARGE - 1, AWAIT_TIMEOUT)))
+                    .contains(proof.closed().get(LARGE - 1)));
+  }
+
+  @Order(3)
+  @ParameterizedTest
+  @ValueSource(ints = {SMALL, LARGE})
+  void anErasureReadsTheChunkWithTheKeyAndTheOpenOne(int size) throws Exception {
+    awaitIndexed(size);
+    String key = key("bob", size);
+    awaitInIndexFile(key);
+    long inMemory = searchedOn(IN_MEMORY);
+    long onDisk = searchedOn(ON_DISK);
+
+    assertThat(erase(size, key).report().done()).hasSize(3);
+
+    assertThat(searchedOn(IN_MEMORY) - inMemory).isEqualTo(2);
+    assertThat(searchedOn(ON_DISK) - onDisk).isEqualTo(2);
+    assertThat(filesWith(key)).isEmpty();
+  }
+
+  @Order(4)
+  @Test
+  void aNodeThatWasDownOrInterruptedFindsTheKeysInItsIndex() throws Exception {
+    awaitIndexed(SMALL);
+    awaitIndexed(LARGE);
+    String missed = key("cy", LARGE);
+    String interrupted = key("dee", SMALL);
+    awaitInIndexFile(missed);
+    awaitInIndexFile(interrupted);
+    await(FileJournal.clearCommitLog(cluster.system(ON_DISK)));
+    cluster.crash(ON_DISK);
+    eraseWithoutPurge(ChunkFile.of(disk.path(), domain(SMALL), 1), interrupted);
+    erase(LARGE, missed);
+    erase(SMALL, interrupted);
+
+    cluster.join(disk);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                await(client.erasures(AWAIT_TIMEOUT)).stream()
+                    .allMatch(erasure -> erasure.done().size() == 3));
+
+    assertThat(filesWith(missed)).isEmpty();
+    assertThat(filesWith(interrupted)).isEmpty();
+    assertThat(filesWith("value of " + key("ada", LARGE))).isNotEmpty();
+    assertThat(searchedOn(ON_DISK)).as("at most two per domain").isBetween(3L, 4L);
+  }
+
+  /** Leaves a replica as a crash just before the purge of the index does. */
+  private static void eraseWithoutPurge(Path replica, String key) throws IOException {
+    try (DirectoryStream<Path> derived =
+        Files.newDirectoryStream(replica, "{index,keys,snapshot-*}")) {
+      for (Path file : derived) {
+        Files.delete(file);
+      }
+    }
+    FileJournal.eraseQuarantined(replica, frame -> frame.hasKey(bytes(key)), ranges -> {});
+  }
+
+  private static Erased erase(int size, String key) throws Exception {
+    Erased erased = (Erased) await(client.erase(domain(size), bytes(key), AWAIT_TIMEOUT));
+    assertThat(erased.values()).isOne();
+    return erased;
+  }
+
+  private static long searchedOn(int node) {
+    return ErasedKeys.get(cluster.system(node)).searchedReplicas();
+  }
+
+  private static void awaitInIndexFile(String key) {
+    Path index = disk.path().resolve(DiskStorage.DIRECTORY);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> filesWith(key).stream().anyMatch(file -> file.startsWith(index)));
+  }
+
+  private static List<Path> filesWith(String text) {
+    return Awaitility.await("a walk during which the node removes no file")
+        .atMost(AWAIT_TIMEOUT)
+        .ignoreExceptionsMatching(
+            e -> e instanceof NoSuchFileException || e instanceof UncheckedIOException)
+        .until(() -> search(text), found -> true);
+  }
+
+  private static List<Path> search(String text) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
+  }
+}
