@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.proof;
 
+import dev.ringo.client.internal.KeyLookups;
+import java.util.concurrent.atomic.LongAdder;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -103,6 +105,7 @@ public final class Proofs implements Extension {
   private final ClusterView view;
   private final Provers provers;
   private final Optional<Certificates> certificates;
+  private final LongAdder searchedChunks = new LongAdder();
 
   private Proofs(ActorSystem<?> system) {
     this.system = system;
@@ -127,7 +130,7 @@ public final class Proofs implements Extension {
     return newest(domain, deadline)
         .thenCompose(
             newest ->
-                Source.from(chunksUpTo(newest))
+                chunksThatMayHave(key, newest, deadline)
                     .mapAsync(PARALLELISM, chunk -> ofKey(newest, chunk, key, deadline))
                     .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MAX_BYTES, true)
                     .runWith(Sink.seq(), system)
@@ -154,11 +157,21 @@ public final class Proofs implements Extension {
             });
   }
 
-  private List<Long> chunksUpTo(LogEnd newest) {
-    return catalog.policy(newest.domain()).live(0, newest.chunk() + 1).boxed().toList();
+  private Source<Long, ?> chunksThatMayHave(byte[] key, LogEnd newest, long deadline) {
+    return Source.completionStage(
+            KeyLookups.chunksWith(
+                system, newest.domain(), key, newest.chunk(), remaining(deadline)))
+        .mapConcat(closed -> closed)
+        .concat(Source.single(newest.chunk()));
+  }
+
+  /** Returns how many chunks this member's proofs have searched for keys. */
+  long searchedChunks() {
+    return searchedChunks.sum();
   }
 
   private CompletionStage<ChunkProof> ofKey(LogEnd newest, long chunk, byte[] key, long deadline) {
+    searchedChunks.increment();
     return prove(newest, chunk, 0, key, deadline)
         .thenCompose(
             proven ->

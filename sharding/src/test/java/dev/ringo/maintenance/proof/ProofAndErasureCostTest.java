@@ -16,6 +16,7 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.proof.GrowthProof;
+import dev.ringo.proof.ValuesProof;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
@@ -23,6 +24,7 @@ import dev.ringo.replica.SealedKeyIndex;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -110,6 +112,28 @@ final class ProofAndErasureCostTest {
                 }
               });
     }
+  }
+
+  @Order(1)
+  @ParameterizedTest
+  @ValueSource(ints = {SMALL, LARGE})
+  void aProofSearchesTheChunkWithTheKeyAndTheOpenOne(int size) throws Exception {
+    awaitIndexed(size);
+    Proofs proofs = Proofs.get(cluster.system(0));
+    String key = key("ada", size);
+    // A node that replies late is asked for each of its chunks, so one cheap proof is enough.
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              long before = proofs.searchedChunks();
+              await(proofs.ofKey(domain(size), bytes(key), AWAIT_TIMEOUT));
+              assertThat(proofs.searchedChunks() - before).isEqualTo(2);
+            });
+
+    ValuesProof proof = await(proofs.ofKey(domain(size), bytes(key), AWAIT_TIMEOUT)).get(0);
+    ByteArrayInputStream value = new ByteArrayInputStream(bytes("value of " + key));
+    assertThat(proof.values().get(0).check(value, proof.signed().state().log())).isPresent();
   }
 
   @Order(2)
