@@ -119,6 +119,14 @@ final class ErasedValuesTest {
         assertThat(await(cluster.client(0).put(NAME, bytes("k"), new byte[5_000], options)))
             .isInstanceOf(Stored.class);
       }
+      // Without a hit in the index, only the open chunk is read.
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> local.keyIndex().stats().indexed() == local.ofDomain(NAME).size() - 1);
+      await(cluster.client(0).erase(NAME, bytes("absent"), AWAIT_TIMEOUT));
+      assertThat(ErasedKeys.get(cluster.system(0)).searchedReplicas()).isOne();
+
       Catalog catalog = Catalog.get(cluster.system(0));
       catalog.expire(NAME, 0, false, Instant.now(), catalog.policy(NAME));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.policy(NAME).first() == 1);

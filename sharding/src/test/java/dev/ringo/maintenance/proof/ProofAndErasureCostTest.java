@@ -47,14 +47,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Proofs and erasures in a small and a large domain, on two nodes in memory and one on disk. */
+/** Proofs and erasures in a small and a large domain, on three nodes on disk. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ProofAndErasureCostTest {
 
   private static final int SMALL = 3;
   private static final int LARGE = 15;
-  private static final int IN_MEMORY = 0;
-  private static final int ON_DISK = 2;
+  private static final int FIRST_NODE = 0;
+  private static final int LAST_NODE = 2;
   private static final int CHUNK_BYTES = 20_000;
 
   @TempDir private static Path root;
@@ -65,7 +65,9 @@ final class ProofAndErasureCostTest {
   @BeforeAll
   static void fillDomains() throws Exception {
     disk = NodeDirectory.create(root, NodeId.random());
-    cluster = LocalCluster.start(2, 0, Map.of("ringo.domain.chunk-size", CHUNK_BYTES));
+    cluster = LocalCluster.start(0, 0, Map.of("ringo.domain.chunk-size", CHUNK_BYTES));
+    cluster.join(NodeDirectory.create(root, NodeId.random()));
+    cluster.join(NodeDirectory.create(root, NodeId.random()));
     cluster.join(disk);
     client = RingoClient.get(cluster.system(0));
     for (int size : List.of(SMALL, LARGE)) {
@@ -100,7 +102,7 @@ final class ProofAndErasureCostTest {
   }
 
   private static void awaitIndexed(int size) {
-    for (int node = 0; node <= ON_DISK; node++) {
+    for (int node = 0; node <= LAST_NODE; node++) {
       LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(node));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
@@ -163,13 +165,13 @@ final class ProofAndErasureCostTest {
     awaitIndexed(size);
     String key = key("bob", size);
     awaitInIndexFile(key);
-    long inMemory = searchedOn(IN_MEMORY);
-    long onDisk = searchedOn(ON_DISK);
+    long onFirst = searchedOn(FIRST_NODE);
+    long onLast = searchedOn(LAST_NODE);
 
     assertThat(erase(size, key).report().done()).hasSize(3);
 
-    assertThat(searchedOn(IN_MEMORY) - inMemory).isEqualTo(2);
-    assertThat(searchedOn(ON_DISK) - onDisk).isEqualTo(2);
+    assertThat(searchedOn(FIRST_NODE) - onFirst).isEqualTo(2);
+    assertThat(searchedOn(LAST_NODE) - onLast).isEqualTo(2);
     assertThat(filesWith(key)).isEmpty();
   }
 
@@ -182,8 +184,8 @@ final class ProofAndErasureCostTest {
     String interrupted = key("dee", SMALL);
     awaitInIndexFile(missed);
     awaitInIndexFile(interrupted);
-    await(FileJournal.clearCommitLog(cluster.system(ON_DISK)));
-    cluster.crash(ON_DISK);
+    await(FileJournal.clearCommitLog(cluster.system(LAST_NODE)));
+    cluster.crash(LAST_NODE);
     eraseWithoutPurge(ChunkFile.of(disk.path(), domain(SMALL), 1), interrupted);
     erase(LARGE, missed);
     erase(SMALL, interrupted);
@@ -199,7 +201,7 @@ final class ProofAndErasureCostTest {
     assertThat(filesWith(missed)).isEmpty();
     assertThat(filesWith(interrupted)).isEmpty();
     assertThat(filesWith("value of " + key("ada", LARGE))).isNotEmpty();
-    assertThat(searchedOn(ON_DISK)).as("at most two per domain").isBetween(3L, 4L);
+    assertThat(searchedOn(LAST_NODE)).as("at most two per domain").isBetween(3L, 4L);
   }
 
   /** Leaves a replica as a crash just before the purge of the index does. */
