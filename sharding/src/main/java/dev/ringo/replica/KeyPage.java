@@ -51,7 +51,7 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
   }
 
   /** Among the pages that have more keys, returns the one with the lowest last key. */
-  public static Optional<KeyPage> firstToEnd(List<KeyPage> pages) {
+  private static Optional<KeyPage> firstToEnd(List<KeyPage> pages) {
     return pages.stream()
         .filter(KeyPage::hasMore)
         .min(Comparator.comparing(KeyPage::last, Arrays::compareUnsigned));
