@@ -24,10 +24,6 @@
       <artifactId>ringo-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.ringo</groupId>
       <artifactId>ringo-journal</artifactId>
     </dependency>
