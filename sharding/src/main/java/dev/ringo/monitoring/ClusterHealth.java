@@ -138,9 +138,7 @@ public record ClusterHealth(
         reports.stream().anyMatch(report -> report.disk().totalBytes() > 0),
         badSince(reports),
         reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
-        reports.stream()
-            .map(NodeHealth::rebuild)
-            .reduce(RebuildProgress.NONE, RebuildProgress::plus));
+        RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()));
   }
 
   public State state() {

@@ -9,6 +9,7 @@ final class RebuildMeter {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long WINDOW_NANOS = 30 * SECOND_NANOS;
+  private static final long MIN_WINDOW_NANOS = 5 * SECOND_NANOS;
 
   private record Sample(long nanos, long completedBytes) {}
 
@@ -41,9 +42,17 @@ final class RebuildMeter {
     while (nowNanos - samples.getFirst().nanos() > WINDOW_NANOS) {
       samples.removeFirst();
     }
+    // The window starts with the first substantial progress. Copying begins minutes after a node is
+    // lost, and tiny replicas are complete first.
+    long minProgress = bytesLeft / replicasLeft / 2;
+    while (samples.size() > 1
+        && completedBytes - samples.getFirst().completedBytes() <= minProgress) {
+      samples.removeFirst();
+    }
     Sample first = samples.getFirst();
-    double seconds = Math.max(1, (double) (nowNanos - first.nanos()) / SECOND_NANOS);
-    long rate = (long) Math.ceil((completedBytes - first.completedBytes()) / seconds);
+    long nanos = nowNanos - first.nanos();
+    double bytes = (double) (completedBytes - first.completedBytes());
+    long rate = nanos < MIN_WINDOW_NANOS ? 0 : (long) Math.ceil(bytes * SECOND_NANOS / nanos);
     return new RebuildProgress(replicasLeft, bytesLeft, rate);
   }
 }

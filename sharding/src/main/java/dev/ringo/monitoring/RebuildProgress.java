@@ -1,6 +1,7 @@
 package dev.ringo.monitoring;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,7 +10,8 @@ import java.util.Optional;
  *
  * @param replicas number of replicas left to copy
  * @param bytes size of their entries
- * @param bytesPerSecond the rate at which replicas were completed in the last 30 seconds
+ * @param bytesPerSecond the rate at which replicas were completed in the last 30 seconds; 0 until
+ *     there is enough progress to measure it
  */
 public record RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
 
@@ -22,8 +24,18 @@ public record RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
         : Optional.of(Duration.ofSeconds((bytes + bytesPerSecond - 1) / bytesPerSecond));
   }
 
-  RebuildProgress plus(RebuildProgress other) {
+  /** Adds up the nodes' shares. The total has a rate only if half of its bytes have one. */
+  static RebuildProgress sum(List<RebuildProgress> shares) {
+    long bytes = shares.stream().mapToLong(RebuildProgress::bytes).sum();
+    long rate = shares.stream().mapToLong(RebuildProgress::bytesPerSecond).sum();
+    long measuredBytes =
+        shares.stream()
+            .filter(share -> share.bytesPerSecond > 0)
+            .mapToLong(RebuildProgress::bytes)
+            .sum();
     return new RebuildProgress(
-        replicas + other.replicas, bytes + other.bytes, bytesPerSecond + other.bytesPerSecond);
+        shares.stream().mapToLong(RebuildProgress::replicas).sum(),
+        bytes,
+        2 * measuredBytes >= bytes ? rate : 0);
   }
 }
