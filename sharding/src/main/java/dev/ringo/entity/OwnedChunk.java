@@ -168,14 +168,18 @@ final class OwnedChunk extends Replicators {
     if (isUnused()) {
       return Duration.ofMillis(Math.min(base, UNUSED_IDLE_TIMEOUT.toMillis()));
     }
-    long longer =
-        base
-            * (OWNERS_TO_DOUBLE_TIMEOUT + ownership.log().runs().size())
-            / OWNERS_TO_DOUBLE_TIMEOUT;
     return Duration.ofMillis(
         ownership.isClosed() || isParked
             ? Math.min(base, SHORT_IDLE_TIMEOUT.toMillis())
-            : Math.min(longer, MAX_IDLE_TIMEOUT.toMillis()));
+            : scaledByOwners(chunk.settings().idleAfter()).toMillis());
+  }
+
+  private Duration scaledByOwners(Duration timeout) {
+    long millis =
+        timeout.toMillis()
+            * (OWNERS_TO_DOUBLE_TIMEOUT + ownership.log().runs().size())
+            / OWNERS_TO_DOUBLE_TIMEOUT;
+    return Duration.ofMillis(Math.min(millis, MAX_IDLE_TIMEOUT.toMillis()));
   }
 
   /** Whether nothing is in flight, and no client has read the chunk since the last call. */
@@ -271,8 +275,9 @@ final class OwnedChunk extends Replicators {
 
   /** Handles a node's report that its replica is out of date or superfluous. */
   void reconcile(ChunkOwner.Reconcile ask) {
-    // If reports lead to nothing, the owner stops, and the next one starts afresh.
-    if (System.nanoTime() - committedNanos < SHORT_IDLE_TIMEOUT.toNanos()) {
+    // If reports lead to nothing, the owner stops, and the next one starts afresh. Each one waits
+    // longer, because it adds an epoch run to the log.
+    if (System.nanoTime() - committedNanos < scaledByOwners(SHORT_IDLE_TIMEOUT).toNanos()) {
       reportedNanos = System.nanoTime();
     }
     if (service.mayDrop(ask)) {
